@@ -1,29 +1,23 @@
-/**
- * The page of mutants is true: each of its rows is caught again, and every rule that the simulator judges finds a mutant.
- */
-import { globSync, readFileSync } from 'node:fs';
+/** Verifies the page of mutants: each listed mutant is caught, and each rule that the simulator checks catches a mutant. */
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
-import type { Law } from '../lab/check/invariants/law.ts';
+import type { InvariantName } from '../lab/check/invariants/violation.ts';
+import { deciders, sourcesOf } from '../lab/check/invariants/testdata/deciders.ts';
 import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';
 import { findable, finderOf, rows, seedsMax } from './testing/mutants-page.ts';
 
-/** The rules that are judged for single turns of a node, and those that the simulator and others judge alike. */
-const root = new URL('../lab/', import.meta.url);
-const judges = ['sim/invariants/turns/*.ts', 'check/invariants/judge-*.ts'].flatMap((files) =>
-  globSync(files, { cwd: root }),
-);
-const sources = judges.map((file) => readFileSync(new URL(file, root), 'utf8'));
-const reported = sources.join('').matchAll(/rule: '([\w-]+)'/g);
-/** The simulator compares votes and logs with what nodes had before, and so finds forgotten terms, too. */
-const notAsked = ['terms-grow', 'term-remembered'];
-const judged = [...new Set([...reported].map(([, law]) => law as Law))].filter(
-  (law) => !notAsked.includes(law),
-);
+const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
+/** Rules that are not required to catch a mutant. `sim-invariants.test.ts` shows that their violations are reported. */
+const exempt: readonly InvariantName[] = ['log-matching', 'committed-never-changes', 'equal-applied-hash'];
+const checkedRules = deciders()
+  .filter(
+    ({ name, rule }) => !exempt.includes(rule) && checkers.some(({ text }) => text.includes(`${name}(`)),
+  )
+  .map(({ rule }) => rule);
 
-/** Laws that others come before in the rows, each with a mutant that breaks it. */
-const later: Partial<Record<Law, string>> = {
+/** Rules that the page lists for no mutant, because another violation comes first. Each has a mutant that violates it. */
+const later: Partial<Record<InvariantName, string>> = {
   'earlier-terms-ignored': 'obeys-old-leaders',
   'agrees-before-appending': 'appends-anything',
   'one-change-at-a-time': 'changes-twice-at-once',
@@ -32,17 +26,17 @@ const later: Partial<Record<Law, string>> = {
 
 const limitMs = 600_000;
 
-/** Whether a mutant breaks this law, if the run goes on after other laws are broken. */
-async function isBroken(law: Law, mutant: string): Promise<boolean> {
-  const broken = new Set<Law>();
-  for (let seed = 1; seed <= seedsMax && !broken.has(law); seed += 1) {
+/** Returns whether a mutant violates this rule in a run that continues after other violations. */
+async function isViolated(rule: InvariantName, mutant: string): Promise<boolean> {
+  const violated = new Set<InvariantName>();
+  for (let seed = 1; seed <= seedsMax && !violated.has(rule); seed += 1) {
     await simulate({ ...simDefaults, seed, keepGoing: true }, mutantNamed(mutant), (cluster) =>
       cluster.onEvent((event) => {
-        if (event.kind === 'law-broken') broken.add(event.law);
+        if (event.kind === 'law-broken') violated.add(event.law);
       }),
     );
   }
-  return broken.has(law);
+  return violated.has(rule);
 }
 
 describe('the page of mutants', () => {
@@ -57,11 +51,11 @@ describe('the page of mutants', () => {
     limitMs,
   );
 
-  test.each(judged)(
-    '%s finds a mutant',
-    async (law) => {
-      const mutant = later[law] ?? rows.find(({ property }) => property === law)?.mutant;
-      const finds = finders.has(law) || (mutant !== undefined && (await isBroken(law, mutant)));
+  test.each(checkedRules)(
+    '%s catches a mutant',
+    async (rule) => {
+      const mutant = later[rule] ?? rows.find(({ property }) => property === rule)?.mutant;
+      const finds = finders.has(rule) || (mutant !== undefined && (await isViolated(rule, mutant)));
       expect(finds).toBe(true);
     },
     limitMs,

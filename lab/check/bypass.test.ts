@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
+import { bypassed } from './bypass.ts';
 import { judge } from './verdict.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'close' } as const;
 
-/** n1 is cut off from 1 s to 3 s, and acknowledges a write meanwhile. */
+/** n1 is isolated from 1 s to 3 s, and acknowledges a write during that time. */
 function runWith(peerBytesSent: Record<string, number>): RunBuilder {
   const run = new RunBuilder({ coverage: [{ name: 'fault:partition', atLeast: 1 }] })
     .allUp(1)
@@ -32,13 +33,13 @@ const followed = (run: RunBuilder, commitIndex: number) =>
 describe.each([
   ['elect a leader without a byte on any link', elected(silent())],
   ['replicate a value without a byte on any link', readAt(silent(), 'n2', 4_000)],
-  ['follow a leader that alone sends no byte', elected(runWith({ n1: 0, n2: 900, n3: 900 }))],
+  ['follow a leader that is the only node to send no bytes', elected(runWith({ n1: 0, n2: 900, n3: 900 }))],
   ['use the links, but replicate a value across a partition', readAt(talking(), 'n2', 2_000)],
   ['use the links, but commit across a partition', followed(talking(), 8)],
 ])('nodes that %s', (_, run) => {
   const judgement = judge(run.build());
 
-  test('are an error of the set-up, and no property accuses them', () => {
+  test('are reported as a setup error, and fail no other property', () => {
     expect(judgement).toMatchObject({ verdict: 'error', exitCode: 4 });
     const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
     expect(failed).toMatchObject([
@@ -46,18 +47,18 @@ describe.each([
     ]);
   });
 
-  test('have not been tested under partitions', () => {
+  test('skip the properties that depend on partitions', () => {
     expect(judgement.notJudged.map(({ name }) => name)).toEqual(
       expect.arrayContaining(['quorum', 'available', 'coverage']),
     );
-    expect(judgement.coverage).toMatchObject([{ notJudged: expect.stringContaining('bypass') }]);
+    expect(judgement.coverage).toMatchObject([{ notJudged: bypassed.reason }]);
   });
 });
 
 test.each([
-  ['never tell each other anything', readAt(silent(), 'n1', 2_000)],
+  ['never exchange any information', readAt(silent(), 'n1', 2_000)],
   ['replicate the value after the heal', readAt(elected(talking()), 'n2', 4_000)],
-  ['know only what the leader had before the partition', followed(talking(), 6)],
+  ['report only entries that the leader had before the partition', followed(talking(), 6)],
   [
     'learn the value from a compare-and-set',
     readAt(

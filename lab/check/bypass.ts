@@ -1,7 +1,8 @@
 /**
- * Detects nodes that communicate without the lab's links, for example because they dial addresses that their peers
- * advertise. Network faults then have no effect, so the run can neither accuse the nodes of ignoring a partition nor claim
- * to have tested one. The proof is always a node that knows something which the links cannot have carried to it.
+ * Detects nodes that bypass the lab's links, for example because they dial addresses that their peers
+ * advertise. Network faults then have no effect, so the run can neither blame the nodes for ignoring a
+ * partition nor claim to have tested one. The proof is always a node with information that the links cannot
+ * have carried to it.
  */
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
@@ -32,7 +33,7 @@ const needingLinks = [
 
 type Result = PropertyResult | UnjudgedProperty;
 
-/** Reports the bypass as a failure of the set-up, and skips the properties that depend on the links. */
+/** Reports the bypass as a setup error, and skips the properties that depend on the links. */
 export function withBypass(bypass: Evidence, results: readonly Result[]): readonly Result[] {
   return results.map((result): Result => {
     const { name } = result;
@@ -45,7 +46,7 @@ export function withBypass(bypass: Evidence, results: readonly Result[]): readon
 
 export function findBypass(facts: Facts): Evidence | undefined {
   const flows = valueFlows(facts.operations);
-  // Nodes that others added run without the lab's knowledge, and may relay around a partition.
+  // Nodes that were added outside the lab are unknown to it, and may relay messages around a partition.
   const reaches = facts.plan.othersChangeVoters === true ? [] : reachesOf(facts, []);
   const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
   const proof =
@@ -58,7 +59,7 @@ export function findBypass(facts: Facts): Evidence | undefined {
   );
 }
 
-/** A read of a value that only one write can have told the cluster. */
+/** A read of a value that can only have come from one particular write. */
 interface ValueFlow {
   readonly write: Operation;
   /** Every node that the write was sent to. */
@@ -66,10 +67,10 @@ interface ValueFlow {
   readonly read: Operation;
 }
 
-/** The reads that were answered by a node to which the write was never sent. */
+/** Returns the reads that were served by a node to which the write was never sent. */
 function valueFlows(operations: readonly Operation[]): ValueFlow[] {
   const writes = Map.groupBy(operations, valueToWrite);
-  // A compare-and-set also tells a node the value that it expects.
+  // A compare-and-set also reveals its expected value to the node.
   const comparisons = Map.groupBy(operations, ({ invoke }) =>
     invoke.type === 'invoke' && invoke.f === 'cas' ? invoke.value.from : undefined,
   );
@@ -91,12 +92,13 @@ function flowEvidence({ write, sources, read }: ValueFlow, although: string): Ev
   };
 }
 
-/** Another node learned something from a node that never sent a byte through a link. */
+/** Finds a node that learned something from a node which never sent a byte through a link. */
 function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | undefined {
   const sent = peerBytesSent(facts);
   if (sent === undefined) return undefined;
   const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
-  // Bytes are counted some time before their line is written: after the previous count, or after the run has stopped.
+  // Bytes are counted some time before their event is recorded, but after the previous count or the end of
+  // the run.
   const countedAfter =
     facts.history.findLast(
       ({ f, value, index }) => index < sent.index && (f === 'usage' || (f === 'phase' && value === 'stop')),
@@ -119,7 +121,7 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
   if (follower === undefined) return undefined;
   const { node, answeredNs, index, status } = follower;
   return {
-    summary: `at ${seconds(answeredNs)} ${node} knew that ${status.leader} leads term ${status.term}, although no byte from ${status.leader} passed a link`,
+    summary: `at ${seconds(answeredNs)} ${node} reported ${status.leader} as the leader of term ${status.term}, although no byte from ${status.leader} passed a link`,
     events: [index, sent.index],
   };
 }
@@ -128,7 +130,10 @@ function isReachable(partition: Reach, from: readonly NodeId[], to: NodeId): boo
   return reached(partition, from, (one, other) => mayTell(partition, one, other)).has(to);
 }
 
-/** A value was written on one side of a partition, and read on the other before it was healed. */
+/**
+ * Finds a value that was written on one side of a partition, and read on the other before the partition was
+ * healed.
+ */
 function valueAcrossCut(partitions: readonly Reach[], flows: readonly ValueFlow[]): Evidence | undefined {
   const byStart = flows.toSorted((a, b) => a.write.startNs - b.write.startNs);
   let at = 0;
@@ -147,7 +152,10 @@ function valueAcrossCut(partitions: readonly Reach[], flows: readonly ValueFlow[
   return undefined;
 }
 
-/** A follower's commit index kept up with a leader that could not reach it. This needs no read at a follower. */
+/**
+ * Finds a follower whose commit index kept up with a leader that could not reach it. This works without
+ * follower reads.
+ */
 function commitAcrossCut(partitions: readonly Reach[], { polls }: Facts): Evidence | undefined {
   let at = 0;
   for (const partition of partitions) {
@@ -161,13 +169,14 @@ function commitAcrossCut(partitions: readonly Reach[], { polls }: Facts): Eviden
       const [first, last] = [leading[0], leading.at(-1)];
       if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
         continue;
-      // The leader cannot have sent more before the partition than it had at its first status during it.
-      // Its commit index is no such bound: that of a new leader can be behind a follower's.
+      // Before the partition, the leader cannot have sent more entries than it had in its first status during
+      // the partition. Its commit index would not be a valid bound, because a new leader's commit index can
+      // be behind a follower's.
       const sentMax = first.status.lastLogIndex ?? Infinity;
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;
       return {
-        summary: `at ${seconds(answeredNs)} ${node} reported commit index ${commitIndex} from its leader ${first.node}, which had only ${sentMax} when they were partitioned at ${seconds(partition.fromNs)}`,
+        summary: `at ${seconds(answeredNs)} ${node} reported commit index ${commitIndex} from its leader ${first.node}, whose log ended at index ${sentMax} when they were partitioned at ${seconds(partition.fromNs)}`,
         events: [first.index, index].toSorted((a, b) => a - b),
       };
     }

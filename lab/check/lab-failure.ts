@@ -1,4 +1,4 @@
-/** Failures of the lab or its environment: never blamed on a node, and never passed over. */
+/** Failures of the lab or its environment. They are always reported, and never blamed on a node. */
 import { conclude } from '../support/check-outcome.ts';
 import type { Facts } from './facts/facts.ts';
 import { doubt, property, type Finding } from './property.ts';
@@ -27,7 +27,7 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
     ...unread.map((record) =>
       doubt(
         'lab',
-        `${record}. It may show a broken rule: restore it and run "raft-lab check" again, or run the test again.`,
+        `${record}. The record may contain a violation. Restore it and run "raft-lab check" again, or run the test again.`,
       ),
     ),
     ...(rest === undefined
@@ -35,7 +35,7 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
       : [
           doubt(
             'lab',
-            `The history is too long for the memory: only its first ${history.length} events were judged, and of the ${rest.events} after them only the answers to clients. Judge all of it with NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded} raft-lab check`,
+            `The history does not fit in memory. Only its first ${history.length} events were fully checked; in the remaining ${rest.events}, only the responses to clients were. To check all of it, run NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded} raft-lab check`,
           ),
         ]),
   ];

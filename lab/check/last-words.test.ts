@@ -3,7 +3,7 @@ import { lastWords } from './last-words.ts';
 
 const frames = (line: string): string => `${line}\n`.repeat(40);
 
-/** As the languages print them, with longer stacks. */
+/** Real output of each language, with lengthened stack traces. */
 const crashes: readonly (readonly [language: string, output: string, crash: string])[] = [
   [
     'Go',
@@ -37,13 +37,13 @@ const crashes: readonly (readonly [language: string, output: string, crash: stri
   ],
 ];
 
-test.each(crashes)('a crash in %s is told by its message', (_, output, crash) => {
-  const words = lastWords(`n1 listens\n${output}`);
-  expect(words.crash).toBe(crash);
-  expect(words.lines.join(' ')).toContain(crash);
+test.each(crashes)('extracts the message of a crash in %s', (_, output, crash) => {
+  const result = lastWords(`n1 listens\n${output}`);
+  expect(result.crash).toBe(crash);
+  expect(result.lines.join(' ')).toContain(crash);
 });
 
-test('an error that the node caught and logged is no crash', () => {
+test('does not treat a caught and logged error as a crash', () => {
   const logged = 'Error: connection refused\n    at connect (raft.js:2:4)\nsleeping\ngoing down\n';
   expect(lastWords(logged)).toEqual({ lines: logged.trimEnd().split('\n') });
 });

@@ -1,37 +1,40 @@
-/** The part of a node's last output that says why it ended. */
+/** Extracts the part of a node's output that explains why it exited. */
 
-interface LastWords {
+interface ExitOutput {
   /** The message of the panic or exception, if the output has one. */
   readonly crash?: string;
   readonly lines: readonly string[];
 }
 
-/** A node without a crash says most at its end. */
+/** Limits the lines shown from the end of the output, if no start of a stack trace is found. */
 const endMax = 20;
-/** A stack begins with the code that failed, and ends with the code that every program has. */
+/**
+ * Limits the lines shown of a stack trace. Its first frames are the failing code, and its last ones are
+ * runtime boilerplate.
+ */
 const stackMax = 12;
 
-/** How languages begin to tell of an error that nobody has caught. The message may go on in the next line. */
-const beginnings: readonly RegExp[] = [
+/** The first line of an uncaught error in various languages. The message may continue on the next line. */
+const errorStarts: readonly RegExp[] = [
   // Go
   /^(?:panic|fatal error): .+/,
   // Rust
   /^thread '.*panicked at .+/,
   // Java
   /^Exception in thread ".*/,
-  // C++, and C#
+  // C++ and C#
   /^(?:terminate called|Unhandled exception).*/i,
 ];
 
-export function lastWords(output: string): LastWords {
+export function lastWords(output: string): ExitOutput {
   const lines = output.split('\n').filter((line) => line.trim() !== '');
   const at = Math.max(
-    lines.findLastIndex((line) => beginnings.some((one) => one.test(line))),
+    lines.findLastIndex((line) => errorStarts.some((pattern) => pattern.test(line))),
     thrownAt(lines),
   );
-  const begins = lines[at];
-  if (begins !== undefined) {
-    const crash = begins.endsWith(':') ? `${begins} ${lines[at + 1]?.trim() ?? ''}` : begins;
+  const firstLine = lines[at];
+  if (firstLine !== undefined) {
+    const crash = firstLine.endsWith(':') ? `${firstLine} ${lines[at + 1]?.trim() ?? ''}` : firstLine;
     return { crash, lines: lines.slice(at, at + stackMax) };
   }
   const end = lines.slice(-endMax);
@@ -39,13 +42,13 @@ export function lastWords(output: string): LastWords {
   return raised === undefined ? { lines: end } : { crash: raised, lines: end };
 }
 
-/** Node says its version at its end, and its error above the stack. */
+/** Node.js prints the error above its stack trace, and its version as the last line. */
 function thrownAt(lines: readonly string[]): number {
   if (lines.at(-1)?.startsWith('Node.js v') !== true) return -1;
   return lines.findLastIndex((line, at) => /^\S/.test(line) && lines[at + 1]?.startsWith('    at ') === true);
 }
 
-/** Python tells the error after its stack. */
+/** Python prints the error after its stack trace. */
 function raisedAt(lines: readonly string[]): string | undefined {
   const stack = lines.findLastIndex((line) => line.startsWith('Traceback (most recent call last)'));
   return stack < 0 ? undefined : lines.slice(stack + 1).find((line) => /^\S/.test(line));

@@ -7,7 +7,9 @@ import { judge, propertyNames, type Judgement } from './verdict.ts';
 const plan = { coverage: [{ name: 'operations-ok', atLeast: 1 }] };
 const started = () => new RunBuilder(plan).phase(0, 'start').allUp(10).phase(100, 'faults');
 
-/** Every phase takes place and the nodes answer `GET /status`, but no request has a known outcome. */
+/**
+ * A run with every phase, whose nodes respond to `GET /status`, but in which no request has a known outcome.
+ */
 function starved(): RunBuilder {
   const run = started().phase(4_000, 'heal').phase(4_100, 'recover').phase(5_000, 'stop');
   for (let ms = 200; ms < 5_000; ms += 400) {
@@ -46,11 +48,11 @@ describe.each<[string, RunBuilder, Record<string, Record<string, number>>]>([
 ])('%s', (_, run, examined) => {
   const judgement = judged(run);
 
-  test('is undecided', () => {
+  test('is inconclusive', () => {
     expect(judgement).toMatchObject({ verdict: 'undecided', exitCode: 3 });
   });
 
-  test.each(propertyNames)('passes %s only for what it contains', (name) => {
+  test.each(propertyNames)('passes %s only if the run contains evidence for it', (name) => {
     expect(passed(judgement).find((result) => result.name === name)?.examined ?? 'no pass').toEqual(
       examined[name] ?? 'no pass',
     );
@@ -74,7 +76,7 @@ test('a starved run lists the sub-checks that its passes do not cover', () => {
   ]);
 });
 
-test('a granted change covers only the membership checks that it exercises', () => {
+test('a successful change covers only the membership checks that it exercises', () => {
   const run = started().change(200, 300, { from: ['n1', 'n2', 'n3'], to: ['n1', 'n2'] });
   const result = passed(judged(run)).find(({ name }) => name === 'membership');
   expect(result?.examined).toEqual({ grants: 1, changes: 1 });
@@ -89,7 +91,7 @@ test('a granted change covers only the membership checks that it exercises', () 
 test.each([
   ['only writes', started().write('a', { process: 0, from: 200, to: 210 })],
   ['only reads of empty registers', started().read(null, { process: 0, from: 200, to: 210 })],
-])('a history with %s leaves linearizability undecided', (_, run) => {
+])('a history with %s is inconclusive for linearizability', (_, run) => {
   expect(judged(run).properties[0]).toMatchObject({ name: 'linearizable', verdict: 'undecided' });
 });
 

@@ -3,7 +3,9 @@ import { isClientEvent, pairOperations } from '../formats/history/operations.ts'
 import { operationTimes } from './operation-times.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
-/** The times of a write that ends at 12.3 s, and of a read that begins `laterMs` after it. */
+/**
+ * Returns the formatted times of a write that ends at 12.3 s, and of a read that starts `laterMs` after it.
+ */
 function timesOf(laterMs: number): string[] {
   const began = 12_300 + laterMs;
   const { history } = new RunBuilder()
@@ -15,10 +17,10 @@ function timesOf(laterMs: number): string[] {
   return operations.flatMap(({ startNs, endNs }) => [text(startNs), text(endNs)]);
 }
 
-test('says milliseconds', () => {
+test('shows milliseconds', () => {
   expect(timesOf(1)).toEqual(['12.290 s', '12.300 s', '12.301 s', '12.306 s']);
 });
 
-test('says more if the order of two operations would be lost', () => {
+test('shows more decimals if the order of two operations would otherwise be lost', () => {
   expect(timesOf(0.02)).toEqual(['12.29000 s', '12.30000 s', '12.30002 s', '12.30502 s']);
 });

@@ -1,25 +1,28 @@
-/** The times of a few operations that evidence compares. */
+/** Formats the times of the few operations that a piece of evidence compares. */
 import type { Operation } from '../formats/history/operations.ts';
 
-/** A moment since the run began, in words. */
+/** Formats a time since the start of the run. */
 export type TimeText = (ns: number) => string;
 
 const decimalsMin = 3;
 const decimalsMax = 9;
 
-/** `4.534 s`: milliseconds, or enough decimals to read which operation ended before another one began. */
+/**
+ * Returns a formatter with milliseconds (`4.534 s`), or more decimals if needed to show that one operation
+ * ended before another started.
+ */
 export function operationTimes(operations: readonly Operation[]): TimeText {
   const moments = operations
     .flatMap(({ startNs, endNs }) => [
-      { ns: startNs, begins: true },
-      { ns: endNs, begins: false },
+      { ns: startNs, isStart: true },
+      { ns: endNs, isStart: false },
     ])
     .toSorted((a, b) => a.ns - b.ns);
   let decimals = decimalsMin;
   const text: TimeText = (ns) => `${(ns / 1e9).toFixed(decimals)} s`;
-  moments.forEach(({ ns, begins }, at) => {
+  moments.forEach(({ ns, isStart }, at) => {
     const before = moments[at - 1];
-    if (!begins || before === undefined || before.begins || before.ns === ns) return;
+    if (!isStart || before === undefined || before.isStart || before.ns === ns) return;
     while (decimals < decimalsMax && text(before.ns) === text(ns)) decimals += 1;
   });
   return text;

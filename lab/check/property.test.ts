@@ -11,20 +11,20 @@ const skip = { reason: 'nothing happened', remedy: 'Run longer.' };
 const judged = (...findings: Finding[]) =>
   requiredProperty('p', 'safety', () => ({ findings, ...conclude({ operations: 2 }, skip) }))(facts);
 
-describe('the worst findings of a property decide, and are its evidence', () => {
+describe('the most severe findings of a property determine its verdict and evidence', () => {
   const stuck = late(facts, { fromNs: 0, toNs: second }, second, evidence('stuck'));
 
-  test('a violation before a node that was late, and that before a doubt', () => {
-    const unsure = doubt('safety', 'unsure');
-    const findings = [unsure, stuck, violation(evidence('wrong'))];
+  test('a safety violation outranks a liveness failure, which outranks an inconclusive finding', () => {
+    const unknown = doubt('safety', 'unsure');
+    const findings = [unknown, stuck, violation(evidence('wrong'))];
     expect(judged(...findings)).toEqual({
       name: 'p',
       verdict: 'fail',
       concern: 'safety',
       evidence: [evidence('wrong')],
     });
-    expect(judged(unsure, stuck)).toMatchObject({ verdict: 'fail', concern: 'liveness', evidence: [{}] });
-    expect(judged(unsure)).toMatchObject({ verdict: 'undecided' });
+    expect(judged(unknown, stuck)).toMatchObject({ verdict: 'fail', concern: 'liveness', evidence: [{}] });
+    expect(judged(unknown)).toMatchObject({ verdict: 'undecided' });
     expect(judged()).toEqual({
       name: 'p',
       verdict: 'pass',
@@ -44,20 +44,20 @@ describe('the worst findings of a property decide, and are its evidence', () => 
 describe('a property without findings', () => {
   const check = (counts: Record<string, number>) => ({ findings: [], ...conclude(counts, skip) });
 
-  test('is skipped if it examined nothing, or undecided if the run depends on it', () => {
-    const ask = () => check({ operations: 0 });
-    expect(property('p', 'safety', ask)(facts)).toEqual({
+  test('is skipped if it examined nothing, or inconclusive if it is required', () => {
+    const examine = () => check({ operations: 0 });
+    expect(property('p', 'safety', examine)(facts)).toEqual({
       name: 'p',
       notJudged: skip.reason,
       remedy: skip.remedy,
       kind: 'not-checked',
     });
-    expect(requiredProperty('p', 'safety', ask)(facts)).toMatchObject({ verdict: 'undecided' });
+    expect(requiredProperty('p', 'safety', examine)(facts)).toMatchObject({ verdict: 'undecided' });
   });
 
   test('passes for the sub-checks that examined something, and lists the others', () => {
-    const ask = () => allOf({ a: check({ terms: 3 }), b: check({ hashes: 0 }) }, skip);
-    expect(property('p', 'safety', ask)(facts)).toMatchObject({
+    const examine = () => allOf({ a: check({ terms: 3 }), b: check({ hashes: 0 }) }, skip);
+    expect(property('p', 'safety', examine)(facts)).toMatchObject({
       verdict: 'pass',
       examined: { terms: 3 },
       skipped: [{ name: 'p/b', ...skip }],
@@ -65,8 +65,8 @@ describe('a property without findings', () => {
   });
 });
 
-describe('a busy machine excuses a node only if that leaves open whether it had its time', () => {
-  /** A node that has 5 s, measured over the first `seconds` of a run. */
+describe('overload excuses a late node only if it may have cost the node some of its time limit', () => {
+  /** A node with a time limit of 5 s, measured over the first `seconds` of a run. */
   const after = (seconds: number, run: RunBuilder) =>
     late(run.build(), { fromNs: 0, toNs: seconds * second }, 5 * second, evidence('n1 was late.'));
   const busy = (ms: number) => {
@@ -75,16 +75,16 @@ describe('a busy machine excuses a node only if that leaves open whether it had 
     return run;
   };
 
-  test('the lab stood still for a tenth of a second: the time lies before or after it', () => {
-    const stoodStill = () => new RunBuilder().lag(2_000, 102);
-    expect(after(6.9, stoodStill()).verdict).toBe('undecided');
-    expect(after(7, stoodStill()).verdict).toBe('fail');
-    expect(after(7, stoodStill().lag(4_000, 102)).verdict).toBe('undecided');
-    expect(after(142, stoodStill().lag(4_000, 102).lag(60_000, 102)).verdict).toBe('fail');
+  test('after a stall of the lab, the whole time limit must fit before or after the stall', () => {
+    const stalled = () => new RunBuilder().lag(2_000, 102);
+    expect(after(6.9, stalled()).verdict).toBe('undecided');
+    expect(after(7, stalled()).verdict).toBe('fail');
+    expect(after(7, stalled().lag(4_000, 102)).verdict).toBe('undecided');
+    expect(after(142, stalled().lag(4_000, 102).lag(60_000, 102)).verdict).toBe('fail');
     expect(after(5, new RunBuilder().lag(6_000, 102)).verdict).toBe('fail');
   });
 
-  test('the time that processes waited for a processor is taken off, up to a limit', () => {
+  test('time spent waiting for a CPU is subtracted, up to a limit', () => {
     expect(after(8, busy(400)).verdict).toBe('undecided');
     expect(after(9, busy(400)).verdict).toBe('fail');
     expect(after(14.9, busy(1_000)).verdict).toBe('undecided');
@@ -92,9 +92,9 @@ describe('a busy machine excuses a node only if that leaves open whether it had 
     expect(after(17, busy(1_000).lag(3_000, 102)).verdict).toBe('undecided');
   });
 
-  test('the evidence says why', () => {
-    const { evidence: said } = after(8, busy(400));
-    expect(said.overloaded).toBe(true);
-    expect(said.summary).toMatch(mentioning('5 s'));
+  test('the evidence is marked as overloaded, and names the time limit', () => {
+    const { evidence: shown } = after(8, busy(400));
+    expect(shown.overloaded).toBe(true);
+    expect(shown.summary).toMatch(mentioning('5 s'));
   });
 });

@@ -1,4 +1,7 @@
-/** A run is judged by properties. Each is a question to the facts of a run, in a file of its own. */
+/**
+ * The types and helpers for properties. A property is one check of the facts of a run, and has its own file
+ * in `properties/`.
+ */
 import {
   conclude,
   describeSkip,
@@ -6,47 +9,37 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import type { NodeId } from '../formats/history/history.ts';
 import { hadTime } from '../formats/history/hold-ups.ts';
-import type { Operation } from '../formats/history/operations.ts';
-import type { TraceLine } from '../formats/history/trace.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { RaftRuleName } from './invariants/catalogue.ts';
+import type { formatDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './words.ts';
 
-/** Three values: `undecided` never counts as a pass, and its evidence names a run that would decide it. */
+/**
+ * `undecided` means inconclusive. It never counts as a pass, and its evidence suggests a run that would be
+ * conclusive.
+ */
 export type Verdict = 'pass' | 'fail' | 'undecided';
-
-/** The node that broke a rule, and its mistake. */
-export interface Deed {
-  readonly node: NodeId;
-  readonly atNs?: number;
-  /** In one sentence, with the terms, entries and nodes concerned. */
-  readonly says: string;
-  /** The request whose answer was the mistake. */
-  readonly operation?: Operation | undefined;
-  /** The node's own line about it. */
-  readonly line?: TraceLine;
-  /** The vote that it goes against. */
-  readonly vote?: { readonly node: NodeId; readonly atNs: number; readonly line: TraceLine };
-}
 
 export interface Evidence {
   /** The expected and the actual behaviour, in one or two sentences that a student can act on. */
   readonly summary: string;
-  /** Indices of the history lines that matter, in order. */
+  /** The indexes of the relevant history events, in order. */
   readonly events: readonly number[];
   /** Further lines of detail, for example a node's last output. */
   readonly details?: readonly string[];
-  /** The rule of Raft that the evidence shows broken, if no other reason could explain it. */
+  /** The violated Raft rule, if no other cause could explain the evidence. */
   readonly rule?: RaftRuleName;
-  readonly deed?: Deed;
-  /** The result is undecided because the machine was overloaded. */
+  /** The node that violated `rule`, and what it did. */
+  readonly deed?: ReturnType<typeof formatDetails>;
+  /** The result is inconclusive because the machine was overloaded. */
   readonly overloaded?: true;
 }
 
-/** The kind of a promise: decides the exit code of a failure (safety 1, liveness 2, lab 4, coverage 3). */
+/**
+ * The kind of a property. It determines the exit code of a failure: safety 1, liveness 2, coverage 3, lab 4.
+ */
 export type Concern = 'safety' | 'liveness' | 'lab' | 'coverage';
 
 /** A property, a sub-check (`property/check`) or a coverage requirement that was not checked. */
@@ -57,7 +50,7 @@ export interface SkippedCheck extends Skip {
 interface ResultFields {
   readonly name: string;
   readonly concern: Concern;
-  /** Empty on a pass without anything worth saying. */
+  /** May be empty for a pass. */
   readonly evidence: readonly Evidence[];
   /** The sub-checks that had nothing to examine. The verdict does not cover them. */
   readonly skipped?: readonly SkippedCheck[];
@@ -69,7 +62,7 @@ export type PropertyResult = ResultFields &
 /** A skipped property. It does not change the verdict of the run, and every report lists it. */
 export interface UnjudgedProperty {
   readonly name: string;
-  /** The reason. */
+  /** Why the property was skipped. */
   readonly notJudged: string;
   readonly remedy: string;
   /**
@@ -79,7 +72,7 @@ export interface UnjudgedProperty {
   readonly kind: 'not-applicable' | 'not-checked';
 }
 
-/** Evidence against the cluster or, if it is `undecided`, evidence that leaves the question open. */
+/** Evidence of a failure, or the reason why a check is inconclusive. */
 export interface Finding {
   readonly verdict: 'fail' | 'undecided';
   readonly concern: Concern;
@@ -89,10 +82,10 @@ export interface Finding {
 /** The findings of a check. If there are none, its outcome says whether it examined anything. */
 export type Check = CheckOutcome & { readonly findings: readonly Finding[] };
 
-interface AnswerFields {
-  /** If there are any, the worst of them decide. */
+interface OutcomeFields {
+  /** If there are any findings, the most severe ones determine the verdict. */
   readonly findings?: readonly Finding[];
-  /** The summary of a pass, and the history lines that it refers to. */
+  /** The summary of a pass. */
   readonly holds?: string;
   readonly events?: readonly number[];
   readonly skippedChecks?: readonly SkippedCheck[];
@@ -100,39 +93,42 @@ interface AnswerFields {
   readonly skipKind?: UnjudgedProperty['kind'];
 }
 
-/** An empty list of findings is not an answer: a pass needs a count of what was examined. */
-export type PropertyAnswer = readonly [Finding, ...Finding[]] | (CheckOutcome & AnswerFields);
+/**
+ * What a property's check returns. An empty list of findings is not allowed: a pass needs a count of what was
+ * examined.
+ */
+export type PropertyAnswer = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
 
 export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
 /**
- * A property that is skipped if it has nothing to examine.
- * @param concern of the property when it holds
+ * Defines a property that is skipped if it has nothing to examine.
+ * @param concern the concern of a passing result. A failure gets the concern of its finding.
  */
-export function property(name: string, concern: Concern, ask: (facts: Facts) => PropertyAnswer): Property {
+export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyAnswer): Property {
   return (facts) => {
-    const answer = ask(facts);
-    if (!('examined' in answer || 'skipped' in answer)) return worstOf(name, answer[0], answer);
-    const { findings = [], holds, events = [], skippedChecks = [], skipKind = 'not-checked' } = answer;
+    const outcome = check(facts);
+    if (!('examined' in outcome || 'skipped' in outcome)) return worstOf(name, outcome[0], outcome);
+    const { findings = [], holds, events = [], skippedChecks = [], skipKind = 'not-checked' } = outcome;
     const parts = skippedChecks.length > 0 && {
       skipped: skippedChecks.map((check) => ({ ...check, name: `${name}/${check.name}` })),
     };
     if (findings[0] !== undefined) return { ...worstOf(name, findings[0], findings), ...parts };
-    if ('skipped' in answer) return skippedProperty(name, answer.skipped, skipKind);
+    if ('skipped' in outcome) return skippedProperty(name, outcome.skipped, skipKind);
     const evidence = holds === undefined ? [] : [{ summary: holds, events }];
-    return { name, verdict: 'pass', concern, evidence, examined: answer.examined, ...parts };
+    return { name, verdict: 'pass', concern, evidence, examined: outcome.examined, ...parts };
   };
 }
 
-/** A property without which a run proves nothing: it is undecided if it has nothing to examine. */
+/** Defines a property without which a run proves nothing. It is inconclusive if it has nothing to examine. */
 export function requiredProperty(
   name: string,
   concern: Concern,
-  ask: (facts: Facts) => PropertyAnswer,
+  check: (facts: Facts) => PropertyAnswer,
 ): (facts: Facts) => PropertyResult {
-  const judge = property(name, concern, ask);
+  const evaluate = property(name, concern, check);
   return (facts) => {
-    const result = judge(facts);
+    const result = evaluate(facts);
     if ('verdict' in result) return result;
     const summary = `Nothing was examined: ${describeSkip({ reason: result.notJudged, remedy: result.remedy })}`;
     return { name, verdict: 'undecided', concern, evidence: [{ summary, events: [] }] };
@@ -147,7 +143,7 @@ export function skippedProperty(
   return { name, notJudged: reason, remedy, kind };
 }
 
-/** The answer of a property that has nothing to check with this plan or these nodes. */
+/** Returns the outcome of a property that has nothing to check with this plan or these nodes. */
 export function notApplicable(skipped: Skip): PropertyAnswer {
   return { skipped, skipKind: 'not-applicable' };
 }
@@ -156,7 +152,7 @@ export function notApplicable(skipped: Skip): PropertyAnswer {
  * Combines the sub-checks of a property, and keeps the names of the skipped ones.
  * @param ifNothing the skip of the property if every sub-check was skipped
  */
-export function allOf(checks: Readonly<Record<string, Check>>, ifNothing: Skip): Check & AnswerFields {
+export function allOf(checks: Readonly<Record<string, Check>>, ifNothing: Skip): Check & OutcomeFields {
   const all = Object.entries(checks);
   const counts = all.flatMap(([, check]) => ('examined' in check ? Object.entries(check.examined) : []));
   return {
@@ -169,21 +165,28 @@ export function allOf(checks: Readonly<Record<string, Check>>, ifNothing: Skip):
 }
 
 function worstOf(name: string, first: Finding, findings: readonly Finding[]): PropertyResult {
-  const worst = findings.reduce((one, other) => (rank(other) < rank(one) ? other : one), first);
-  const evidence = findings.filter((one) => rank(one) === rank(worst)).map((one) => one.evidence);
+  const worst = findings.reduce((a, b) => (rank(b) < rank(a) ? b : a), first);
+  const evidence = findings
+    .filter((finding) => rank(finding) === rank(worst))
+    .map((finding) => finding.evidence);
   return { name, verdict: worst.verdict, concern: worst.concern, evidence: shown(worst.verdict, evidence) };
 }
 
-/** A failure of liveness is often only the consequence of a violation, and a doubt that of either. */
+/**
+ * Lower is more severe. A liveness failure is often caused by a safety violation, and an inconclusive result
+ * by either.
+ */
 function rank({ verdict, concern }: Finding): number {
   if (verdict === 'undecided') return 2;
   return concern === 'liveness' ? 1 : 0;
 }
 
-/** The most violations one property shows: a broken node breaks its promise at every poll. */
+/**
+ * Limits the evidence shown for one property, because a faulty node may repeat its violation in every status.
+ */
 export const evidenceMax = 8;
 
-/** Keeps the first pieces of evidence, and says how many more there were. */
+/** Keeps the first pieces of evidence, and adds a count of the others. */
 function shown(verdict: Verdict, evidence: readonly Evidence[]): readonly Evidence[] {
   if (verdict === 'undecided' || evidence.length <= evidenceMax) return evidence;
   const more = evidence.length - evidenceMax;
@@ -197,25 +200,28 @@ export function violation(evidence: Evidence): Finding {
   return { verdict: 'fail', concern: 'safety', evidence };
 }
 
-/** @param summary names a run that would decide it */
+/**
+ * Returns an inconclusive finding.
+ * @param summary suggests a run that would be conclusive
+ */
 export function doubt(concern: Concern, summary: string, events: readonly number[] = []): Finding {
   return { verdict: 'undecided', concern, evidence: { summary, events } };
 }
 
-/** A doubt that is due to the load of the machine, not to the nodes. */
+/** Returns a finding that is inconclusive because the machine was overloaded. */
 export function overloaded(concern: Concern, summary: string, events: readonly number[] = []): Finding {
   return { verdict: 'undecided', concern, evidence: { summary, events, overloaded: true } };
 }
 
 /**
- * A node was late for something that it had `limitNs` for. A busy machine excuses it only if that leaves open
- * whether it had its time.
- * @param measured from when on it had its time, and until when it was seen to be late
+ * Returns the finding for a node that missed a deadline of `limitNs`. It is inconclusive only if overload may
+ * have cost the node some of that time.
+ * @param measured from the start of the time limit until the node was seen to be late
  */
 export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {
   if (hadTime(facts, measured, limitNs / nsPerMs)) return { verdict: 'fail', concern: 'liveness', evidence };
   const why =
-    `But in these ${seconds(measured.toNs - measured.fromNs)} the lab itself stood still, or processes waited for a processor, ` +
-    `so often that it is not certain that the node had its ${seconds(limitNs)}. Run again on a machine with less load.`;
+    `However, the machine was overloaded during these ${seconds(measured.toNs - measured.fromNs)} (the lab stalled, or processes waited for a CPU), ` +
+    `so the node may not have had its full ${seconds(limitNs)}. Run the test again on a machine with less load.`;
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }

@@ -5,7 +5,8 @@ import type { Facts } from './facts/facts.ts';
 export const runToTheEnd = 'Fix what ended the run early, and run it again.';
 
 export const voterSetUnknown: Skip = {
-  reason: 'others than the lab changed the configuration, so it does not know what a majority was',
+  reason:
+    'the configuration was changed outside the lab, so the lab does not know which nodes formed a majority',
   remedy: 'Use a plan without othersChangeVoters.',
 };
 
@@ -23,17 +24,17 @@ export function withoutStatusFields(fields: string): Skip {
   };
 }
 
-/** Why the run requested no membership change; undefined if it did. */
+/** Returns why the run requested no membership change, or undefined if it requested one. */
 export function withoutChanges({ goals, polls, features }: Facts): Skip | undefined {
   if (goals.length > 0) return undefined;
   if (polls.length > 0 && !features.has('membership')) return withoutFeature('membership');
   return {
-    reason: 'no other configuration was asked for in this run',
+    reason: 'this run requested no membership change',
     remedy: 'Add membership faults to the plan, or run longer.',
   };
 }
 
-/** For a check that needs a particular kind of membership change. */
+/** Returns the skip of a check that needs a particular kind of membership change. */
 export function withoutChange(facts: Facts, reason: string): Skip {
   return withoutChanges(facts) ?? { reason, remedy: 'Run longer, or add such a change to the plan.' };
 }

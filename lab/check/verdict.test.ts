@@ -24,7 +24,7 @@ describe('the overall verdict', () => {
     });
   });
 
-  test('safety before the lab’s failure before liveness before doubt, in any order', () => {
+  test('ranks safety, lab, liveness and inconclusive results in that order, however they are listed', () => {
     const ranked = [
       result('fail', 'safety'),
       result('fail', 'lab'),
@@ -41,7 +41,7 @@ describe('the overall verdict', () => {
   });
 });
 
-/** A run in which everything that is judged has its occasion, and goes well. */
+/** A run that exercises every applicable property, and passes them all. */
 function goodRun(): RunBuilder {
   const run = new RunBuilder({ coverage: [{ name: 'fault:partition', atLeast: 1 }] })
     .phase(0, 'start')
@@ -92,7 +92,7 @@ function goodRun(): RunBuilder {
     .phase(12_300, 'stop');
 }
 
-describe('judging a run', () => {
+describe('checking a run', () => {
   test('a good run passes every property', () => {
     const judgement = judge(goodRun().build());
     expect(judgement.properties.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
@@ -114,7 +114,7 @@ describe('judging a run', () => {
     expect(judgement.coverage).toEqual([{ name: 'fault:partition', needed: 1, seen: 1 }]);
   });
 
-  test('a lab failure is an error, unless the history holds a violation all the same', () => {
+  test('a lab failure is an error, unless the history also contains a violation', () => {
     const failure = { f: 'lab-failure', value: { message: 'the disk is full' } };
     const run = goodRun().observe(12_301, failure);
     expect(judge(run.build())).toMatchObject({ verdict: 'error', exitCode: 4 });
@@ -122,7 +122,7 @@ describe('judging a run', () => {
     expect(judge(run.build())).toMatchObject({ verdict: 'fail', exitCode: 1 });
   });
 
-  test('a history of which only the beginning was judged is no pass, and its rest may show a violation', () => {
+  test('a partly checked history never passes, but fails if its remainder contains a violation', () => {
     const run = goodRun().build();
     const rest = { events: 3e6, violation: undefined, mebibytesNeeded: 9_000 };
     const undecided = judge({ ...run, rest });
@@ -132,7 +132,7 @@ describe('judging a run', () => {
     expect(judge({ ...run, rest: { ...rest, violation } })).toMatchObject({ verdict: 'fail', exitCode: 1 });
   });
 
-  test('a step that the lab could not carry out is its failure', () => {
+  test('a step that the lab could not carry out is a lab failure', () => {
     const kill = { kind: 'kill', target: 'n1' } as const;
     const run = goodRun()
       .stage(9_500, 'k', 'begins', kill)
@@ -140,7 +140,7 @@ describe('judging a run', () => {
     expect(judge(run.build())).toMatchObject({ verdict: 'error', exitCode: 4 });
   });
 
-  test('a history that breaks off is never a pass, at any line', () => {
+  test('a truncated history never passes, wherever it ends', () => {
     const { plan, history } = goodRun().build();
     const stop = history.findIndex((event) => event.f === 'phase' && event.value === 'stop');
     fc.assert(

@@ -1,11 +1,12 @@
-/** From a run to its verdict: every property, then the one that decides, and the exit code. */
+/** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { alive } from './properties/alive.ts';
 import { answers } from './properties/answers.ts';
 import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
 import { bypassed, findBypass, withBypass } from './bypass.ts';
-import { causeByLaw, withLaw } from './broken-law.ts';
-import { causeOf, type Cause } from './diagnosis/cause.ts';
+import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
+import type { formatCause } from './violation-formats.ts';
+import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
 import { coverage, coverageCounts, skippedNeeds, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
@@ -21,58 +22,66 @@ import { statusPromises } from './properties/status/status-promises.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
-/** 0 pass, 1 violation, 2 did not recover, 3 undecided, 4 the lab or its environment failed. */
+/**
+ * 0 passed, 1 safety violation, 2 liveness failure, 3 inconclusive, 4 failure of the lab or its environment.
+ */
 export type ExitCode = 0 | 1 | 2 | 3 | 4;
 
 export interface Judgement {
-  /** The run as it was judged, for the reports. */
+  /** The facts that were checked, for use in reports. */
   readonly facts: Facts;
   readonly verdict: OverallVerdict;
   readonly exitCode: ExitCode;
-  /** In the order in which a reader wants them. */
+  /** In the order in which reports show them. */
   readonly properties: readonly PropertyResult[];
-  /** Properties for which the run gave no occasion, and why. */
+  /** The skipped properties, with the reasons. */
   readonly notJudged: readonly UnjudgedProperty[];
   /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
   readonly skipped: readonly SkippedCheck[];
   readonly coverage: readonly CoverageCount[];
   /** The proof that the nodes communicated without the lab's links, if there is one. */
   readonly bypass?: Evidence;
-  /** Why, as far as that can be said. Also of a run that passed: then a rule was broken, and no harm was seen. */
-  readonly cause: Cause | undefined;
+  /**
+   * The likely root cause, if known. A run that passed may have one too: a rule was violated without a
+   * visible effect.
+   */
+  readonly cause: ReturnType<typeof formatCause> | undefined;
 }
 
-/** The properties by name, each with its promise in a line for new readers. */
-const properties: Readonly<Record<string, readonly [property: Property, promise: string]>> = {
-  linearizable: [linearizable, 'The cluster behaves like one register a key: no answer contradicts another.'],
-  quorum: [
-    quorum,
-    'A write is acknowledged, and a change granted, only where a majority can have heard of it.',
+/** The properties by name, each with a one-line description for reports. */
+const properties: Readonly<Record<string, readonly [property: Property, description: string]>> = {
+  linearizable: [
+    linearizable,
+    'The cluster behaves like a single register for each key: no response contradicts another.',
   ],
+  quorum: [quorum, 'A write or a membership change succeeds only if a majority can have received it.'],
   messages: [
     messages,
-    'No message between the nodes breaks a rule of Raft: one vote a term, and majorities that elect and commit.',
+    'No message between the nodes violates a Raft rule, such as one vote per term, or a majority for elections and commits.',
   ],
-  alive: [alive, 'A node runs until it is told to stop, and comes up when it is started.'],
-  answers: [answers, 'Every answer has the shape that the contract words.'],
+  alive: [alive, 'A node starts successfully, and keeps running until it is stopped.'],
+  answers: [answers, 'Every response has the format that the node contract specifies.'],
   'status-promises': [
     statusPromises,
-    'One leader a term, nothing goes back, equal hashes at equal indices, everything committed is applied.',
+    'Node statuses show one leader per term, no decreasing term or index, equal hashes at equal indexes, and every committed entry applied.',
   ],
-  recovers: [recovers, 'Soon after the last heal there is a leader, and a write is accepted.'],
+  recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],
   available: [
     available,
-    'A majority that is connected and undisturbed serves, after the time an election may take.',
+    'A connected majority without active faults serves requests, once it has had time for an election.',
   ],
   membership: [
     membership,
-    'A change is granted or refused cleanly, new voters serve, and nodes outside disturb no member.',
+    'A membership change succeeds or fails cleanly, new voters catch up, and non-members do not disrupt the cluster.',
   ],
-  'every-voter-counts': [everyVoterCounts, 'Each voter can be missing: all keys are read through the rest.'],
-  compaction: [compaction, 'The log stays bounded.'],
-  budget: [budget, 'No node sends its peers again and again what they already have.'],
-  coverage: [coverage, 'The faults and changes that the plan promises were seen.'],
-  lab: [labFailure, 'The lab itself did what it was told to do.'],
+  'every-voter-counts': [
+    everyVoterCounts,
+    'The cluster tolerates the loss of any one voter: every key can be read from the remaining ones.',
+  ],
+  compaction: [compaction, 'The size of the log stays bounded.'],
+  budget: [budget, 'No node keeps resending data that its peers already have.'],
+  coverage: [coverage, 'The faults and membership changes that the plan requires did occur.'],
+  lab: [labFailure, 'The lab itself carried out the plan without an error.'],
 };
 
 export const propertyNames: readonly string[] = Object.keys(properties);
@@ -81,14 +90,14 @@ export function promiseOf(name: string): string {
   return properties[name]?.[1] ?? '';
 }
 
-/** Pure: the same run gets the same judgement. */
+/** Checks a run. This is a pure function: the same run always gets the same judgement. */
 export function judge(run: Run): Judgement {
   const facts = factsOf(run);
   const { brokenLaw, history } = run;
-  const answers = Object.values(properties).map(([property]) => property(facts));
+  const checked = Object.values(properties).map(([property]) => property(facts));
   const bypass = findBypass(facts);
-  const linked = bypass === undefined ? answers : withBypass(bypass, answers);
-  const results = brokenLaw === undefined ? linked : withLaw(brokenLaw, linked, history);
+  const linked = bypass === undefined ? checked : withBypass(bypass, checked);
+  const results = brokenLaw === undefined ? linked : withSimViolation(brokenLaw, linked, history);
   const counts = coverageCounts(facts);
   const judged = results.filter((result) => 'verdict' in result);
   const notJudged = results.filter((result) => 'notJudged' in result);
@@ -107,13 +116,13 @@ export function judge(run: Run): Judgement {
         ? counts
         : counts.map((count) => ({ ...count, notJudged: bypassed.reason, remedy: bypassed.remedy })),
     ...(bypass && { bypass }),
-    cause: (brokenLaw && causeByLaw(brokenLaw)) ?? causeOf(facts, judged),
+    cause: (brokenLaw && causeOfSimViolation(brokenLaw)) ?? causeOf(facts, judged),
   };
 }
 
 /**
- * The first of these decides: a violation, which nothing can excuse; the lab's own failure, which may have
- * cost liveness; a failure of liveness; a doubt.
+ * Returns the most severe result. The order is: a safety violation, which nothing excuses; a failure of the
+ * lab, which may have caused a liveness failure; a liveness failure; an inconclusive result.
  */
 export function overall(
   results: readonly Pick<PropertyResult, 'verdict' | 'concern'>[],

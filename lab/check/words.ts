@@ -1,9 +1,9 @@
-/** How evidence says times, lists and counts. */
+/** Formats times, lists and counts for the text of evidence. */
 
 const nsPerSecond = 1_000_000_000;
 export const nsPerMs = 1_000_000;
 
-/** `12.3 s` since the run began, or a duration, with three digits or so. */
+/** Formats a time since the start of the run, or a duration, with about three digits: `12.3 s`. */
 export function seconds(ns: number): string {
   const value = ns / nsPerSecond;
   if (Number.isInteger(value)) return `${value} s`;

@@ -1,6 +1,6 @@
 /** Drives a simulated cluster step by step, looks at it, and changes its rules. */
 import { expect, test } from '@jest/globals';
-import type { Law } from '../check/invariants/law.ts';
+import type { InvariantName } from '../check/invariants/violation.ts';
 import { nsPerMs } from './world/virtual-time.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 import { drawSimRun } from './sim-plan.ts';
@@ -37,7 +37,7 @@ test(
 
 test('a rule is switched off in the middle of a run: its law is broken, and the nodes go on', async () => {
   const { plan, conditions } = drawSimRun(options);
-  const broken: { readonly law: Law; readonly atNs: number }[] = [];
+  const broken: { readonly law: InvariantName; readonly atNs: number }[] = [];
   await using cluster = new SimCluster({ ...plan, conditions, keepGoing: true });
   cluster.onEvent((event, atNs) => {
     if (event.kind === 'law-broken') broken.push({ law: event.law, atNs });

@@ -1,4 +1,4 @@
-/** Translates the messages of simulated nodes into the calls of `docs/rpc.md`. */
+/** Captures the messages of simulated nodes, translated into the RPCs of `docs/rpc.md`. */
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
@@ -8,46 +8,47 @@ import { compactResponse, shortCall, type MessageLine } from '../formats/history
 import { isCall, type Call } from '../formats/history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
-interface UnderWay {
+interface InFlight {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly lines: readonly RpcLine[];
 }
 
 /**
- * A real node numbers heartbeats by the requests that it gets. A simulated one gets the leader's message
- * itself, and answers with the leader's number. An append without entries has no number, although it is a
- * heartbeat on the wire.
+ * Maps the leader's heartbeat round to the one that the receiver's codec assigned. A real node numbers
+ * heartbeats as their requests arrive, but a simulated node receives the leader's message directly and
+ * responds with the leader's round. An append without entries is a heartbeat in the RPC protocol too, but its
+ * `round` is null.
  */
 interface Heartbeat {
   readonly round: number | null;
-  readonly heard: number;
+  readonly codecRound: number;
 }
 
-const nothing: UnderWay = { from: '', to: '', lines: [] };
+const nothing: InFlight = { from: '', to: '', lines: [] };
 
 export class Overheard {
   readonly passed: MessageLine[] = [];
   /** The codec of each node for each of its peers. */
   readonly #codecs = new Map<string, RpcCodec>();
   readonly #pairs = new Map<string, number>();
-  /** By receiver and sender, the heartbeats that may still be answered. */
+  /** The heartbeats that may still get a response, by receiver and sender. */
   readonly #heartbeats = new Map<string, Heartbeat[]>();
   /** The latest request with entries, by sender and receiver. */
   readonly #appends = new Map<string, { readonly id: number; readonly term: number }>();
-  /** The lines of messages that are on their way. */
-  readonly #underWay = new Map<number, UnderWay>();
+  /** The RPC lines of the messages in flight, by message ID. */
+  readonly #inFlight = new Map<number, InFlight>();
 
   see(event: WorldEvent, time: number): void {
     if (event.kind === 'sent') {
       const { id, from, to, message } = event;
       const lines = this.#linesOf(from, to, message);
       for (const line of lines) if ('type' in line) this.#record(from, to, line, time);
-      this.#underWay.set(id, { from, to, lines });
+      this.#inFlight.set(id, { from, to, lines });
     } else if (event.kind === 'arrived' || event.kind === 'lost') {
-      const { from, to, lines } = this.#underWay.get(event.id) ?? nothing;
-      this.#underWay.delete(event.id);
-      // An answer counts from its arrival on, and nobody can rest on it before.
+      const { from, to, lines } = this.#inFlight.get(event.id) ?? nothing;
+      this.#inFlight.delete(event.id);
+      // A response is recorded when it arrives, because no node can act on it earlier.
       for (const line of lines) if ('re' in line) this.#record(from, to, line, time);
       if (event.kind === 'arrived') for (const line of lines) this.#arrive(from, to, line, event.message);
     } else if (event.kind === 'state' && event.state === 'down') {
@@ -74,12 +75,15 @@ export class Overheard {
     const pair = `${to} ${from}`;
     const heartbeats = this.#heartbeats.get(pair) ?? [];
     this.#heartbeats.set(pair, heartbeats);
-    for (const heard of this.#decode(from, to, line))
-      if (heard.kind === 'heartbeat')
-        heartbeats.push({ round: message.kind === 'heartbeat' ? message.round : null, heard: heard.round });
+    for (const decoded of this.#decode(from, to, line))
+      if (decoded.kind === 'heartbeat')
+        heartbeats.push({
+          round: message.kind === 'heartbeat' ? message.round : null,
+          codecRound: decoded.round,
+        });
   }
 
-  /** A real node ends the connection if it is sent a line that cannot be right. */
+  /** Drops a malformed line. A real node would close the connection. */
   #decode(from: NodeId, to: NodeId, line: RpcLine): readonly Message[] {
     try {
       return this.#codecOf(to, from).incoming(line);
@@ -90,36 +94,40 @@ export class Overheard {
   }
 
   #linesOf(from: NodeId, to: NodeId, message: Message): readonly RpcLine[] {
-    const lines = this.#linesOnWire(from, to, message);
+    const lines = this.#encode(from, to, message);
     for (const line of lines)
       if ('type' in line && message.kind === 'append')
         this.#appends.set(`${from} ${to}`, { id: line.id, term: message.term });
     if (!('matched' in message) || lines.some((line) => 're' in line && line.success !== false)) return lines;
-    // A simulated leader also hears how much a follower has that lacks a part of a request. A real one hears of
-    // it when the follower has the whole.
+    // A simulated follower also acknowledges part of a request, whereas a real one responds only when it has
+    // all the entries. Such a partial acknowledgement is recorded as a response to the latest AppendEntries
+    // request.
     const append = this.#appends.get(`${to} ${from}`);
     const { term, matched: matchIndex } = message;
     return append?.term === term ? [...lines, { re: append.id, term, success: true, matchIndex }] : lines;
   }
 
-  #linesOnWire(from: NodeId, to: NodeId, message: Message): readonly RpcLine[] {
+  #encode(from: NodeId, to: NodeId, message: Message): readonly RpcLine[] {
     const codec = this.#codecOf(from, to);
     if (message.kind !== 'heartbeat-ack') return codec.outgoing(message);
     const heartbeats = this.#heartbeats.get(`${from} ${to}`) ?? [];
-    const place = heartbeats.findIndex(({ round }) => round === message.round);
-    // Earlier ones will have no answer any more, so the codec need not remember them.
-    const answers = heartbeats
-      .splice(0, place + 1)
-      .map(({ heard }) => codec.outgoing({ ...message, round: heard }));
-    return answers.at(-1) ?? [];
+    const position = heartbeats.findIndex(({ round }) => round === message.round);
+    // Earlier heartbeats will never get a response, so they are flushed from the codec too.
+    const responses = heartbeats
+      .splice(0, position + 1)
+      .map(({ codecRound }) => codec.outgoing({ ...message, round: codecRound }));
+    return responses.at(-1) ?? [];
   }
 
-  /** One for the whole run: each node counts the calls to each peer for itself. */
+  /**
+   * Returns a request ID that is unique in the run. The codecs number the requests for each pair of nodes
+   * separately.
+   */
   #idOf(from: NodeId, to: NodeId, id: number): number {
     const pair = `${from} ${to}`;
-    const place = this.#pairs.get(pair) ?? this.#pairs.size;
-    this.#pairs.set(pair, place);
-    return place * 2 ** 32 + id;
+    const position = this.#pairs.get(pair) ?? this.#pairs.size;
+    this.#pairs.set(pair, position);
+    return position * 2 ** 32 + id;
   }
 
   #codecOf(self: NodeId, peer: NodeId): RpcCodec {

@@ -1,4 +1,4 @@
-/** Hints for a failure whose nodes tell nothing but their status. */
+/** Tests the diagnosis of failures in runs without traces. */
 import { expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
@@ -14,7 +14,7 @@ const applied = (index: number, hash: string, snapshotIndex = 0) => ({
   ...{ appliedIndex: index, commitIndex: index, lastLogIndex: index, appliedHash: hash, snapshotIndex },
 });
 
-test('different hashes mean different logs, unless a state goes back to a snapshot', () => {
+test('different hashes suggest different logs, unless a node restored a snapshot', () => {
   const run = () => new RunBuilder().allUp(1).phase(2, 'faults').status(100, 'n1', applied(5, 'a'));
   expect(ruleNamed(run().status(200, 'n2', applied(5, 'b')))).toBe('committed-never-changes');
   expect(ruleNamed(run().status(200, 'n2', applied(5, 'b', 3)))).toBe('equal-applied-hash');
@@ -22,7 +22,7 @@ test('different hashes mean different logs, unless a state goes back to a snapsh
   expect(ruleNamed(run().status(200, 'n2', applied(5, 'a', 5)))).toBeUndefined();
 });
 
-test('hashes differ because a log was forgotten, if most nodes come back without what they had applied', () => {
+test('different hashes suggest a lost log if most nodes restart without entries that they had applied', () => {
   const restarted = (...behind: string[]) => {
     const run = new RunBuilder().allUp(1).phase(2, 'faults');
     const nodes = ['n1', 'n2', 'n3'] as const;
@@ -35,11 +35,11 @@ test('hashes differ because a log was forgotten, if most nodes come back without
     return run.status(500, 'n1', applied(5, 'b', 3), { life: 2 });
   };
   expect(ruleNamed(restarted('n1', 'n2'))).toBe('log-remembered');
-  // A power cut may take one node's last entry, which the others have on disk.
+  // A power cut may cost one node its last entry, as long as the other nodes have that entry on disk.
   expect(ruleNamed(restarted('n1'))).toBe('equal-applied-hash');
 });
 
-/** n1 leads, and n2 answers a read that misses the newest write. */
+/** n1 is the leader, and n2 serves a read that misses the latest write. */
 function oldRead(after: Partial<Status>): RunBuilder {
   const leads = { role: 'leader', leader: 'n1' } as const;
   return new RunBuilder()
@@ -55,16 +55,16 @@ function oldRead(after: Partial<Status>): RunBuilder {
     .status(90, 'n2', { leader: 'n2', ...after });
 }
 
-test('a read came too early if its node had not applied the missed write', () => {
+test('blames a premature read if the node had not applied the missed write', () => {
   expect(ruleNamed(oldRead(applied(1, 'a')))).toBe('reads-wait-for-applying');
 });
 
-test('a read that misses a write which its node had applied is the fault of the snapshot', () => {
+test('blames the snapshot if the node had applied the missed write', () => {
   expect(ruleNamed(oldRead({ ...applied(2, 'b', 2), snapshotsInstalled: 1 }))).toBe('snapshots-are-whole');
   expect(ruleNamed(oldRead(applied(2, 'b')))).toBeUndefined();
 });
 
-test('an operation that took effect against its answer was refused wrongly, or done twice', () => {
+test('blames the rejection if a rejected write takes effect, but not if its outcome was unknown', () => {
   const run = (outcome: 'fail' | 'info') =>
     new RunBuilder()
       .allUp(1)
@@ -75,7 +75,7 @@ test('an operation that took effect against its answer was refused wrongly, or d
   expect(ruleNamed(run('info'))).toBeUndefined();
 });
 
-test('of the rules that messages show broken, the first one is the cause', () => {
+test('the first violation in the captured messages is the cause', () => {
   const append = { term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
   const call = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
   const messages: readonly MessageLine[] = [

@@ -1,9 +1,12 @@
-/** Names the rule behind different hashes: a log was forgotten, logs differ, or a node went back to a wrong snapshot. */
+/** Names the rule that explains different state hashes: a lost log, diverging logs, or a faulty snapshot. */
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import type { RaftRuleName } from '../invariants/catalogue.ts';
 
-/** The end of the snapshot that the state of a node goes back to: one that it found, or one that it was sent. */
+/**
+ * Returns the index of the snapshot that the node's state is based on, whether it was recovered at startup or
+ * installed.
+ */
 export function restoredUpTo({ pollsByNode }: Facts, { node, life, status }: Poll): number {
   const { snapshotsInstalled } = status;
   const first = pollsByNode
@@ -12,7 +15,7 @@ export function restoredUpTo({ pollsByNode }: Facts, { node, life, status }: Pol
   return first?.status.snapshotIndex ?? 0;
 }
 
-/** Whether most nodes that had applied an entry were without it when they were started again. */
+/** Returns whether most nodes that had applied the entry at `index` no longer had it after a restart. */
 function isForgotten({ pollsByNode }: Facts, index = Infinity): boolean {
   const kept = [...pollsByNode.values()].flatMap((polls) => {
     const applied = polls.findIndex(({ status }) => (status.appliedIndex ?? 0) >= index);
@@ -22,7 +25,7 @@ function isForgotten({ pollsByNode }: Facts, index = Infinity): boolean {
   return kept.filter((isKept) => !isKept).length > kept.length / 2;
 }
 
-/** @param pair the first two answers that differ */
+/** @param pair the first two statuses with different hashes at the same applied index */
 export function ruleOfDifferentHashes(facts: Facts, pair: readonly [Poll, Poll]): RaftRuleName {
   if (isForgotten(facts, pair[0].status.appliedIndex)) return 'log-remembered';
   const restored = pair.filter((poll) => restoredUpTo(facts, poll) > 0);
@@ -34,7 +37,7 @@ export function ruleOfDifferentHashes(facts: Facts, pair: readonly [Poll, Poll])
         other.status.appliedIndex === status.appliedIndex &&
         other.status.appliedHash === status.appliedHash,
     );
-  // Nothing was applied since.
+  // The node has applied nothing since it restored the snapshot.
   const isSnapshotItself = ({ status }: Poll): boolean => status.appliedIndex === status.snapshotIndex;
   return restored.some((poll) => isSnapshotItself(poll) && isAlone(poll))
     ? 'snapshots-are-whole'

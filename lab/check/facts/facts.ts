@@ -9,7 +9,7 @@ import type { NodeLogs } from '../../formats/history/own-lines.ts';
 import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import type { BrokenLaw } from '../invariants/law.ts';
+import type { InvariantName } from '../invariants/violation.ts';
 import { calmTimes, settledTimes, type SettledTime } from './calm.ts';
 import { committedChanges, goalsOf, type CommittedChange, type Goal, type Try } from './changes.ts';
 import { lifeSpans, pollsOf, type Uptime, type Poll } from './polls.ts';
@@ -31,8 +31,10 @@ export interface Run {
   readonly rest?: Rest | undefined;
   /** Records of the run that are there and cannot be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
-  /** The law that the simulator saw broken first. */
-  readonly brokenLaw?: BrokenLaw | undefined;
+  /** The first violation that the simulator observed. `message` is a complete sentence. */
+  readonly brokenLaw?:
+    | { readonly law: InvariantName; readonly node: NodeId; readonly message: string; readonly atNs: number }
+    | undefined;
 }
 
 export interface Facts extends Run, Delays, RunSetup {

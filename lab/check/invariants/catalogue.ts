@@ -1,13 +1,13 @@
 /**
- * The rules of Raft with their sources, in words for programmers of a node. "Raft" is the extended paper,
- * "thesis" Ongaro's; rules that neither has come from his mailing list, from the library etcd/raft, or from
- * this project's own pages. Causes stand before their consequences.
+ * The Raft rules, worded for the authors of nodes. As a source, "Raft" is the extended paper and "thesis" is Ongaro's
+ * dissertation. The remaining rules come from the raft-dev mailing list, from etcd/raft, or from the docs of this project.
+ * The order matters: the diagnosis assumes that causes come before their consequences.
  */
 interface RaftRule {
-  /** The rule as an instruction, in one sentence. */
+  /** The rule in one sentence. */
   readonly says: string;
   readonly source: string;
-  /** Public issues where it was broken, for a rule that no question is about. See lab/conformance/report/bug-reports.ts. */
+  /** Public bug reports of its violation, for a rule that has no test case of its own. See lab/conformance/report/bug-reports.ts. */
   readonly reports?: readonly string[];
 }
 
@@ -18,146 +18,242 @@ const rule = (source: string, says: string, reports?: readonly string[]): RaftRu
 
 export const raftRules = {
   // State that survives a restart.
-  'term-remembered': rule('Raft, figure 2', 'Have your term on disk before you act in it.'),
-  'votes-remembered': rule('Raft, figure 2', 'Have your vote on disk before you give it.'),
-  'log-remembered': rule('Raft, figure 2', 'Have entries on disk before you acknowledge them.'),
+  'term-remembered': rule('Raft, figure 2', 'A node persists its current term before it acts in that term.'),
+  'votes-remembered': rule('Raft, figure 2', 'A node persists its vote before it grants that vote.'),
+  'log-remembered': rule('Raft, figure 2', 'A node persists log entries before it acknowledges them.'),
   'snapshot-remembered': rule(
     'Raft §7',
-    'Have a snapshot on disk before you delete the entries that it stands for.',
+    'A node persists a snapshot before it discards the log entries that the snapshot covers.',
   ),
-  'durable-before-said': rule('Raft, figure 2', 'Promise nothing that is not on your disk yet.'),
+  'durable-before-said': rule(
+    'Raft, figure 2',
+    'A node updates its persistent state on disk before it sends a message that depends on that state.',
+  ),
   // Elections.
-  'terms-grow': rule('Raft §5.1', 'Never go back to an earlier term.'),
-  'earlier-terms-ignored': rule('Raft §5.1', 'Ignore what a message of an earlier term asks for.'),
-  'one-vote-a-term': rule('Raft §5.2', 'Give one vote a term.'),
+  'terms-grow': rule('Raft §5.1', 'A node’s current term never decreases.'),
+  'earlier-terms-ignored': rule(
+    'Raft §5.1',
+    'A node never acts on a message from a term earlier than its current term.',
+  ),
+  'one-vote-a-term': rule('Raft §5.2', 'A node votes for at most one candidate in each term.'),
   'vote-repeated': rule(
     'Raft, figure 2',
-    'Give a candidate its vote again if it asks again in the same term.',
+    'A node grants its vote again if the candidate that it voted for repeats the request in the same term.',
   ),
   'votes-for-newer-logs': rule(
     'Raft §5.4.1',
-    'Vote for a log that is at least as up to date as your own, and for no other.',
+    'A node that is free to vote grants its vote if, and only if, the candidate’s log is at least as up to date as its own.',
   ),
-  'votes-answered': rule('thesis §4.1', 'Answer whoever asks for your vote, voter or not.'),
-  'leader-defended': rule('Raft §6', 'Ignore elections while you hear your leader.'),
-  'removed-ignored': rule('thesis §4.2.3', 'Ignore elections that removed nodes call.'),
-  'voters-campaign': rule('Raft §5.2', 'Call an election when you have heard no leader for a time-out.'),
-  'time-outs-drawn': rule('Raft §5.2', 'Draw a new time-out for each election.'),
+  'votes-answered': rule(
+    'thesis §4.1',
+    'A node responds to RequestVote even if the candidate is not a voter in the node’s configuration.',
+  ),
+  'leader-defended': rule(
+    'Raft §6',
+    'A node ignores RequestVote while it is in contact with a current leader.',
+  ),
+  'removed-ignored': rule(
+    'thesis §4.2.3',
+    'A node ignores RequestVote from a node that was removed from the cluster.',
+  ),
+  'voters-campaign': rule(
+    'Raft §5.2',
+    'A voter starts an election when it has had no contact with a leader for an election timeout.',
+  ),
+  'time-outs-drawn': rule('Raft §5.2', 'A node chooses a new randomized election timeout for each election.'),
   'no-campaign-while-installing': rule(
     'etcd/raft, promotable',
-    'Call no election while a snapshot replaces your log.',
+    'A node starts no election while it is installing a snapshot.',
   ),
-  'candidates-follow': rule('Raft §5.2', 'Follow the leader of your term, also as a candidate.'),
-  'tells-its-log': rule('Raft §5.4.1', 'Tell in a request for votes how your log ends.'),
-  'elected-by-quorum': rule('Raft §5.2', 'Lead with the votes of a majority, given to you in this term.'),
-  'one-leader-a-term': rule('Raft §5.2', 'There is one leader a term.'),
-  'steps-down': rule('Raft §5.1', 'Lead no more when you hear of a higher term.'),
-  'learns-from-votes': rule('etcd#12359', 'Take from a vote what is committed.'),
-  'leader-has-quorum': rule('thesis §6.2', 'Lead on only while a majority answers you.'),
+  'candidates-follow': rule(
+    'Raft §5.2',
+    'A candidate becomes a follower when it receives AppendEntries from the leader of its term.',
+  ),
+  'tells-its-log': rule(
+    'Raft §5.4.1',
+    'A candidate sends the index and term of its last log entry in RequestVote.',
+  ),
+  'elected-by-quorum': rule(
+    'Raft §5.2',
+    'A candidate becomes leader only with votes from a majority in its current term.',
+  ),
+  'one-leader-a-term': rule('Raft §5.2', 'At most one leader is elected in each term.'),
+  'steps-down': rule('Raft §5.1', 'A leader steps down when it sees a higher term.'),
+  'learns-from-votes': rule(
+    'etcd#12359',
+    'A node advances its commit index when a vote message shows that an entry in its log is committed.',
+  ),
+  'leader-has-quorum': rule('thesis §6.2', 'A leader steps down when a majority no longer responds to it.'),
   // Replication.
-  'retries-calls': rule('Raft §5.1', 'Repeat a call that nobody has answered.'),
-  'entries-keep-term': rule('Raft §5.4.2', 'Send an entry with the term in which it was made.'),
-  'takes-entries': rule('Raft §5.3', 'Append and acknowledge what the leader of your term sends you.'),
+  'retries-calls': rule('Raft §5.1', 'A node retries an RPC that gets no response.'),
+  'entries-keep-term': rule(
+    'Raft §5.4.2',
+    'A log entry keeps the term in which it was created, whichever leader sends it.',
+  ),
+  'takes-entries': rule(
+    'Raft §5.3',
+    'A follower appends and acknowledges the entries that the leader of its term sends.',
+  ),
   'agrees-before-appending': rule(
     'Raft §5.3',
-    'Append only what follows on an entry that you have, with the term that the leader names.',
+    'A follower appends entries only if its log has an entry at prevLogIndex whose term is prevLogTerm.',
   ),
-  'leader-appends-only': rule('Raft §5.3', 'A leader deletes nothing from its own log.'),
-  'truncates-conflicts-only': rule('Raft §5.3', 'Delete entries only where yours differ from the leader’s.'),
-  'log-matching': rule('Raft §5.3', 'One place and one term name one entry, and one log before it.'),
+  'leader-appends-only': rule('Raft §5.3', 'A leader never overwrites or deletes entries in its own log.'),
+  'truncates-conflicts-only': rule(
+    'Raft §5.3',
+    'A follower deletes entries only from the first one that conflicts with the leader’s log.',
+  ),
+  'log-matching': rule(
+    'Raft §5.3',
+    'If two logs have an entry with the same index and term, they are identical up to that index.',
+  ),
   'acknowledges-the-leaders': rule(
     'Raft §5.3',
-    'Acknowledge what you have of this leader’s log, and nothing else that yours may hold.',
+    'A follower acknowledges only entries that are known to match the current leader’s log.',
   ),
   'goes-back-to-agreement': rule(
     'Raft §5.3',
-    'Send a follower that refuses entries earlier ones, until its log agrees with yours.',
+    'When a follower rejects AppendEntries, the leader retries with earlier entries until the two logs match.',
   ),
   'commits-own-term': rule(
     'Raft §5.4.2',
-    'Count copies only of entries of your own term; earlier ones are committed with them.',
+    'A leader never commits an entry from an earlier term by counting replicas.',
   ),
-  'committed-on-quorum': rule('Raft §5.3', 'Commit what a majority has acknowledged in your term.'),
-  'answered-when-committed': rule('Raft §5.3', 'Answer a write when it is committed, not before.'),
-  'commits-what-quorum-holds': rule('Raft §5.3', 'Commit an entry as soon as a majority has it.'),
+  'committed-on-quorum': rule(
+    'Raft §5.3',
+    'A leader commits an entry only after a majority has acknowledged it in the leader’s term.',
+  ),
+  'answered-when-committed': rule(
+    'Raft §5.3',
+    'A node reports a write as successful only after its entry is committed.',
+  ),
+  'commits-what-quorum-holds': rule(
+    'Raft §5.3',
+    'A leader commits an entry of its own term as soon as a majority has it.',
+  ),
   'commit-as-acknowledged': rule(
     'etcd/raft, sendHeartbeat',
-    'Tell a follower that entries are committed only as far as it has them.',
+    'The commit index in a heartbeat never exceeds the last entry that the follower has acknowledged.',
   ),
-  'tells-commits': rule('Raft §5.3', 'Tell your followers what is committed.'),
-  'dials-again': rule('contract, peers', 'Dial a peer again whose connection broke.'),
-  'follower-commit': rule('Raft, figure 2', 'Commit as a follower only what you have from this leader.'),
-  'leader-completeness': rule('Raft §5.4', 'Whatever is committed is in the log of every later leader.'),
+  'tells-commits': rule('Raft §5.3', 'A leader sends its commit index to its followers.'),
+  'dials-again': rule('contract, peers', 'A node reconnects to a peer after their connection breaks.'),
+  'follower-commit': rule(
+    'Raft, figure 2',
+    'A follower commits only entries that the leader has committed and that are known to match the leader’s log.',
+  ),
+  'leader-completeness': rule(
+    'Raft §5.4',
+    'A committed entry is in the log of the leader of every later term.',
+  ),
   'committed-never-changes': rule(
     'Raft §5.4',
-    'An entry that is committed stays, and is the same everywhere.',
+    'A committed entry is never deleted or replaced, and is the same on every node.',
   ),
   // The state machine and its clients.
-  'applied-in-order': rule('Raft, figure 2', 'Apply committed entries in order, each of them once.'),
-  'equal-applied-hash': rule('Raft §5.4.3', 'Nodes that applied the same entries have the same state.'),
+  'applied-in-order': rule(
+    'Raft, figure 2',
+    'A node applies committed entries in log order, each exactly once.',
+  ),
+  'equal-applied-hash': rule('Raft §5.4.3', 'Nodes that have applied the same entries have the same state.'),
   'retries-once': rule(
     'thesis §6.3',
-    'Remember what you answered: a command that is sent again takes effect once.',
+    'A command that a client retries takes effect only once, and gets the same response as the first time.',
   ),
-  'no-means-never': rule('docs/contract.md', 'Say no only to a write that is in no log.'),
+  'no-means-never': rule(
+    'docs/contract.md',
+    'A node reports a write as failed only if that write can never be committed.',
+  ),
   'clients-answered': rule(
     'docs/contract.md',
-    'Answer a client when you know what became of its request, also if you lead no more.',
+    'A node responds to a client once it knows the outcome of the request, even if it is no longer the leader.',
     ['allengeorge/libraft#5, 2013', 'etcd-io/etcd#5214, 2016', 'camunda/camunda#42720, 2025'],
   ),
-  'leader-serves': rule('Raft §8', 'A leader takes commands.'),
+  'leader-serves': rule('Raft §8', 'A leader accepts commands from clients.'),
   'reads-need-round': rule(
     'thesis §6.4',
-    'Before you answer a read, hear from a majority that you still lead.',
+    'Before it serves a read, a leader confirms with a majority that it is still the leader.',
   ),
-  'reads-need-own-term': rule('thesis §6.4', 'Answer no read before an entry of your own term is committed.'),
+  'reads-need-own-term': rule(
+    'thesis §6.4',
+    'A leader serves no read until it has committed an entry of its own term.',
+  ),
   'reads-wait-for-applying': rule(
     'thesis §6.4',
-    'Answer a read when you have applied what was committed when it was asked.',
+    'A node serves a read only after it has applied every entry that was committed when the read arrived.',
   ),
   // Snapshots.
   'snapshots-are-whole': rule(
     'Raft §7',
-    'Put into a snapshot all that its entries did, and install all of it: values, answers to clients, and the configuration.',
+    'A snapshot contains, and installing it restores, the complete state: the values, the responses to clients and the configuration.',
   ),
   'snapshot-sent': rule(
     'Raft §7',
-    'Send a snapshot to a follower that lacks entries which you have discarded.',
+    'A leader sends a snapshot to a follower that needs entries which the leader has discarded.',
   ),
-  'installs-news': rule('Raft §7', 'Install a snapshot only where it is ahead of what you have.'),
-  'installs-own': rule('etcd/raft, restore', 'Install only a snapshot whose configuration has you.'),
-  // Changes of the configuration and of the leader.
-  'waits-to-be-added': rule('contract, start', 'Wait until you are added if you begin without voters.'),
-  'latest-configuration': rule('Raft §6', 'Go by the latest configuration in your log, committed or not.'),
+  'installs-news': rule(
+    'Raft §7',
+    'A follower installs a snapshot only if the snapshot is ahead of its own log and state.',
+  ),
+  'installs-own': rule(
+    'etcd/raft, restore',
+    'A node installs a snapshot only if the configuration in the snapshot includes that node.',
+  ),
+  // Membership changes and leadership transfer.
+  'waits-to-be-added': rule(
+    'contract, start',
+    'A node that starts without voters waits until a leader adds it to the cluster.',
+  ),
+  'latest-configuration': rule(
+    'Raft §6',
+    'A node uses the latest configuration in its log, whether or not that entry is committed.',
+  ),
   'changes-need-own-term': rule(
     'Ongaro, raft-dev 2015',
-    'Change the configuration only after an entry of your own term is committed.',
+    'A leader changes the configuration only after it has committed an entry of its own term.',
   ),
-  'one-change-at-a-time': rule('thesis §4.1', 'Begin a change when the one before it is committed.'),
-  'promotes-caught-up': rule('thesis §4.2.1', 'Let a new voter catch up before it votes.'),
+  'one-change-at-a-time': rule(
+    'thesis §4.1',
+    'A leader starts a configuration change only after the previous one is committed.',
+  ),
+  'promotes-caught-up': rule(
+    'thesis §4.2.1',
+    'A new node catches up with the leader’s log before it becomes a voter.',
+  ),
   'quorums-intersect': rule(
     'Raft §6',
-    'Change one voter at a time, or several by way of a joint configuration.',
+    'A configuration change either adds or removes a single voter, or goes through a joint configuration.',
   ),
-  'joint-ends': rule('Raft §6', 'Leave a joint configuration as soon as it is committed.'),
-  'removed-leader-leaves': rule('Raft §6', 'A leader that was removed leads no more.'),
-  'farewell-said': rule('docs/raft.md', 'Tell a removed node of its removal.'),
+  'joint-ends': rule(
+    'Raft §6',
+    'A leader leaves a joint configuration as soon as that configuration is committed.',
+  ),
+  'removed-leader-leaves': rule(
+    'Raft §6',
+    'A leader steps down once the configuration that removes it is committed.',
+  ),
+  'farewell-said': rule('docs/raft.md', 'A leader notifies a removed node of its removal.'),
   'done-when-said': rule(
     'docs/contract.md',
-    'Tell an operator that something is done when it is, and not before.',
+    'A node reports a membership change or leadership transfer as successful only after it has taken effect.',
     ['RedisLabs/redisraft#265, 2022', 'nats-io/nats-server#7561, 2025'],
   ),
-  'transfer-starts-election': rule('thesis §3.10', 'Call an election at once when you are told to lead.'),
-  'transfer-to-voter': rule('thesis §3.10', 'Hand over only to a voter.'),
-  'transfer-to-whole-log': rule('thesis §3.10', 'Hand over only to a node that has your whole log.'),
+  'transfer-starts-election': rule(
+    'thesis §3.10',
+    'A node starts an election immediately when it receives TimeoutNow.',
+  ),
+  'transfer-to-voter': rule('thesis §3.10', 'A leader transfers its leadership only to a voter.'),
+  'transfer-to-whole-log': rule(
+    'thesis §3.10',
+    'A leader transfers its leadership only to a node that has its entire log.',
+  ),
 } as const satisfies Readonly<Record<string, RaftRule>>;
 
 export type RaftRuleName = keyof typeof raftRules;
 
-/** In the order of cause and consequence. */
+/** Causes come before their consequences. */
 export const raftRuleNames = Object.keys(raftRules) as readonly RaftRuleName[];
 
-/** The rule with its source, as a sentence. */
+/** Returns the rule as a sentence that ends with its source. */
 export function describeRule(name: RaftRuleName): string {
   const { says, source } = raftRules[name];
   return `${says.slice(0, -1)} (${source}).`;

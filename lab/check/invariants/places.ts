@@ -1,38 +1,38 @@
-/** Finds the writes of clients in the log, by the value that each wrote. */
+/** Finds the writes of clients in the traced log, by the value that each one wrote. */
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
-import type { AppliedCommand, TracedCluster } from './traced-cluster.ts';
+import type { AppliedCommand, TracedCluster } from './traces/traced-cluster.ts';
 
-export interface ValuePlace extends AppliedCommand {
-  readonly index: number;
-  /** A command that was sent again may stand there twice, and take effect once. */
-  last: number;
+export interface AppliedWrite extends AppliedCommand {
+  /** The index of the last copy of the command. A retried command may be in the log twice, but takes effect once. */
+  lastIndex: number;
 }
-/** By the value that was written. */
-export type ValuePlaces = ReadonlyMap<string, ValuePlace>;
 
-export function placesOf({ applied }: TracedCluster): ValuePlaces {
-  const places = new Map<string, ValuePlace>();
-  // Nodes tell of entries in orders of their own: one may begin with a snapshot.
-  for (const [index, one] of [...applied].toSorted(([a], [b]) => a - b)) {
-    const value = lastWord(one.command);
-    const earlierPlace = places.get(value);
-    if (earlierPlace === undefined) places.set(value, { ...one, index, last: index });
-    else earlierPlace.last = index;
+/** Keyed by the written value. */
+export type AppliedWrites = ReadonlyMap<string, AppliedWrite>;
+
+export function appliedWritesIn({ applied }: TracedCluster): AppliedWrites {
+  const writes = new Map<string, AppliedWrite>();
+  // The map is not in log order, because a node's trace may start at a snapshot.
+  for (const [index, entry] of [...applied].toSorted(([a], [b]) => a - b)) {
+    const value = lastWord(entry.command);
+    const first = writes.get(value);
+    if (first === undefined) writes.set(value, { ...entry, lastIndex: index });
+    else first.lastIndex = index;
   }
-  return places;
+  return writes;
 }
 
 export function lastWord(command: string): string {
   return command.slice(command.lastIndexOf(' ') + 1);
 }
 
-export function placeOf(operation: Operation, places: ValuePlaces): ValuePlace | undefined {
+export function appliedWriteOf(operation: Operation, writes: AppliedWrites): AppliedWrite | undefined {
   const value = valueToWrite(operation);
-  const place = isPlain(value) ? places.get(value) : undefined;
-  return place?.command.split(' ').includes(operation.key) === true ? place : undefined;
+  const write = isPlain(value) ? writes.get(value) : undefined;
+  return write?.command.split(' ').includes(operation.key) === true ? write : undefined;
 }
 
-/** Whether a command can be expected to name it as a word: the empty value and the long ones are told otherwise. */
+/** Returns whether the value appears in a command as a single word. Nodes print empty and long values differently. */
 export function isPlain(value: string | null | undefined): value is string {
   return typeof value === 'string' && /^[\w-]{3,40}$/.test(value);
 }

@@ -1,14 +1,15 @@
-/** Quorums as the rules count them: written apart from any node's own, which they are to judge. */
+/** Quorum arithmetic for the invariants. It shares no code with the nodes under test. */
 import type { NodeId } from '../../formats/history/history.ts';
+import { listed } from '../words.ts';
 
-/** Those whose majority elects and commits; in a joint configuration, a majority of each half. */
+/** The voters that form quorums. A joint configuration needs a majority of both the old and the new voters. */
 export interface VoterConfig {
   readonly voters: readonly NodeId[];
-  /** The voters that are being left; empty unless the configuration is a joint one. */
+  /** The old voters of a joint configuration. Empty otherwise. */
   readonly outgoing: readonly NodeId[];
 }
 
-/** Whether every quorum of the one meets every quorum of the other: tries all sets of the few voters. */
+/** Returns whether any two quorums of the two configurations overlap. Clusters are small, so it tries all subsets. */
 export function quorumsIntersect(one: VoterConfig, other: VoterConfig): boolean {
   const voters = [...new Set([one, other].flatMap((each) => [...each.voters, ...each.outgoing]))];
   for (let chosen = 0; chosen < 2 ** voters.length; chosen += 1) {
@@ -18,7 +19,7 @@ export function quorumsIntersect(one: VoterConfig, other: VoterConfig): boolean 
   return true;
 }
 
-/** Whether the nodes for which `isIn` is true are a majority of each half. */
+/** Returns whether the nodes for which `isIn` is true form a quorum. */
 export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => boolean): boolean {
   const { voters: next, outgoing } = configuration;
   return [next, ...(outgoing.length > 0 ? [outgoing] : [])].every(
@@ -26,25 +27,22 @@ export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => bo
   );
 }
 
-/** The voters, in words. */
+/** Returns "n1, n2, n3", or "(n1, n2) and (n2, n3)" for a joint configuration. */
 export function toldOf({ voters, outgoing }: VoterConfig): string {
-  const next = voters.join(', ');
-  return outgoing.length > 0 ? `(${next}) and (${outgoing.join(', ')})` : next;
+  const incoming = voters.join(', ');
+  return outgoing.length > 0 ? `(${incoming}) and (${outgoing.join(', ')})` : incoming;
 }
 
-/** The voters for which `isIn` is true, in words. */
-export function toldQuorum(voting: VoterConfig, isIn: (voter: NodeId) => boolean): string {
-  const names = votersIn(voting, isIn);
-  return names.length === 0 ? 'none' : names.join(', ');
-}
-
-/** Undefined if `isIn` holds for a quorum of one of these; else the voters of the first, and those in it. */
-export function lackingQuorum(votings: readonly VoterConfig[], isIn: (voter: NodeId) => boolean) {
-  const [voting] = votings;
-  if (voting === undefined || votings.some((one) => isQuorum(one, isIn))) return undefined;
-  return { those: votersIn(voting, isIn), voters: toldOf(voting) };
-}
-
-function votersIn({ voters, outgoing }: VoterConfig, isIn: (voter: NodeId) => boolean): NodeId[] {
-  return [...new Set([...voters, ...outgoing])].filter(isIn);
+/**
+ * Returns undefined if the counted nodes form a quorum in any of the configurations, or if there are no configurations.
+ * Otherwise describes the voters of the first configuration, and the counted ones among them ("only n1", "no voter").
+ */
+export function missingQuorum(
+  configs: readonly VoterConfig[],
+  isCounted: (voter: NodeId) => boolean,
+): { readonly counted: string; readonly voters: string } | undefined {
+  const [first] = configs;
+  if (first === undefined || configs.some((config) => isQuorum(config, isCounted))) return undefined;
+  const counted = [...new Set([...first.voters, ...first.outgoing])].filter(isCounted);
+  return { counted: counted.length === 0 ? 'no voter' : `only ${listed(counted)}`, voters: toldOf(first) };
 }

@@ -1,14 +1,14 @@
-/** A log as far as rules look at it: the term of each entry, kept as runs of equal terms. */
+/** A log reduced to what the invariants need: the term of each entry, stored as runs of equal terms. */
 
-/** A place in a log. Index and term name an entry and everything before it (Raft §5.3). */
+/** A position in a log. An index and a term identify an entry and all entries before it (Raft §5.3). */
 export interface Position {
   readonly index: number;
   readonly term: number;
 }
 
-/** Whether a log that ends at `one` is at least as up to date as one that ends at `other` (Raft §5.4.1). */
-export function isUpToDate(one: Position, other: Position): boolean {
-  return one.term > other.term || (one.term === other.term && one.index >= other.index);
+/** Returns whether a log that ends at `last` is at least as up to date as a log that ends at `other` (Raft §5.4.1). */
+export function isUpToDate(last: Position, other: Position): boolean {
+  return last.term > other.term || (last.term === other.term && last.index >= other.index);
 }
 
 export class TermLog {
@@ -22,7 +22,7 @@ export class TermLog {
     this.#last = base.index;
   }
 
-  /** The place that the known part of the log follows on. */
+  /** The position just before the first known entry. */
   get base(): Position {
     return this.#base;
   }
@@ -35,12 +35,12 @@ export class TermLog {
     return { index: this.#last, term: this.termAt(this.#last) ?? 0 };
   }
 
-  /** Undefined if the log ends before `index`, or its term is not known any more. */
+  /** Returns undefined if the log ends before `index`, or if the term at `index` is no longer known. */
   termAt(index: number): number | undefined {
-    // Index 0 has term 0; elsewhere that says that nobody knows.
+    // Index 0 has term 0. At any other index, term 0 means that the term is unknown.
     if (index === this.#base.index) return this.#base.term > 0 || index === 0 ? this.#base.term : undefined;
     if (index < this.#base.index || index > this.#last) return undefined;
-    // A binary search for the number of runs that begin at or before the index.
+    // A binary search for the number of runs that start at or before the index.
     let [low, high] = [0, this.#runs.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -55,14 +55,14 @@ export class TermLog {
     if (this.#runs.at(-1)?.term !== term) this.#runs.push({ index: this.#last, term });
   }
 
-  /** Cuts everything off from `index` on. */
+  /** Deletes the entries from `index` on. */
   truncate(index: number): void {
     if (index > this.#last) return;
     this.#last = Math.max(this.#base.index, index - 1);
     while ((this.#runs.at(-1)?.index ?? 0) > this.#last) this.#runs.pop();
   }
 
-  /** A snapshot takes the place of everything. */
+  /** Replaces the whole log with a snapshot that ends at `base`. */
   restore(base: Position): void {
     this.#base = base;
     this.#last = base.index;

@@ -1,4 +1,4 @@
-/** A node as its own lines tell of it, up to one of them. */
+/** The state of one node, reconstructed line by line from its trace. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent, TraceLine } from '../../formats/history/trace.ts';
 import { TermLog } from './term-log.ts';
@@ -11,41 +11,46 @@ export class TracedNode {
   term = 0;
   vote: NodeId | null = null;
   log = new TermLog({ index: 0, term: 0 });
-  /** The line of the latest vote or term. */
-  voted: TraceEvent | undefined;
-  /** The latest term that it led, and the end of its log when that began. */
-  led: { readonly term: number; readonly from: number } | undefined;
+  /** The latest line that set the term or the vote. */
+  voteEvent: TraceEvent | undefined;
+  /** The latest term that the node led. */
+  leadership: { readonly term: number; readonly lastIndexAtElection: number } | undefined;
+  /** The commit index. */
   commit = 0;
-  /** Of the entry at the commit index, by which it can be told whether the log has it already. */
+  /** The term of the entry at the commit index. It shows whether the log already contains that entry. */
   commitTerm = 0;
   /**
-   * The last entry that it applied in this life; undefined before the first, since it may go on or begin
-   * anew. A snapshot does not count: the node may be applying the entries that the snapshot replaces.
+   * The last index that this incarnation applied. Undefined before the first one, because a node may either
+   * resume or reapply its log. Installing a snapshot does not change it: the node may still be applying the
+   * entries that the snapshot replaces.
    */
-  applied: number | undefined;
-  /** Since here it has applied every entry. */
+  lastApplied: number | undefined;
+  /** The index from which the node has applied every entry without a gap. */
   appliedFrom: number | undefined;
-  /** The configuration in force, and the one before it with the line that ended that. */
-  voting: VoterConfig;
-  replaced: { readonly voting: VoterConfig; readonly at: number; readonly upTo: number } | undefined;
-  /** The latest entry with a configuration in its log. */
-  configured:
-    { readonly index: number; readonly voting: VoterConfig; readonly event: TraceEvent } | undefined;
-  /** While it counts the entries that a start found: those that it had told of before. */
-  counting: { readonly log: TermLog; readonly upTo: number } | undefined;
-  /** Entries that it deleted in this term. */
-  deleted: { readonly log: TermLog; readonly from: number; readonly event: TraceEvent } | undefined;
+  /** The active configuration. */
+  voterConfig: VoterConfig;
+  previousConfig:
+    | { readonly voterConfig: VoterConfig; readonly replacedAtLine: number; readonly replacedAtIndex: number }
+    | undefined;
+  /** The latest configuration entry in the log. */
+  loggedConfig:
+    { readonly index: number; readonly voterConfig: VoterConfig; readonly event: TraceEvent } | undefined;
+  /** Set while the node lists the entries that it recovered after a restart. */
+  recovery: { readonly previousLog: TermLog; readonly lastIndex: number } | undefined;
+  /** The latest truncation in the current term. */
+  truncation:
+    { readonly previousLog: TermLog; readonly fromIndex: number; readonly event: TraceEvent } | undefined;
 
-  /** @param first the configuration that the cluster begins with */
-  constructor(node: NodeId, first: VoterConfig) {
+  constructor(node: NodeId, initialConfig: VoterConfig) {
     this.node = node;
-    this.voting = first;
+    this.voterConfig = initialConfig;
   }
 
   get isLeader(): boolean {
-    return this.led?.term === this.term;
+    return this.leadership?.term === this.term;
   }
 
+  /** Updates the state with the next line of the trace. */
   take(event: TraceEvent): void {
     const { line } = event;
     switch (line.raft) {
@@ -53,8 +58,9 @@ export class TracedNode {
         this.#append(line, event);
         return;
       case 'apply':
-        if (this.applied === undefined || line.index !== this.applied + 1) this.appliedFrom = line.index;
-        this.applied = line.index;
+        if (this.lastApplied === undefined || line.index !== this.lastApplied + 1)
+          this.appliedFrom = line.index;
+        this.lastApplied = line.index;
         return;
       case 'commit':
         if (line.index < this.commit) return;
@@ -65,17 +71,21 @@ export class TracedNode {
         this.#truncate(line, event);
         return;
       case 'vote':
-        if (line.term !== this.term) this.deleted = undefined;
+        if (line.term !== this.term) this.truncation = undefined;
         this.term = line.term;
         this.vote = line.vote;
-        this.voted = event;
+        this.voteEvent = event;
         return;
       case 'leader':
-        this.led = { term: line.term, from: this.log.lastIndex };
+        this.leadership = { term: line.term, lastIndexAtElection: this.log.lastIndex };
         return;
       case 'config':
-        this.replaced = { voting: this.voting, at: event.at, upTo: line.index };
-        this.voting = line;
+        this.previousConfig = {
+          voterConfig: this.voterConfig,
+          replacedAtLine: event.at,
+          replacedAtIndex: line.index,
+        };
+        this.voterConfig = line;
         return;
       case 'install':
         this.#install(line);
@@ -89,38 +99,38 @@ export class TracedNode {
   }
 
   #start({ term, vote, last, snapshot, snapshotTerm }: LineOf<'start'>, event: TraceEvent): void {
-    this.counting = last > snapshot ? { log: this.log, upTo: last } : undefined;
+    this.recovery = last > snapshot ? { previousLog: this.log, lastIndex: last } : undefined;
     this.term = term;
     this.vote = vote;
-    this.voted = event;
+    this.voteEvent = event;
     this.log = new TermLog({ index: snapshot, term: snapshotTerm });
-    this.led = undefined;
-    this.deleted = undefined;
+    this.leadership = undefined;
+    this.truncation = undefined;
     [this.commit, this.commitTerm] = [snapshot, snapshotTerm];
-    this.applied = undefined;
+    this.lastApplied = undefined;
   }
 
   #install({ index, term, last }: LineOf<'install'>): void {
-    // The entries behind the same last entry may stay.
+    // If the log contains the last entry of the snapshot, the entries after it may be kept.
     if (this.log.termAt(index) === term) this.log.truncate(last + 1);
     else this.log = new TermLog({ index, term });
-    if (this.configured !== undefined && this.configured.index <= index) this.configured = undefined;
+    if (this.loggedConfig !== undefined && this.loggedConfig.index <= index) this.loggedConfig = undefined;
     if (index >= this.commit) [this.commit, this.commitTerm] = [index, term];
   }
 
   #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, event: TraceEvent): void {
-    // After a gap only the new entries are known.
+    // After a gap in the indexes, only the new entries are known.
     if (index > this.log.lastIndex + 1) this.log = new TermLog({ index: index - 1, term: 0 });
     if (index <= this.log.lastIndex) this.log.truncate(index);
     this.log.append(term);
-    if (this.counting !== undefined && index >= this.counting.upTo) this.counting = undefined;
-    if (voters !== undefined) this.configured = { index, voting: { voters, outgoing }, event };
+    if (this.recovery !== undefined && index >= this.recovery.lastIndex) this.recovery = undefined;
+    if (voters !== undefined) this.loggedConfig = { index, voterConfig: { voters, outgoing }, event };
   }
 
   #truncate({ index }: LineOf<'truncate'>, event: TraceEvent): void {
     if (index > this.log.lastIndex) return;
-    this.deleted = { log: this.log.copy(), from: index, event };
+    this.truncation = { previousLog: this.log.copy(), fromIndex: index, event };
     this.log.truncate(index);
-    if (this.configured !== undefined && this.configured.index >= index) this.configured = undefined;
+    if (this.loggedConfig !== undefined && this.loggedConfig.index >= index) this.loggedConfig = undefined;
   }
 }

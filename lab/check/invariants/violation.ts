@@ -30,6 +30,9 @@ export interface Violation<Rule = RaftRuleName> {
   readonly isTimingIndependent?: boolean;
 }
 
+/** What the simulator can report: a Raft rule, or `core` for a failed assertion in the node itself. */
+export type InvariantName = RaftRuleName | 'core';
+
 /**
  * What a `ViolationError` can name: a Raft rule, or a check outside the catalogue.
  * - `answers`: the responses to clients fit no sequential execution.

@@ -1,5 +1,5 @@
 /** Late lines are no use: a buffer dies with its process. */
-import { lateNode } from '../diagnosis/trace-breaches.ts';
+import { lateNode } from '../diagnosis/trace-violations.ts';
 import type { Facts } from '../facts/facts.ts';
 
 export function lateLines(facts: Facts): string | undefined {

@@ -4,13 +4,12 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs } from '../../formats/history/hold-ups.ts';
 import type { Facts } from '../facts/facts.ts';
 import { doubt, notApplicable, overloaded, property, violation } from '../property.ts';
+import { wasOverloaded } from '../../support/overload.ts';
 
 /** Room for each operation, at each node: some hundred times an entry with its acknowledgement. */
 const bytesPerOperation = 32 * 1_024;
 /** Room for heartbeats, elections and idle chatter, at each node. */
 const bytesPerSecond = 64 * 1_024;
-/** Of the run. If processes wait for a processor longer, answers come late, and a right node sends its entries again. */
-const busyShare = 0.25;
 
 export const budget = property('budget', 'safety', (facts) => {
   const sent = peerBytesSent(facts);
@@ -29,7 +28,8 @@ export const budget = property('budget', 'safety', (facts) => {
     `${node} sent ${kibibytes(bytes)} KiB to its peers, ${answered === 0 ? 'without one answered operation' : `${Math.round(bytes / answered)} bytes for each of ${answered} answered operations`}`;
   const over = [...sent.bytes].filter(([, bytes]) => bytes > bound);
   const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitReportIntervalMs), 0);
-  const wasBusy = waitedMs * 1e6 > busyShare * facts.endNs;
+  // On an overloaded machine responses arrive late, so even a correct node sends its entries again.
+  const wasBusy = wasOverloaded({ ms: facts.endNs / 1e6, cpuWaitMs: waitedMs, stalledMs: 0 });
   const findings = over.map((one) => {
     const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes an operation and ${bytesPerSecond} a second), but ${tell(one)}.`;
     return wasBusy

@@ -3,7 +3,7 @@ import { checkRegisters } from '@raft-lab/workloads';
 import type { PartitionResult, Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
-import { ruleOfAnswers } from '../diagnosis/wrong-answer.ts';
+import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
 import { attemptsOf, describeOperation, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
@@ -66,7 +66,7 @@ function violationEvidence(
   // An operation that took effect against its answer has mostly been sent more than once.
   const isAborted = found.anomaly === 'aborted read';
   const sent = isAborted ? core.flatMap(sentAgain) : [];
-  const rule = ruleOfAnswers(facts, core, isAborted);
+  const rule = ruleOfResponses(facts, core, isAborted);
   return [
     {
       summary: [explanation, ...sent].join(' '),

@@ -9,12 +9,18 @@ import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import { configurationsBetween, type Facts } from '../facts/facts.ts';
 import { successivePolls } from '../facts/polls.ts';
-import { comparePromises, type ClientPromise, type OperatorPromise } from '../invariants/promises.ts';
+import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
+import {
+  checkResponses,
+  type OperatorResponse,
+  type WriteResponse,
+} from '../invariants/messages/check-responses.ts';
+import { MessageIndex } from '../invariants/messages/message-index.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
-import type { HeardBreach } from '../invariants/breach.ts';
-import { brokenByMessages, type Sighting } from '../invariants/heard-rules.ts';
+import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/places.ts';
 import { withoutFeature } from '../skips.ts';
+import { formatDetails } from '../violation-formats.ts';
 import { seconds } from '../words.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
@@ -28,14 +34,15 @@ export const messages = property('messages', 'safety', (facts) => {
   );
   // Runs that name their proxy gave it the exact origin of the history's clock.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
-  const { breaches, compared } = comparePromises(
-    passed,
+  const index = MessageIndex.of(passed);
+  const { violations, compared } = checkResponses(
+    index,
     promises,
     (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs),
     clockErrorNs,
   );
-  const findingsOf = (all: readonly HeardBreach[]): Finding[] =>
-    all.filter(({ node }) => !played.includes(node)).map(violationOf);
+  const findingsOf = (all: readonly Violation[]): Finding[] =>
+    all.filter(({ node }) => !played.includes(node)).map(findingOf);
   const calls = passed.filter((line) => 'call' in line).length;
   const uncaptured = { reason: 'the lab understood no messages between the nodes', remedy: useRpc };
   const unmatched = {
@@ -45,10 +52,10 @@ export const messages = property('messages', 'safety', (facts) => {
   const checks = allOf(
     {
       rules: {
-        findings: findingsOf(brokenByMessages(passed, first, events)),
+        findings: findingsOf(checkCapture(passed, first, events, index)),
         ...conclude({ calls }, uncaptured),
       },
-      responses: { findings: findingsOf(breaches), ...conclude({ responses: compared }, unmatched) },
+      responses: { findings: findingsOf(violations), ...conclude({ responses: compared }, unmatched) },
     },
     uncaptured,
   );
@@ -60,12 +67,13 @@ export const messages = property('messages', 'safety', (facts) => {
 const useRpc =
   'Send the calls of docs/rpc.md between the nodes, or use an adapter that names their wire protocol.';
 
-function violationOf({ rule, node, timeNs, seen }: HeardBreach): Finding {
+function findingOf(found: Violation): Finding {
+  const { rule, atNs = 0, message } = found;
   return violation({
-    summary: `At ${seconds(timeNs)}, ${seen}.`,
+    summary: `At ${seconds(atNs)}, ${message}.`,
     events: [],
     rule,
-    deed: { node, atNs: timeNs, says: `${seen}.` },
+    deed: formatDetails(found),
   });
 }
 
@@ -85,29 +93,29 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
 }
 
 /** The answers to writes whose values are found in commands. */
-function toldClients({ operations }: Facts): readonly ClientPromise[] {
+function toldClients({ operations }: Facts): readonly WriteResponse[] {
   const comparedNs = new Map<string, number>();
   for (const { invoke, startNs } of operations)
     if (invoke.type === 'invoke' && invoke.f === 'cas' && invoke.value.from !== null)
       comparedNs.set(invoke.value.from, Math.min(startNs, comparedNs.get(invoke.value.from) ?? Infinity));
-  return operations.flatMap((operation): ClientPromise[] => {
+  return operations.flatMap((operation): WriteResponse[] => {
     const { outcome, startNs, endNs, completion } = operation;
     const value = valueToWrite(operation);
     if (!isPlain(value) || (outcome === 'ok' ? !hasWritten(completion) : comparedNs.has(value))) return [];
-    const promise = { node: nodeOf(operation), value, outcome, askedNs: startNs, timeNs: endNs };
+    const promise = { node: nodeOf(operation), value, outcome, sentNs: startNs, timeNs: endNs };
     return [{ ...promise, comparedNs: comparedNs.get(value) ?? Infinity }];
   });
 }
 
 /** The changes and transfers that were answered 200. */
-function toldOperator({ history }: Facts): readonly OperatorPromise[] {
-  const askedNs = new Map<number, number>();
-  return history.flatMap((event): OperatorPromise[] => {
+function toldOperator({ history }: Facts): readonly OperatorResponse[] {
+  const sentNs = new Map<number, number>();
+  return history.flatMap((event): OperatorResponse[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];
     const { f, node, time: timeNs, type, value } = event;
-    if (type === 'invoke') askedNs.set(value.request, timeNs);
+    if (type === 'invoke') sentNs.set(value.request, timeNs);
     if (type !== 'ok') return [];
-    const promise = { node, askedNs: askedNs.get(value.request) ?? timeNs, timeNs };
+    const promise = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
     return [
       f === 'change-membership'
         ? { ...promise, voters: value.to.voters }
@@ -117,21 +125,21 @@ function toldOperator({ history }: Facts): readonly OperatorPromise[] {
 }
 
 /** When nodes went down that ran, and when their disks were emptied. */
-function endsOf({ lives, history }: Facts): readonly Sighting[] {
+function endsOf({ lives, history }: Facts): readonly NodeEvent[] {
   return [
     ...[...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs }))),
     ...history.flatMap((event) =>
-      event.f === 'emptied' ? { node: event.node, timeNs: event.time, isEmptied: true } : [],
+      event.f === 'emptied' ? { node: event.node, timeNs: event.time, isDiskWiped: true } : [],
     ),
   ];
 }
 
 /** Two answers have to agree on a configuration, since what one tells need not be of one moment. */
-function configurationsTold({ pollsByNode }: Facts): readonly Sighting[] {
+function configurationsTold({ pollsByNode }: Facts): readonly NodeEvent[] {
   return [...pollsByNode.values()].flatMap(successivePolls).flatMap(([{ node, status }, next]) => {
     const { configIndex = 0, commitIndex = 0 } = status;
     if (configIndex > commitIndex) return [];
     const configuration = Math.min(configIndex, next.status.configIndex ?? 0);
-    return { node, timeNs: next.answeredNs, configuration };
+    return { node, timeNs: next.answeredNs, configIndex: configuration };
   });
 }

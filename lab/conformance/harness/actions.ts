@@ -1,11 +1,13 @@
 /** Actions that several test cases share. */
+import { checkElectionRestriction } from '../../check/invariants/rules/elections.ts';
 import type { Answer, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { lastIndexIn, isAppend, isVoteRequest } from './calls.ts';
 import { describeResponse } from './transcript.ts';
 import { onlyVotesOf } from './delivery.ts';
-import { violation, ignoreNoResponse, Inconclusive } from './outcome.ts';
+import { ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
+import { realNode } from './settings.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
 import type { CallMatcher } from './peers.ts';
@@ -143,8 +145,9 @@ export async function getVote(
   // A leader may ignore vote requests, so the node must not be elected in the meantime.
   return harness.peers.whileIsolated(async () => {
     let response: Answer | undefined;
+    let term = 0;
     while (harness.time.nowMs < endMs) {
-      const term = harness.peers.newTerm();
+      term = harness.peers.newTerm();
       response = await requestVote(harness, candidate, term, last);
       if (response?.voteGranted === true) return term;
       await harness.time.wait(harness.heartbeatMs);
@@ -155,11 +158,11 @@ export async function getVote(
         'it did not respond',
         'votes-for-newer-logs',
       );
-    throw violation(
-      `a vote for ${candidate} in one of many terms, because there is no leader`,
-      `n1 refused each time (${describeResponse(response)})`,
-      'votes-for-newer-logs',
-    );
+    const refusal = { term, candidate, candidateLast: last, voterLast: undefined, isGranted: false };
+    throwIfFound(checkElectionRestriction(realNode, refusal), {
+      expected: `a vote for ${candidate} in one of many terms, because there is no leader`,
+    });
+    return term;
   });
 }
 

@@ -43,7 +43,7 @@ export class HarnessClient {
   /** Compare-and-set: writes `to` if the register holds `from`. */
   swap(key: string, from: string | null, to: string, id?: string): Promise<Outcome> {
     this.hasSwapped = true;
-    if (from !== null) this.#harness.judge.promises.comparedValues.add(from);
+    if (from !== null) this.#harness.judge.responses.comparedValues.add(from);
     return this.#perform(`CAS ${key} from ${from} to ${to}`, { f: 'cas', key, from, to }, id);
   }
 
@@ -83,7 +83,7 @@ export class HarnessClient {
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     judge.record('client', realNode, 'request', request);
-    const askedNs = time.nowNs;
+    const sentNs = time.nowNs;
     // The harness reads /status for its own purposes, so the response is no evidence for the test case.
     const countResponse = path === '/status' ? undefined : evidence.clientCalls();
     const response = await cluster.endpoint(realNode, 'observer').send({
@@ -96,7 +96,7 @@ export class HarnessClient {
     judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`);
     countResponse?.(response.status === 200);
     if (response.status === 200 && claim !== undefined)
-      judge.promises.toOperator.push({ node: realNode, askedNs, timeNs: time.nowNs, ...claim });
+      judge.responses.toOperator.push({ node: realNode, sentNs, timeNs: time.nowNs, ...claim });
     return response;
   }
 
@@ -121,13 +121,13 @@ export class HarnessClient {
       return recordOutcome(outcome);
     }
     const value = request.f === 'write' ? request.value : request.to;
-    const write = { node: realNode, value, askedNs: time.nowNs, request: id };
-    judge.promises.openWrites.add(write);
+    const write = { node: realNode, value, sentNs: time.nowNs, request: id };
+    judge.responses.openWrites.add(write);
     const timeoutMs = limitMs + time.livenessTimeoutMs;
     const responding = this.#registers.perform(request, { ...approach, timeoutMs }).then(({ outcome }) => {
       const isWrite = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
-      if (isWrite) judge.promises.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
-      judge.promises.openWrites.delete(write);
+      if (isWrite) judge.responses.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
+      judge.responses.openWrites.delete(write);
       return recordOutcome(outcome);
     });
     return (await time.within(responding, limitMs)) ?? { type: 'info', error: 'timeout' };

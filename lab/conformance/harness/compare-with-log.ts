@@ -2,11 +2,15 @@
  * A final check for test cases in which the node may have lost a write or applied one twice. The node is
  * elected again, and its registers and acknowledged writes must match its committed log.
  */
+import { checkRetryAppliedOnce } from '../../check/invariants/rules/client-responses.ts';
+import { checkCommittedEntryKept } from '../../check/invariants/rules/commits.ts';
+import { checkAppliedInOrder } from '../../check/invariants/rules/state-machine.ts';
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import type { LearnedWrite } from './commands.ts';
 import { allDelivered } from './delivery.ts';
-import { violation, completes } from './outcome.ts';
-import { describeOutcome, valueIn } from './client.ts';
+import { completes, throwIfFound } from './outcome.ts';
+import { realNode } from './settings.ts';
+import { valueIn } from './client.ts';
 import type { Harness } from './harness.ts';
 
 /**
@@ -22,7 +26,7 @@ interface LoggedWrite extends LearnedWrite {
 
 /** Returns whether the node had to rebuild its state, or a client has retried a request. */
 export function mayContradictLog({ judge }: Harness): boolean {
-  const requests = judge.promises.toClients.flatMap(({ request }) => request ?? []);
+  const requests = judge.responses.toClients.flatMap(({ request }) => request ?? []);
   return judge.hasRestored || new Set(requests).size < requests.length;
 }
 
@@ -44,13 +48,12 @@ export async function compareWithLog(harness: Harness): Promise<void> {
     if (valueRead === undefined) return;
     // A pending client write may have been applied in the meantime.
     if (harness.peers.latestLog.last.index !== index) return;
-    const value = expected.get(key) ?? null;
-    if (valueRead !== value)
-      throw violation(
-        `${key} = ${JSON.stringify(value)}, according to its committed log`,
-        `n1 responded ${describeOutcome(outcome)}`,
-        valueRead === withDuplicates.get(key) ? 'retries-once' : 'applied-in-order',
-      );
+    const read = { kind: 'read', key, value: valueRead, expectedValue: expected.get(key) ?? null } as const;
+    throwIfFound(
+      checkRetryAppliedOnce(realNode, { ...read, valueWithDuplicates: withDuplicates.get(key) }) ??
+        checkAppliedInOrder(realNode, read),
+      { expected: `${key} = ${JSON.stringify(read.expectedValue)}, according to its committed log` },
+    );
   }
   mustHaveAcknowledged(harness, log);
 }
@@ -63,15 +66,15 @@ async function leads(harness: Harness): Promise<boolean> {
 
 /** Returns the writes in the committed log, or undefined if any entry is unknown. */
 function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWrite[] | undefined {
-  const entries = judge.log.upTo(peers.latestLog.last, commands.first.length);
+  const entries = judge.index.entries.logUpTo(peers.latestLog.last, commands.first.length);
   if (entries === undefined) return undefined;
   const byContent = Map.groupBy(commands.writes, ({ entry }) => contentOf(entry));
   const writes: LoggedWrite[] = [];
-  for (const { entry, isOwn } of entries) {
+  for (const { entry, sender, isSendersOwn } of entries) {
     if (entry.configuration !== undefined || (entry.command ?? null) === null) continue;
     const [write, ...lookalikes] = byContent.get(contentOf(entry)) ?? [];
     if (write === undefined || lookalikes.length > 0) return undefined;
-    writes.push({ ...write, isOwn });
+    writes.push({ ...write, isOwn: sender === realNode && isSendersOwn });
   }
   return writes;
 }
@@ -96,17 +99,18 @@ function registersAfter(log: readonly LoggedWrite[]): ReadonlyMap<string, string
 
 /** Throws `ViolationError` if an acknowledged write is missing from the log. */
 function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): void {
-  const acknowledged = harness.judge.promises.toClients.filter(({ outcome }) => outcome === 'ok');
+  const acknowledged = harness.judge.responses.toClients.filter(({ outcome }) => outcome === 'ok');
   for (const value of new Set(acknowledged.map((response) => response.value))) {
     const entries = log.filter((write) => write.isOwn && write.value === value);
     // A retried request may be acknowledged twice with only one entry.
     if (entries.some(({ request }) => request !== undefined)) continue;
-    if (entries.length >= acknowledged.filter((response) => response.value === value).length) continue;
-    const write = JSON.stringify(value.slice(0, 20));
-    throw violation(
-      'every acknowledged write in the committed log',
-      `the log of n1 was missing its acknowledged write of ${write}`,
-      'committed-never-changes',
+    const counts = {
+      acknowledged: acknowledged.filter((response) => response.value === value).length,
+      logged: entries.length,
+    };
+    throwIfFound(
+      checkCommittedEntryKept(realNode, { kind: 'acknowledged-write', value: value.slice(0, 20), ...counts }),
+      { expected: 'every acknowledged write in the committed log' },
     );
   }
 }

@@ -1,11 +1,12 @@
 /** A fake peer that acts as leader. It sends heartbeats in the background, and entries when it is instructed to. */
+import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
 import { entryFor } from './commands.ts';
 import type { FakeLog } from './fake-log.ts';
-import { ignoreTestEnd, Inconclusive, violation } from './outcome.ts';
+import { ignoreTestEnd, Inconclusive, throwIfFound } from './outcome.ts';
 import type { FakePeers, HarnessContext } from './peers.ts';
-import { heartbeatMs } from './settings.ts';
+import { realNode, heartbeatMs } from './settings.ts';
 import { describeResponse } from './transcript.ts';
 
 type LeaderContext = HarnessContext & { readonly peers: FakePeers };
@@ -161,11 +162,11 @@ export class FakeLeader {
     if (response.success === true) return response;
     const position =
       previous === 0 ? 'from the start of the log' : `after entry ${previous}, which it has acknowledged`;
-    throw violation(
-      `n1 to accept the entries of its leader ${this.name} ${position}`,
-      `n1 rejects them (${describeResponse(response)})`,
-      'log-matching',
+    throwIfFound(
+      checkLogMatching(realNode, { kind: 'rejected-append', prevLogIndex: previous, hasRestarted: false }),
+      { expected: `n1 to accept the entries of its leader ${this.name} ${position}` },
     );
+    return response;
   }
 
   /** Records that the node has received this log up to `index` in some other way, such as a snapshot. */

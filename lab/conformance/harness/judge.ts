@@ -1,122 +1,140 @@
-/** Hears all that is said in a scene, keeps it as evidence, and holds it against the rules that always apply. */
+/** Records every message of a test case as evidence, and checks it against the invariants that apply to all test cases. */
+import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { checkResentCommands, checkSender } from '../../check/invariants/messages/check-message.ts';
+import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
+import type { NodeState } from '../../check/invariants/messages/node-state.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
+import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Answer, Call } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
-import type { NodeId } from '../../formats/history/history.ts';
-import { NodeMessages } from '../../check/invariants/node-messages.ts';
-import type { VoterConfig } from '../../check/invariants/quorums.ts';
-import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
-import { HeardLog } from './heard-log.ts';
-import type { ViolationError } from '../../check/invariants/violation.ts';
-import { violation } from './outcome.ts';
-import { HarnessPromises } from './promises.ts';
+import { errorFor } from './outcome.ts';
+import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
+import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
-/** The rules that a node breaks which lacks entries, or has others. */
-const rulesOfLogs: readonly RaftRuleName[] = ['log-remembered', 'truncates-conflicts-only', 'log-matching'];
+/** The rules that a node violates by losing or replacing an entry. */
+const lostEntryRules: readonly RaftRuleName[] = [
+  'log-remembered',
+  'truncates-conflicts-only',
+  'log-matching',
+];
+
+/** The "expected" line of a failure. For other rules, it is the sentence of the catalogue. */
+const expectations: Readonly<Partial<Record<RaftRuleName, string>>> = {
+  'elected-by-quorum': 'no leader without the persisted votes of a majority',
+  'votes-for-newer-logs': 'votes only for logs that are at least as up to date',
+  'one-vote-a-term': 'at most one vote per term',
+  'votes-remembered': 'at most one vote per term',
+  'terms-grow': 'a term that never decreases',
+  'term-remembered': 'a term that never decreases',
+  'commits-own-term': 'entries of earlier terms committed only along with an entry of the leader’s own term',
+  'committed-on-quorum': 'an entry committed only after a majority has acknowledged it',
+  'one-change-at-a-time': 'one configuration change at a time',
+};
+
+function toError(found: Violation | undefined): ViolationError | undefined {
+  return found && errorFor(found, { expected: expectations[found.rule] ?? describeRule(found.rule) });
+}
 
 export class HarnessJudge {
-  /** The first rule that was seen broken. */
+  /** The first violation. */
   violation: ViolationError | undefined;
-  /** While the node is only learned from, nothing is held against its messages. */
+  /** True while the harness only probes the node to learn its profile. Its messages are not checked then. */
   isLearning = false;
-  /** Whether the node had to make its state anew, from its disk or from a snapshot. */
+  /** Whether the node had to rebuild its state, from its disk or from a snapshot. */
   hasRestored = false;
   readonly transcript = new Transcript();
-  readonly log = new HeardLog();
-  readonly promises: HarnessPromises;
-  /** The rules that hold for every message in every scene: the first message that breaks one names it. */
-  readonly messages: NodeMessages;
+  readonly index: MessageIndex;
+  readonly responses: HarnessResponses;
+  /** The state of the node under test, as its messages reveal it. */
+  readonly messages: NodeState;
   readonly #time: HarnessTime;
-  readonly #firstVotings: readonly VoterConfig[];
-  /** The node lacks an entry that it had acknowledged. Its question goes on, since most are about something else. */
+  readonly #initialConfigs: readonly VoterConfig[];
+  /** The first loss of an acknowledged entry. It is reported only at the end, because most test cases check something else. */
   #lostEntry: ViolationError | undefined;
 
-  /** @param upTo the number of entries that every log begins with */
-  constructor(time: HarnessTime, voters: readonly NodeId[], upTo: number) {
+  /** @param initialEntries the number of entries that every log starts with */
+  constructor(time: HarnessTime, voters: readonly NodeId[], initialEntries: number) {
     this.#time = time;
-    this.promises = new HarnessPromises(time);
-    this.#firstVotings = [{ voters, outgoing: [] }];
-    this.messages = new NodeMessages(realNode, this.#firstVotings, { upTo }, (rule, expected, seen) => {
-      if (this.isLearning) return;
-      const broken = violation(expected, seen, rule);
-      if (rulesOfLogs.includes(rule)) this.#lostEntry ??= broken;
-      else this.violation ??= broken;
-    });
+    this.#initialConfigs = [{ voters, outgoing: [] }];
+    const isTracked = (node: NodeId): boolean => node === realNode;
+    this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
+    this.responses = new HarnessResponses(this.index, time);
+    this.messages = this.index.node(realNode);
     this.messages.keepsOwnEntries = true;
   }
 
-  /** Whether the node's voters are other ones than at the beginning. Such a scene counts its majorities itself. */
+  /** Whether the node's voters have changed. A test case that changes them counts its majorities itself. */
   get hasOtherVoters(): boolean {
-    return this.messages.votings !== this.#firstVotings;
+    return this.messages.votings !== this.#initialConfigs;
   }
 
-  /** Throws the first rule that was seen broken, if there is one. */
   throwIfViolated(): void {
     if (this.violation !== undefined) throw this.violation;
   }
 
-  /** The first violation explains every later error, except a failure of the lab, which may have caused it. */
+  /** The first violation explains every later error, except a failure of the lab, which may have caused the violation. */
   causeOf(error: unknown): unknown {
     return error instanceof LabError ? error : (this.violation ?? error);
   }
 
-  /** @returns hears the answer of the node */
-  peerCalls(from: NodeId, call: Call): (answer: Answer) => void {
-    this.#add(transcriptEntryOf(from, realNode, call));
-    this.messages.called(call);
-    const passAnswer = this.promises.pass(from, realNode, call);
-    this.log.hear(call, false);
-    if (call.type === 'InstallSnapshot') this.hasRestored = true;
-    const { known } = this.messages;
-    return (answer) => {
-      this.#add(transcriptEntryOf(realNode, from, call, answer));
-      this.messages.answered(from, call, answer, known);
-      passAnswer(answer);
+  /** Records a request from a fake peer, and returns a function that records the node's response. */
+  peerCalls(from: NodeId, request: Call): (response: Answer) => void {
+    this.#add(transcriptEntryOf(from, realNode, request));
+    const { exchange } = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
+    if (request.type === 'InstallSnapshot') this.hasRestored = true;
+    return (response) => {
+      this.#add(transcriptEntryOf(realNode, from, request, response));
+      this.#check(this.index.addResponse(exchange, { response, timeNs: this.#time.nowNs }));
     };
   }
 
-  /** @returns hears the answer of the peer */
-  nodeCalls(to: NodeId, call: Call, isLost: boolean): (answer: Answer) => void {
-    this.#add({ ...transcriptEntryOf(realNode, to, call), ...(isLost && { isLost }) });
-    this.messages.calls(call);
-    const passAnswer = this.promises.pass(realNode, to, call);
-    const place = this.log.hear(call, true);
-    if (place !== undefined && !this.isLearning)
-      this.violation ??= violation(
-        'the entry that stood there before, since its place and its term name it',
-        `n1 sends another command as entry ${place.index} of term ${place.term}`,
-        'log-matching',
-      );
-    return (answer) => {
-      this.messages.answers(to, call, answer);
-      passAnswer(answer);
-      this.#add(transcriptEntryOf(to, realNode, call, answer));
+  /** Records a request from the node, and returns a function that records the fake peer's response. */
+  nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: Answer) => void {
+    this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) });
+    const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
+    this.#check(message);
+    if (!this.isLearning) this.violation ??= toError(checkResentCommands(this.index, message.exchange)[0]);
+    return (response) => {
+      this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs });
+      this.#add(transcriptEntryOf(to, realNode, request, response));
     };
   }
 
-  record(from: string, to: string, kind: TranscriptEntry['kind'], says: string): void {
-    this.#add({ from, to, kind, says, topic: 'entries' });
+  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string): void {
+    this.#add({ from, to, kind, says: text, topic: 'entries' });
   }
 
-  #add(entry: Omit<TranscriptEntry, 'atMs'>): void {
-    // The message that broke a rule is the last one that is shown.
-    if (this.#time.isOver || this.violation !== undefined) return;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry });
+  /** Adds something other than a message, such as a restart, to the transcript. */
+  event(text: string): void {
+    this.record(realNode, realNode, 'event', text);
   }
 
-  /** Something that happens beside the messages. */
-  event(says: string): void {
-    this.record(realNode, realNode, 'event', says);
-  }
-
-  /** At the end of a scene: throws `ViolationError` if the node has lost an entry, broken a promise, or owes an answer. */
+  /**
+   * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry, sent a response that
+   * its messages contradict, or left a client without a response.
+   */
   async checkResponses(voters: readonly NodeId[], pauseMs: number): Promise<void> {
     this.violation ??= this.#lostEntry;
     if (this.isLearning) return;
-    this.violation ??= this.promises.broken({ voters, outgoing: [] });
+    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }));
     this.throwIfViolated();
-    await this.promises.requireAnswers(pauseMs);
+    await this.responses.requireResponses(pauseMs);
+  }
+
+  #check(message: IndexedMessage): void {
+    if (this.isLearning) return;
+    for (const found of checkSender(this.index, message)) {
+      if (lostEntryRules.includes(found.rule)) this.#lostEntry ??= toError(found);
+      else this.violation ??= toError(found);
+    }
+  }
+
+  #add(entry: Omit<TranscriptEntry, 'atMs'>): void {
+    // The transcript ends with the message that violated a rule.
+    if (this.#time.isOver || this.violation !== undefined) return;
+    this.transcript.add({ atMs: this.#time.nowMs, ...entry });
   }
 }

@@ -2,7 +2,7 @@
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { ViolationError, type ViolatedCheck } from '../../check/invariants/violation.ts';
+import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { realNode } from './settings.ts';
 
@@ -27,6 +27,18 @@ export function violation(expected: string, seen: string, rule?: CheckName): Vio
 /** Like `violation`, for evidence that does not depend on message order or timing. It needs no second run. */
 export function provenViolation(expected: string, seen: string, rule: CheckName): ViolationError {
   return new ViolationError({ rule, node: realNode, expected, message: seen, isTimingIndependent: true });
+}
+
+type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
+
+/** Returns the error that fails a test case, if a function of `check/invariants/rules` has found a violation. */
+export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
+  return found && new ViolationError({ ...found, ...details });
+}
+
+export function throwIfFound(found: Violation | undefined, details: Details): void {
+  const error = errorFor(found, details);
+  if (error !== undefined) throw error;
 }
 
 /** A precondition of the test case was not met, so the test case shows nothing about its own rule. */

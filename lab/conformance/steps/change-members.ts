@@ -2,16 +2,20 @@
  * Executes the step `members`, through a fake leader or through the node, and checks the node's
  * configuration.
  */
+import {
+  checkJointConfigurationEnds,
+  checkQuorumsIntersect,
+} from '../../check/invariants/rules/membership.ts';
+import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { Call, Configuration } from '../../formats/history/rpc.ts';
 import { isAppend, ownConfigurationsIn } from '../harness/calls.ts';
 import * as must from '../harness/must.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
-import { judgeNewVoters } from '../../check/invariants/judge-changes.ts';
 import { toldOf, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { changesTo, voterConfigOf, type MemberLists } from './configurations.ts';
-import { provenViolation } from '../harness/outcome.ts';
+import { throwIfFound } from '../harness/outcome.ts';
 import type { CorrectPeers } from './correct-peers.ts';
 import type { Receivers } from './steps.ts';
 
@@ -78,7 +82,7 @@ export async function changeByNode(
     status = await harness.client.requestMembers(withinMs, to.voters, to.learners);
     if (status === leaderNotReady) await harness.time.wait(heartbeatMs);
   }
-  checkQuorumsIntersect(harness.peers.rpcsSince(since), others.length === 0 ? before : undefined);
+  checkConsecutiveConfigurations(harness.peers.rpcsSince(since), others.length === 0 ? before : undefined);
   if (status !== 200) return true;
   const config = { voters: to.voters, outgoing: [] };
   peers.votings.push(config);
@@ -94,15 +98,17 @@ export async function changeByNode(
 /**
  * Throws `ViolationError` if two consecutive configurations of the node have quorums that do not intersect.
  */
-function checkQuorumsIntersect(calls: readonly Call[], first: VoterConfig | undefined): void {
+function checkConsecutiveConfigurations(calls: readonly Call[], first: VoterConfig | undefined): void {
   let before = first;
   let last = 0;
   for (const [index, configuration] of calls.flatMap(ownConfigurationsIn)) {
     if (index <= last) continue;
     last = index;
     const next = voterConfigOf(configuration);
-    const broken = before && judgeNewVoters(before, next);
-    if (broken !== undefined) throw provenViolation('intersecting quorums', `n1 ${broken.says}`, broken.rule);
+    throwIfFound(before && checkQuorumsIntersect(realNode, before, next), {
+      expected: 'intersecting quorums',
+      isTimingIndependent: true,
+    });
     before = next;
   }
 }
@@ -110,9 +116,12 @@ function checkQuorumsIntersect(calls: readonly Call[], first: VoterConfig | unde
 /** Asserts that the node uses `configuration`. Expects a node that has its leader's fully committed log. */
 export async function mustUseConfiguration(harness: Harness, configuration: Configuration): Promise<void> {
   const config = voterConfigOf(configuration);
-  if (await reportsVoterConfig(harness, config, configuredMs)) return;
+  const isActive = await reportsVoterConfig(harness, config, configuredMs);
   const expected = `the voters ${toldOf(config)}, according to its log`;
-  throw provenViolation(expected, 'n1 did not use the latest configuration in its log', 'log-matching');
+  throwIfFound(checkLogMatching(realNode, { kind: 'configuration', isActive }), {
+    expected,
+    isTimingIndependent: true,
+  });
 }
 
 /**
@@ -120,9 +129,9 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
  * term.
  */
 export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
-  if (await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs)) return;
+  const hasLeft = await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs);
   const expected = `only the voters ${voters.join(', ')}`;
-  throw provenViolation(expected, 'n1 stayed in a joint configuration', 'joint-ends');
+  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected, isTimingIndependent: true });
 }
 
 /**

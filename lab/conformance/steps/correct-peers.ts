@@ -9,13 +9,14 @@ import { urgentVoteRequest } from '../harness/actions.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
-import { HeardCommits } from '../../check/invariants/heard-commits.ts';
+import { checkAgainstCommits } from '../../check/invariants/messages/check-message.ts';
+import { Commits } from '../../check/invariants/messages/commits.ts';
 import { isQuorum, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { ClientHistory } from './client-history.ts';
 import { isVoterIn, voterConfigOf } from './configurations.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
-import { provenViolation } from '../harness/outcome.ts';
+import { errorFor } from '../harness/outcome.ts';
 import { Replicator } from './replicator.ts';
 import { StalledDisk } from './stalled-disk.ts';
 import type { Receivers, StepOf } from './steps.ts';
@@ -57,7 +58,7 @@ export class CorrectPeers {
   formerLeader: FakeLeader | undefined;
   readonly disk: StalledDisk;
   readonly #fakes: FakePeers;
-  readonly #commits = new HeardCommits();
+  readonly #commits = new Commits(0);
   #openWrites: OpenWrite[] = [];
   /** The index in `commands.writes` of the next unused write. */
   #nextWrite = 0;
@@ -96,7 +97,7 @@ export class CorrectPeers {
 
   async call(...args: Parameters<FakePeers['call']>): Promise<Answer | undefined> {
     const [from, call] = args;
-    this.#commits.hear(from, call, () => undefined);
+    this.#commits.add(from, call);
     const response = await this.#fakes.call(...args);
     // A node in a later term has stepped down, so its lease has ended.
     if ((response?.term ?? 0) > this.#nodeLeadership.term) this.#nodeLeadership.lastContactMs = -Infinity;
@@ -112,11 +113,10 @@ export class CorrectPeers {
 
   /** Records a violation if the node's RPC contradicts entries that earlier leaders have committed. */
   compareWithCommits(call: Call): void {
-    this.#commits.hear(realNode, call, (_, broken) => {
-      if (broken === undefined) return;
-      const expected = 'the entries that were committed before';
-      this.harness.judge.violation ??= provenViolation(expected, `n1 ${broken.says}`, broken.rule);
-    });
+    this.#commits.add(realNode, call);
+    const [found] = checkAgainstCommits(this.#commits, realNode, call);
+    const expected = 'the entries that were committed before';
+    this.harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
   }
 
   /** Adds voter configurations that the node may use from now on. */

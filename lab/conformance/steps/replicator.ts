@@ -2,12 +2,15 @@
  * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, it moves `nextIndex` back after
  * each rejection until the logs match, and then sends the rest.
  */
+import { checkLogSurvivesRestart } from '../../check/invariants/rules/durability.ts';
+import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { lastIndexIn } from '../harness/calls.ts';
 import { FakeLeader } from '../harness/fake-leader.ts';
 import type { Harness } from '../harness/harness.ts';
-import { provenViolation } from '../harness/outcome.ts';
+import { errorFor } from '../harness/outcome.ts';
+import { realNode } from '../harness/settings.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
@@ -91,15 +94,10 @@ export class Replicator {
 
   /** The node rejected entries after `index`, although it had acknowledged the log up to there. */
   #reportRejection(index: number): void {
-    const isForgotten = this.hasRestarted && index > 0;
-    const when = isForgotten ? 'before it was restarted' : 'in this term';
-    const seen =
-      index === 0
-        ? "n1 rejects its leader's entries from the start of the log"
-        : `n1 rejects the entries after entry ${index}, which it acknowledged ${when}`;
+    const facts = { kind: 'rejected-append', prevLogIndex: index, hasRestarted: this.hasRestarted } as const;
+    const found = checkLogSurvivesRestart(realNode, facts) ?? checkLogMatching(realNode, facts);
     const expected = 'n1 to accept entries that continue its log';
-    const rule = isForgotten ? 'log-remembered' : 'log-matching';
-    this.#peers.harness.judge.violation ??= provenViolation(expected, seen, rule);
+    this.#peers.harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
   }
 
   /** Halves `nextIndex`. The first entry after the leader's snapshot is tried before the snapshot itself. */

@@ -1,10 +1,12 @@
 /** Checks that the node acknowledges no new entry and grants no new vote while its disk is stalled. */
+import { checkPersistedBeforeSent } from '../../check/invariants/rules/durability.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
 import type { FakeLog } from '../harness/fake-log.ts';
 import type { Harness } from '../harness/harness.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
-import { provenViolation } from '../harness/outcome.ts';
+import { errorFor } from '../harness/outcome.ts';
+import { realNode } from '../harness/settings.ts';
 
 export class StalledDisk {
   readonly #harness: Harness;
@@ -47,8 +49,8 @@ export class StalledDisk {
   #mustBeOnDisk(action: string): void {
     // A stall may end by itself after `stallMsMax`.
     if (this.#since === undefined || this.#harness.time.nowMs - this.#since.atMs > stallMsMax) return;
-    const seen = `n1 ${action} while its disk was stalled`;
+    const found = checkPersistedBeforeSent(realNode, { kind: 'stalled-disk', action });
     const expected = 'no response before the state is on disk';
-    this.#harness.judge.violation ??= provenViolation(expected, seen, 'durable-before-said');
+    this.#harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
   }
 }

@@ -1,9 +1,11 @@
 /**
- * Makes the lines that each node could print (`docs/trace.md`) from its messages. They are enough to draw its
- * votes and entries, but not complete.
+ * Converts captured messages into the trace lines that the nodes could have printed (`docs/trace.md`). The result is good
+ * enough to render votes and entries in a report, but too incomplete to check invariants.
  */
+import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
+import { isBindingVoteRequest } from '../../check/invariants/messages/rpc-facts.ts';
 import type { NodeId } from './history.ts';
-import type { MessageLine, CallLine } from './messages.ts';
+import type { MessageLine } from './messages.ts';
 import type { AppendEntries, LogEntry } from './rpc.ts';
 import type { Traces, TraceEvent, TraceLine } from './trace.ts';
 
@@ -12,103 +14,87 @@ interface Sources {
   readonly messages?: readonly MessageLine[] | undefined;
 }
 
-/** The traces that nodes printed or, without them, those that their messages tell. */
+/** Returns the traces that the nodes printed or, if there are none, traces converted from their messages. */
 export function tracesIn({ traces, messages = [] }: Sources): Traces {
   return traces?.size ? traces : tracesOfMessages(messages);
 }
 
-export function tracesOfMessages(messages: readonly MessageLine[]): Traces {
-  const nodes = new Map<NodeId, HeardNode>();
-  const nodeOf = (name: NodeId): HeardNode => {
-    const node = nodes.get(name) ?? new HeardNode(name);
-    nodes.set(name, node);
-    return node;
-  };
-  const calls = new Map<number, CallLine>();
-  for (const passed of messages) {
-    if ('call' in passed) {
-      const { id, from, call, time } = passed;
-      calls.set(id, passed);
-      const node = nodeOf(from).at(time);
-      if (call.type === 'RequestVote' && call.preVote !== true) node.votes(call.term, from);
-      if (call.type === 'AppendEntries') node.leads(call);
-    } else if ('answer' in passed) {
-      const request = calls.get(passed.re);
-      if (request === undefined) continue;
-      const { from, to, call } = request;
-      const { answer } = passed;
-      const node = nodeOf(to).at(passed.time);
-      if (call.type === 'RequestVote' && call.preVote !== true && answer.voteGranted === true)
-        node.votes(call.term, from);
-      if (call.type === 'AppendEntries' && answer.success === true) node.follows(call);
-      if (call.type === 'InstallSnapshot' && call.done)
-        node.installs(call.lastIncludedIndex, call.lastIncludedTerm);
-    }
+export function tracesOfMessages(lines: readonly MessageLine[]): Traces {
+  const writers = new Map<NodeId, TraceWriter>();
+  for (const { exchange, response, timeNs } of MessageIndex.of(lines).messages) {
+    const { from, to, request } = exchange;
+    const sender = response === undefined ? from : to;
+    const writer = writers.get(sender) ?? new TraceWriter(sender);
+    writers.set(sender, writer);
+    writer.timeNs = timeNs;
+    if (isBindingVoteRequest(request) && (response === undefined || response.voteGranted === true))
+      writer.vote(request.term, from);
+    if (request.type === 'AppendEntries' && response === undefined) writer.lead(request);
+    if (request.type === 'AppendEntries' && response?.success === true) writer.follow(request);
+    if (request.type === 'InstallSnapshot' && response !== undefined && request.done)
+      writer.install(request.lastIncludedIndex, request.lastIncludedTerm);
   }
-  return new Map([...nodes].map(([name, { event }]) => [name, event]));
+  return new Map([...writers].map(([node, { events }]) => [node, events]));
 }
 
-class HeardNode {
-  readonly event: TraceEvent[] = [];
-  readonly #name: NodeId;
-  /** The terms of the entries, from the first on. */
-  readonly #log: number[] = [];
-  #timeNs = 0;
-  #vote = { term: 0, to: '' };
-  #led = 0;
-  #commit = 0;
+/** Writes the trace of one node, and leaves out lines that would repeat earlier ones. */
+class TraceWriter {
+  readonly events: TraceEvent[] = [];
+  /** The timestamp of the next lines. */
+  timeNs = 0;
+  readonly #node: NodeId;
+  /** The terms of the entries written so far. Element 0 is log index 1. */
+  readonly #terms: number[] = [];
+  #vote = { term: 0, candidate: '' };
+  #leaderTerm = 0;
+  #commitIndex = 0;
 
-  constructor(name: NodeId) {
-    this.#name = name;
+  constructor(node: NodeId) {
+    this.#node = node;
   }
 
-  at(timeNs: number): this {
-    this.#timeNs = timeNs;
-    return this;
+  vote(term: number, candidate: NodeId): void {
+    if (this.#vote.term === term && this.#vote.candidate === candidate) return;
+    this.#vote = { term, candidate };
+    this.#write({ raft: 'vote', term, vote: candidate });
   }
 
-  votes(term: number, to: NodeId): void {
-    if (this.#vote.term === term && this.#vote.to === to) return;
-    this.#vote = { term, to };
-    this.#tell({ raft: 'vote', term, vote: to });
-  }
-
-  leads({ term, prevLogIndex, entries, leaderCommit }: AppendEntries): void {
-    if (term > this.#led) {
-      this.#led = term;
-      this.votes(term, this.#name);
-      this.#tell({ raft: 'leader', term });
+  lead({ term, prevLogIndex, entries, leaderCommit }: AppendEntries): void {
+    if (term > this.#leaderTerm) {
+      this.#leaderTerm = term;
+      this.vote(term, this.#node);
+      this.#write({ raft: 'leader', term });
     }
-    this.#holds(prevLogIndex, entries);
-    if (leaderCommit <= this.#commit) return;
-    this.#commit = leaderCommit;
-    this.#tell({ raft: 'commit', term, index: leaderCommit, entryTerm: this.#log[leaderCommit - 1] ?? 0 });
+    this.#append(prevLogIndex, entries);
+    if (leaderCommit <= this.#commitIndex) return;
+    this.#commitIndex = leaderCommit;
+    this.#write({ raft: 'commit', term, index: leaderCommit, entryTerm: this.#terms[leaderCommit - 1] ?? 0 });
   }
 
-  follows({ term, prevLogIndex, entries }: AppendEntries): void {
-    this.#holds(prevLogIndex, entries);
-    if (entries.length > 0) this.#tell({ raft: 'ack', term, index: prevLogIndex + entries.length });
+  follow({ term, prevLogIndex, entries }: AppendEntries): void {
+    this.#append(prevLogIndex, entries);
+    if (entries.length > 0) this.#write({ raft: 'ack', term, index: prevLogIndex + entries.length });
   }
 
-  installs(index: number, term: number): void {
-    this.#log.length = index;
-    this.#log[index - 1] = term;
-    this.#tell({ raft: 'install', index, term, last: index });
+  install(index: number, term: number): void {
+    this.#terms.length = index;
+    this.#terms[index - 1] = term;
+    this.#write({ raft: 'install', index, term, last: index });
   }
 
-  #holds(after: number, entries: readonly LogEntry[]): void {
-    entries.forEach((entry, at) => {
-      const index = after + 1 + at;
-      if (this.#log[index - 1] === entry.term) return;
-      if (index <= this.#log.length) this.#tell({ raft: 'truncate', index });
-      this.#log.length = index;
-      this.#log[index - 1] = entry.term;
+  #append(prevLogIndex: number, entries: readonly LogEntry[]): void {
+    entries.forEach((entry, offset) => {
+      const index = prevLogIndex + 1 + offset;
+      if (this.#terms[index - 1] === entry.term) return;
+      if (index <= this.#terms.length) this.#write({ raft: 'truncate', index });
+      this.#terms.length = index;
+      this.#terms[index - 1] = entry.term;
       const command = typeof entry.command === 'string' ? entry.command : 'none';
-      this.#tell({ raft: 'append', index, term: entry.term, command });
+      this.#write({ raft: 'append', index, term: entry.term, command });
     });
   }
 
-  #tell(line: TraceLine): void {
-    this.event.push({ line, at: this.event.length + 1, timeNs: this.#timeNs });
+  #write(line: TraceLine): void {
+    this.events.push({ line, at: this.events.length + 1, timeNs: this.timeNs });
   }
 }

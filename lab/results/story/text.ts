@@ -16,6 +16,3 @@ export function names(items: readonly string[]): Text {
 }
 
 export const timeOf = (ns: number): string => seconds(Math.round(ns / 1e6) * 1e6);
-
-/** Of a mistake: what a node did, and what a right one does, in English and in Chinese. `{}` stands for its name. */
-export type DeedWords = readonly [did: string, does: string, didZh: string, doesZh: string];

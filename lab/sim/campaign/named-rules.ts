@@ -3,7 +3,7 @@
  * node's own lines, and without them.
  */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import type { Cause } from '../../check/diagnosis/cause.ts';
+import type { Judgement } from '../../check/verdict.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
@@ -79,7 +79,7 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
   ];
 }
 
-function markOf(cause: Cause | undefined, { source }: NamedMutant, { laws }: SeedSummary): string {
+function markOf(cause: Judgement['cause'], { source }: NamedMutant, { laws }: SeedSummary): string {
   if (cause === undefined) return marks.none;
   const place = raftRules[cause.rule].source;
   const isBroken = laws.some((law) => law !== 'core' && raftRules[law].source === place);

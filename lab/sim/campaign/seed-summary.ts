@@ -1,6 +1,6 @@
 /** The summary of one run that a campaign keeps. */
 import { hintFrom } from '../../check/diagnosis/cause.ts';
-import type { Law } from '../../check/invariants/law.ts';
+import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
@@ -17,7 +17,7 @@ export interface SeedTask extends SimRunOptions {
 export async function runSeed({ mutant, ...options }: SeedTask) {
   assertions.areOn = options.blackBox !== true;
   const brokenNs: number[] = [];
-  const laws = new Set<Law>();
+  const laws = new Set<InvariantName>();
   const outcome = await simulate(
     options,
     mutant === undefined ? undefined : mutantNamed(mutant),

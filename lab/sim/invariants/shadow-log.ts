@@ -1,4 +1,4 @@
-/** A node's log as its effects tell it, so that the laws need not look into the node. */
+/** A copy of a node's log that is built from its disk writes, so that the checks need no access to the node's internals. */
 import type { AppendEffect } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { RecoveredState } from '@raft-lab/node/core/state.ts';
@@ -10,15 +10,15 @@ export class ShadowLog extends TermLog {
     this.#push(entries);
   }
 
-  /** Follows a write; returns how many entries it cut off the end. */
+  /** Applies a disk write, and returns the number of entries that it truncated. */
   take({ base, truncateFrom, entries }: Pick<AppendEffect, 'base' | 'truncateFrom' | 'entries'>): number {
     const isInstalled = base !== null && this.termAt(base.position.index) !== base.position.term;
     if (isInstalled) this.restore(base.position);
     const before = this.lastIndex;
     if (!isInstalled && truncateFrom !== null) this.truncate(truncateFrom);
-    const cut = before - this.lastIndex;
+    const truncated = before - this.lastIndex;
     this.#push(entries);
-    return cut;
+    return truncated;
   }
 
   #push(entries: readonly Entry[]): void {

@@ -1,5 +1,5 @@
 /**
- * Watches the core and the registers of one incarnation of a node, and looks at the laws after every step.
+ * Watches the core and the registers of one incarnation of a node, and looks at the invariants after every step.
  * The node itself is the one that ships, and knows nothing of this.
  */
 import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.ts';
@@ -11,8 +11,8 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { Core, StateMachine } from '@raft-lab/node/runtime/driver.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { judgeApplying } from '../../check/invariants/judge-commits.ts';
-import { TurnJudge } from '../invariants/turns/turn-judge.ts';
+import { checkAppliedInOrder } from '../../check/invariants/rules/state-machine.ts';
+import { TurnChecker } from '../invariants/turns/turn-checker.ts';
 import { termOf } from '../invariants/turns/turn.ts';
 import { ShadowLog } from '../invariants/shadow-log.ts';
 import { nsPerMs } from './virtual-time.ts';
@@ -36,7 +36,7 @@ export class NodeMonitor {
   /** @param recovered its disk's content at the start. */
   constructor(node: NodeId, recovered: RecoveredState, world: World) {
     world.tell({ kind: 'recovered', node, recovered });
-    world.laws.begins(node, recovered.hardState);
+    world.invariants.onStart(node, recovered.hardState);
     this.log = new ShadowLog(recovered);
     this.#node = node;
     this.#world = world;
@@ -69,7 +69,7 @@ export class NodeMonitor {
 
   /** A message is about to leave. */
   says(outgoing: Outgoing): void {
-    this.#world.laws.said(this.#node, outgoing);
+    this.#world.invariants.onSend(this.#node, outgoing);
   }
 
   /** A core draws a number for nothing but its election time-out. */
@@ -85,8 +85,8 @@ export class NodeMonitor {
   }
 
   #watchCore(core: Core, timing: Timing, appliedIndex: () => number): Core {
-    const { laws } = this.#world;
-    const judge = new TurnJudge({
+    const { invariants } = this.#world;
+    const checker = new TurnChecker({
       node: this.#node,
       timing,
       log: this.log,
@@ -94,7 +94,7 @@ export class NodeMonitor {
       configurations: this.#recovered.entries.flatMap(({ index, payload }) =>
         payload.kind === 'configuration' ? [index] : [],
       ),
-      configurationAt: (index) => laws.configurationAt(index),
+      configurationAt: (index) => invariants.configurationAt(index),
       report: this.#world.report,
     });
     this.#status = core.status;
@@ -110,16 +110,16 @@ export class NodeMonitor {
       },
       step: (input, nowMs) => {
         this.#takes(input);
-        judge.takes(input);
+        checker.onInput(input);
         core.step(input, nowMs);
       },
       takeEffects: () => {
         const effects = core.takeEffects();
         const { status } = core;
         this.#follows(effects);
-        judge.does(effects, status, core.latestSnapshotIndex);
+        checker.onEffects(effects, status, core.latestSnapshotIndex);
         this.#stands(status);
-        laws.stepBegins(appliedIndex());
+        invariants.beforeApplying(appliedIndex());
         return effects;
       },
     };
@@ -146,12 +146,12 @@ export class NodeMonitor {
       restore: (bytes) => {
         registers.restore(bytes);
         const { keys } = this.#world;
-        if (registers.appliedIndex !== this.#restoring) {
-          this.#world.report(this.#node, {
-            rule: 'applied-in-order',
-            says: `restores a snapshot of index ${this.#restoring} that holds the state after ${registers.appliedIndex}`,
-          });
-        }
+        const facts = {
+          kind: 'restore',
+          snapshotIndex: this.#restoring,
+          lastApplied: registers.appliedIndex,
+        } as const;
+        this.#world.report(checkAppliedInOrder(this.#node, facts));
         this.#applied(registers, [...keys]);
       },
     };
@@ -180,13 +180,13 @@ export class NodeMonitor {
   }
 
   #follows({ append, install, restore, reads, changes }: Effects): void {
-    const { laws, counts, isChanging, tell } = this.#world;
+    const { invariants, counts, isChanging, tell } = this.#world;
     if (append !== null) {
       tell({ kind: 'wrote', node: this.#node, write: append });
       if (this.log.take(append) > 0) counts.truncations += 1;
       const [first] = append.entries;
       if (first !== undefined) {
-        laws.appended(this.#node, append.entries, this.log.termAt(first.index - 1) ?? 0);
+        invariants.onAppend(this.#node, append.entries, this.log.termAt(first.index - 1) ?? 0);
       }
     }
     if (install !== null) {
@@ -207,13 +207,13 @@ export class NodeMonitor {
 
   /** How the node stands after a step. */
   #stands(status: RaftStatus): void {
-    const { laws, counts, tell } = this.#world;
+    const { invariants, counts, tell } = this.#world;
     if (differs(status, this.#publicStatus)) {
       tell({ kind: 'status', node: this.#node, status });
       this.#publicStatus = status;
     }
     const { role, term, leader } = status;
-    if (role === 'leader') laws.leads(this.#node, term, this.log, status);
+    if (role === 'leader') invariants.onLeader(this.#node, term, this.log, status);
     else if (this.#status?.role === 'leader') counts.leadersDeposed += 1;
     if (leader !== null && leader !== this.#node) {
       if (leader === this.#successor) counts.transfersDone += 1;
@@ -223,17 +223,25 @@ export class NodeMonitor {
   }
 
   #applies(entry: Entry, appliedIndex: number): void {
-    const { laws, leaders, report } = this.#world;
+    const { invariants, leaders, report } = this.#world;
     const { index } = entry;
-    const commit = this.#status?.commitIndex ?? 0;
-    report(this.#node, judgeApplying({ index, commit, applied: appliedIndex, mayLeaveGap: false }));
-    laws.committed(this.#node, this.#status?.term ?? 0, entry, leaders);
+    const commitIndex = this.#status?.commitIndex ?? 0;
+    report(
+      checkAppliedInOrder(this.#node, {
+        kind: 'apply',
+        index,
+        commitIndex,
+        lastApplied: appliedIndex,
+        allowsGap: false,
+      }),
+    );
+    invariants.onCommit(this.#node, this.#status?.term ?? 0, entry, leaders);
   }
 
   #applied(registers: StateMachine, keys: readonly string[]): void {
     const { appliedIndex: index, appliedHash: hash } = registers;
-    const { laws, tell } = this.#world;
-    laws.applied(this.#node, index, hash);
+    const { invariants, tell } = this.#world;
+    invariants.onApplied(this.#node, index, hash);
     const values = keys.map((key) => [key, registers.read(key)] as const);
     tell({ kind: 'applied', node: this.#node, index, hash, values });
   }

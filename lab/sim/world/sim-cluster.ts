@@ -10,12 +10,14 @@ import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import type { BrokenLaw } from '../../check/invariants/law.ts';
+import type { Run } from '../../check/facts/facts.ts';
+import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
+import { ViolationError } from '../../check/invariants/violation.ts';
 import { Churn } from './churn.ts';
 import { share, type Conditions } from './conditions.ts';
 import { zeroCounts, type Counts } from '../counters.ts';
-import { LawViolation, type ReportLaw } from '../invariants/law-violation.ts';
-import { Laws, type Leader } from '../invariants/laws.ts';
+import { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { SimEndpoint } from './sim-endpoint.ts';
@@ -80,7 +82,7 @@ export class SimCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #listeners: WorldListener[] = [];
   readonly #churn: Churn | null;
-  #violation: BrokenLaw | undefined;
+  #violation: Run['brokenLaw'];
 
   constructor(options: SimOptions) {
     const { seed, nodes, conditions } = options;
@@ -110,7 +112,7 @@ export class SimCluster implements Cluster {
   }
 
   /** The first law that was seen broken. */
-  get violation(): BrokenLaw | undefined {
+  get violation(): Run['brokenLaw'] {
     return this.#violation;
   }
 
@@ -262,16 +264,15 @@ export class SimCluster implements Cluster {
   #world(surroundings: Surroundings, names: readonly NodeId[]): World {
     const { voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
     const tickMs = heartbeatMs / ticksPerHeartbeat;
-    const report: ReportLaw = (node, broken) => {
-      if (broken === undefined) return;
-      const { rule: law, says } = broken;
-      const message = `${node} ${says}.`;
-      this.#tell({ kind: 'law-broken', node, law, message });
-      if (this.#options.keepGoing !== true) throw new LawViolation(law, message);
+    const report: ReportViolation = (violation) => {
+      if (violation === undefined) return;
+      const { rule, node, message } = violation;
+      this.#tell({ kind: 'law-broken', node, law: rule, message: `${message}.` });
+      if (this.#options.keepGoing !== true) throw new ViolationError(violation);
     };
     return {
       ...surroundings,
-      laws: new Laws(this.counts, voters, (node) => this.#node(node).disk, report),
+      invariants: new SimInvariants(this.counts, voters, (node) => this.#node(node).disk, report),
       report,
       network: this.#network,
       nodes: names,
@@ -319,9 +320,10 @@ export class SimCluster implements Cluster {
 
   #failed(node: NodeId, error: unknown): void {
     // A node may end when its disk refuses a write.
-    if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof LawViolation)) return;
+    if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof ViolationError)) return;
     const message = error instanceof Error ? error.message : String(error);
-    const law = error instanceof LawViolation ? error.law : 'core';
+    const violated = error instanceof ViolationError ? error.violation.rule : undefined;
+    const law = raftRuleNames.find((name) => name === violated) ?? 'core';
     this.#violation ??= { law, node, message, atNs: this.clock.nowNs() };
     // The plan does not know the spare machine, so that nobody waits for it; the run has failed all the same.
     if (!this.nodes.includes(node)) return;

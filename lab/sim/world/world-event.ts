@@ -9,7 +9,7 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { TraceLine } from '@raft-lab/node/runtime/trace.ts';
 import type { Flow } from '../../cluster/network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Law } from '../../check/invariants/law.ts';
+import type { InvariantName } from '../../check/invariants/violation.ts';
 
 /**
  * Why a message does not arrive: the network drops it, its link is cut, or its receiver does not run or was
@@ -72,7 +72,7 @@ export type WorldEvent =
   | {
       readonly kind: 'law-broken';
       readonly node: NodeId;
-      readonly law: Law;
+      readonly law: InvariantName;
       readonly message: string;
     };
 

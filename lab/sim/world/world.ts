@@ -2,14 +2,14 @@
 import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ReportLaw } from '../invariants/law-violation.ts';
-import type { Laws, Leader } from '../invariants/laws.ts';
+import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
+import type { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';
 import type { Surroundings } from './surroundings.ts';
 
 export interface World extends Surroundings {
-  readonly laws: Laws;
+  readonly invariants: SimInvariants;
   readonly network: PeerNetwork;
   /** Every node that may ever take part. */
   readonly nodes: readonly NodeId[];
@@ -32,7 +32,7 @@ export interface World extends Surroundings {
   /** Whether a change of the configuration is under way anywhere. */
   readonly isChanging: () => boolean;
   /** Takes each broken law; throws if that ends the node. */
-  readonly report: ReportLaw;
+  readonly report: ReportViolation;
   /** A node cannot go on: a law is broken, or its core gave up. */
   readonly failed: (node: NodeId, error: unknown) => void;
 }

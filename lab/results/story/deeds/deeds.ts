@@ -1,25 +1,26 @@
-/** For each rule the mistake that breaks it, and the right way. */
+/** Describes, for each Raft rule, its violation and the correct behaviour. */
 import { raftRules, type RaftRuleName } from '../../../check/invariants/catalogue.ts';
-import type { DeedWords, Text } from '../text.ts';
-import { electionDeeds } from './elections.ts';
-import { replicationDeeds } from './replication.ts';
-import { serviceDeeds } from './service.ts';
+import type { Text } from '../text.ts';
+import type { RuleTexts } from './texts.ts';
+import { electionTexts } from './elections.ts';
+import { replicationTexts } from './replication.ts';
+import { serviceTexts } from './service.ts';
 
-const deeds: Readonly<Record<RaftRuleName, DeedWords>> = {
-  ...electionDeeds,
-  ...replicationDeeds,
-  ...serviceDeeds,
+const texts: Readonly<Record<RaftRuleName, RuleTexts>> = {
+  ...electionTexts,
+  ...replicationTexts,
+  ...serviceTexts,
 };
 
-/** The node and its mistake. */
+/** Returns a sentence about what the node did to violate the rule. */
 export function didWrong(rule: RaftRuleName, node: string | undefined): Text {
-  const [did, , didZh] = deeds[rule];
-  return { en: did.replace('{}', () => node ?? 'A node'), zh: didZh.replace('{}', () => node ?? '某个节点') };
+  const [en, , zh] = texts[rule];
+  return { en: en.replace('{}', () => node ?? 'A node'), zh: zh.replace('{}', () => node ?? '某个节点') };
 }
 
-/** The way to keep the rule, with the rule's place in the paper. */
+/** Returns a sentence about what a correct node does, with the source of the rule. */
 export function doneRight(rule: RaftRuleName): Text {
-  const [, en, , zh] = deeds[rule];
+  const [, en, , zh] = texts[rule];
   const { source } = raftRules[rule];
   return { en: `${en.slice(0, -1)} (${source}).`, zh: `${zh.slice(0, -1)}（${source}）。` };
 }

@@ -1,0 +1,138 @@
+/**
+ * Names the rule that explains a history which is not linearizable. If a response misses an earlier write,
+ * the node's `/status` shows whether the node had not applied that write yet, or has lost it since.
+ */
+import type { NodeId } from '../../formats/history/history.ts';
+import { hasWritten, type Operation } from '../../formats/history/operations.ts';
+import { attemptsOf, nodeOf } from '../describe-operation.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Poll } from '../facts/polls.ts';
+import { isAnsweredAlone } from '../properties/quorum.ts';
+import type { RaftRuleName } from '../invariants/catalogue.ts';
+import { differentHashes } from '../properties/status/equal-hashes.ts';
+import { restoredUpTo } from './different-hashes.ts';
+
+/**
+ * Returns undefined if the rule is uncertain.
+ * @param core the operations that cannot be linearized
+ * @param isAborted whether an operation took effect although its response denied that
+ */
+export function ruleOfResponses(
+  facts: Facts,
+  core: readonly Operation[],
+  isAborted: boolean,
+): RaftRuleName | undefined {
+  if (isAborted) {
+    if (core.some(({ outcome }) => outcome === 'fail')) return 'no-means-never';
+    return core.some((operation) => attemptsOf(operation) !== undefined) ? 'retries-once' : undefined;
+  }
+  const isReadAlone = core.some(
+    (operation) => !hasWritten(operation.completion) && isAnsweredAlone(facts, operation),
+  );
+  return isReadAlone ? 'reads-need-round' : ruleOfStaleResponse(facts, core);
+}
+
+function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRuleName | undefined {
+  const [read, ...others] = core.toSorted((a, b) => b.startNs - a.startNs);
+  if (read?.outcome !== 'ok' || hasWritten(read.completion)) return undefined;
+  const [missed] = others.filter(({ endNs }) => endNs < read.startNs).toSorted((a, b) => b.endNs - a.endNs);
+  // If the states of the nodes differ, that is the cause.
+  if (missed === undefined || differentHashes(facts).findings.length > 0) return undefined;
+  const wasOpen = ({ startNs, endNs }: Operation): boolean =>
+    startNs < missed.startNs && endNs > missed.startNs;
+  if (others.some((other) => wasOpen(other) && attemptsOf(other) !== undefined)) return 'retries-once';
+  const states = statesServing(facts, read);
+  const [after, upTo] = [indexBefore(facts, missed), indexAtOrAfter(facts, missed)];
+  const isBehind = ({ node, after: poll }: State): boolean =>
+    (poll?.status.appliedIndex ?? Infinity) <= after && hasNewerLeader(facts, node, read, after);
+  if (states.some(isBehind)) {
+    const isDeposed = states.some(({ node }) => isDeposedLeader(facts, node, read));
+    return isDeposed ? 'reads-need-round' : 'reads-wait-for-applying';
+  }
+  // Every node had applied the write, and one of them restored a snapshot that should have contained it.
+  const all = states.flatMap(({ before }) => before ?? []);
+  const hadIt = states.every(({ before }) => (before?.status.appliedIndex ?? 0) >= upTo);
+  return hadIt && all.some((poll) => restoredUpTo(facts, poll) >= upTo) ? 'snapshots-are-whole' : undefined;
+}
+
+/** A window that is long enough to contain a status from every node. */
+const statusWindowNs = 3e8;
+
+/**
+ * A node whose state may have produced a response, with its statuses just before the request and just after
+ * the response.
+ */
+interface State {
+  readonly node: NodeId;
+  readonly before: Poll | undefined;
+  readonly after: Poll | undefined;
+}
+
+/** Returns the node that responded, and the leader to which it may have forwarded the read. */
+function statesServing({ pollsByNode }: Facts, read: Operation): State[] {
+  const stateOf = (node: NodeId): State => {
+    const polls = pollsByNode.get(node) ?? [];
+    return {
+      node,
+      before: polls.findLast(({ answeredNs }) => answeredNs < read.startNs),
+      after: polls.find(({ askedNs }) => askedNs > read.endNs),
+    };
+  };
+  const own = stateOf(nodeOf(read));
+  const leader = own.before?.status.leader ?? own.node;
+  return leader === own.node ? [own] : [own, stateOf(leader)];
+}
+
+/** Returns an index that precedes the write's entry: the highest commit index before the write started. */
+function indexBefore({ polls }: Facts, { startNs }: Operation): number {
+  const earlier = polls.filter(({ answeredNs }) => answeredNs < startNs);
+  return Math.max(0, ...earlier.map(({ status }) => status.commitIndex ?? 0));
+}
+
+/**
+ * Returns an upper bound for the index of the write's entry: the last log index of the first leader polled
+ * after it.
+ */
+function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
+  let latestTerm = 0;
+  for (const { askedNs, status } of polls) {
+    if (askedNs > endNs && status.role === 'leader' && status.term >= latestTerm)
+      return status.lastLogIndex ?? Infinity;
+    latestTerm = Math.max(latestTerm, status.term);
+  }
+  return Infinity;
+}
+
+/**
+ * Returns whether another node is the current leader and has entries after `index`, so that the write was not
+ * lost.
+ */
+function hasNewerLeader(
+  { polls }: Facts,
+  node: NodeId,
+  { startNs, endNs }: Operation,
+  index: number,
+): boolean {
+  const around = polls.filter(
+    ({ askedNs, answeredNs }) => answeredNs > startNs - statusWindowNs && askedNs < endNs + statusWindowNs,
+  );
+  const term = Math.max(0, ...around.map(({ status }) => status.term));
+  return around.some(
+    (poll) =>
+      poll.node !== node &&
+      poll.status.role === 'leader' &&
+      poll.status.term === term &&
+      (poll.status.lastLogIndex ?? 0) > index,
+  );
+}
+
+/**
+ * Returns whether the node still claimed to be the leader when another node was the leader of a later term.
+ */
+function isDeposedLeader({ polls }: Facts, node: NodeId, read: Operation): boolean {
+  const earlier = polls.filter(
+    ({ status, answeredNs }) => status.role === 'leader' && answeredNs < read.endNs,
+  );
+  const own = earlier.findLast((poll) => poll.node === node);
+  return own !== undefined && earlier.some(({ status }) => status.term > own.status.term);
+}

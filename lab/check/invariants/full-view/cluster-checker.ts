@@ -1,0 +1,242 @@
+/**
+ * Checks the cluster-wide invariants (Raft, figure 3) for an observer that sees every log, disk and message, which only the
+ * simulator does. Each step costs only as much as it changed. For example, log matching is checked by induction: an index
+ * and a term must identify one entry and the term of its predecessor.
+ */
+import type { NodeId } from '../../../formats/history/history.ts';
+import { FirstEntries } from '../first-entries.ts';
+import type { VoterConfig } from '../quorums.ts';
+import { checkCommitQuorum, checkCommittedEntryKept, checkLeaderCompleteness } from '../rules/commits.ts';
+import { checkPersistedBeforeSent } from '../rules/durability.ts';
+import { checkElectionQuorum, checkOneLeaderPerTerm, checkOneVotePerTerm } from '../rules/elections.ts';
+import { checkQuorumsIntersect } from '../rules/membership.ts';
+import { checkLogMatching } from '../rules/replication.ts';
+import { checkEqualState, type StateHash } from '../rules/state-machine.ts';
+import type { Position, TermLog } from '../term-log.ts';
+import type { Violation } from '../violation.ts';
+
+/** Receives the result of a check. It may throw to stop the node. If it does not, later steps may report the violation again. */
+export type ReportViolation = (violation: Violation | undefined) => void;
+
+export interface Leader {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly log: TermLog;
+}
+
+interface TermAndVote {
+  readonly term: number;
+  readonly votedFor: NodeId | null;
+}
+
+/** What a node would recover if it crashed now. */
+export interface DiskView<Entry> {
+  readonly hardState: TermAndVote;
+  readonly lastIndex: number;
+  /** How often the disk has been wiped. A wipe releases the node from its earlier votes. */
+  readonly wipes: number;
+  holds(entry: Entry): boolean;
+}
+
+export interface CommittedConfig<Config> extends Position {
+  readonly config: Config;
+}
+
+interface Options<Entry, Config> {
+  readonly initialConfig: Config;
+  readonly diskOf: (node: NodeId) => DiskView<Entry>;
+  readonly hasSameContent: (a: Entry, b: Entry) => boolean;
+  /** Returns the configuration in a configuration entry. */
+  readonly configIn: (entry: Entry) => Config | undefined;
+  readonly report: ReportViolation;
+  /** Called for the first leader of each term. */
+  readonly onElection: () => void;
+  readonly onConfigCommitted: (previous: CommittedConfig<Config>, next: CommittedConfig<Config>) => void;
+}
+
+interface SentVote {
+  readonly voter: NodeId;
+  readonly candidate: NodeId;
+  /** `DiskView.wipes` when the vote was sent. */
+  readonly wipes: number;
+}
+
+export class ClusterChecker<Entry extends Position, Config extends VoterConfig> {
+  readonly #options: Options<Entry, Config>;
+  readonly #leadersByTerm = new Map<number, NodeId>();
+  readonly #votesByTerm = new Map<number, SentVote[]>();
+  readonly #entries = new FirstEntries<{
+    readonly node: NodeId;
+    readonly entry: Entry;
+    readonly previousTerm: number;
+  }>();
+  /** By index: the committed entry, the first node that applied it, and that node's term at the time. */
+  readonly #committed = new Map<
+    number,
+    { readonly node: NodeId; readonly term: number; readonly entry: Entry }
+  >();
+  readonly #hashesByIndex = new Map<number, StateHash>();
+  #highestCommitIndex = 0;
+  readonly #initialConfig: CommittedConfig<Config>;
+  /** The committed configurations after the initial one, in order. */
+  readonly #configs: CommittedConfig<Config>[] = [];
+  /** The configuration that the node of the current step was using when the step started. */
+  #stepConfig: CommittedConfig<Config>;
+
+  constructor(options: Options<Entry, Config>) {
+    this.#options = options;
+    this.#initialConfig = { config: options.initialConfig, index: 0, term: 0 };
+    this.#stepConfig = this.#initialConfig;
+  }
+
+  /** Returns the committed configuration at an index, or the initial one if there is none at that index. */
+  configurationAt(index: number): Config {
+    return (this.#configs.findLast((committed) => committed.index === index) ?? this.#initialConfig).config;
+  }
+
+  leaderOf(term: number): NodeId | undefined {
+    return this.#leadersByTerm.get(term);
+  }
+
+  get #latestConfig(): CommittedConfig<Config> {
+    return this.#configs.at(-1) ?? this.#initialConfig;
+  }
+
+  /** A node starts with the term and vote that it recovered from its disk. */
+  onStart(node: NodeId, { term, votedFor: vote }: TermAndVote): void {
+    const { diskOf, report } = this.#options;
+    const { wipes } = diskOf(node);
+    const earlier = this.#votesByTerm.get(term)?.find((sent) => sent.voter === node && sent.wipes === wipes);
+    report(checkOneVotePerTerm(node, { term, vote, previousVote: earlier?.candidate, hasRestarted: true }));
+  }
+
+  /** A node appends entries after an entry of `termBefore`. */
+  onAppend(node: NodeId, entries: readonly Entry[], termBefore: number): void {
+    const { hasSameContent, report } = this.#options;
+    let previousTerm = termBefore;
+    for (const entry of entries) {
+      const first = this.#entries.add({ node, entry, previousTerm });
+      if (first !== undefined) {
+        const isSameCommand = hasSameContent(first.entry, entry);
+        report(
+          checkLogMatching(node, {
+            kind: 'shared-entry',
+            entry,
+            isSameCommand,
+            previousTerm,
+            other: first.node,
+            otherPreviousTerm: first.previousTerm,
+          }),
+        );
+      }
+      previousTerm = entry.term;
+    }
+  }
+
+  /** A node is the leader after a step. The first call for a term must pass the log and configuration of its election. */
+  onLeader(node: NodeId, term: number, log: TermLog, voterConfig: VoterConfig): void {
+    const { diskOf, onElection, report } = this.#options;
+    const firstLeader = this.#leadersByTerm.get(term);
+    if (firstLeader !== undefined) {
+      report(checkOneLeaderPerTerm(node, term, firstLeader));
+      return;
+    }
+    this.#leadersByTerm.set(term, node);
+    onElection();
+    const { hardState } = diskOf(node);
+    const votes = this.#votesByTerm.get(term) ?? [];
+    const hasVoted = (voter: NodeId): boolean =>
+      voter === node
+        ? hardState.term === term && hardState.votedFor === node
+        : votes.some((vote) => vote.voter === voter && vote.candidate === node);
+    report(checkElectionQuorum(node, { term, voterConfigs: [voterConfig], hasVoted }));
+    this.#checkCompleteness({ node, term, log });
+  }
+
+  /**
+   * A node is about to apply the committed entries after `lastApplied`. It counted their replicas in the configuration that
+   * it has applied. That may be the one before the latest, because a new leader may not know yet that the latest is
+   * committed; the quorums of the two intersect. It is never an older one: a node that appends a configuration knows that
+   * the previous one is committed.
+   */
+  beforeApplying(lastApplied: number): void {
+    this.#stepConfig = this.#latestConfig;
+    if (lastApplied < this.#stepConfig.index) this.#stepConfig = this.#configs.at(-2) ?? this.#initialConfig;
+  }
+
+  /** A node in `term` is about to apply `entry` as committed. */
+  onCommit(node: NodeId, term: number, entry: Entry, currentLeaders: () => Iterable<Leader>): void {
+    const { diskOf, hasSameContent, configIn, report } = this.#options;
+    const { index } = entry;
+    const first = this.#committed.get(index);
+    if (first !== undefined) {
+      const isSameEntry = first.entry.term === entry.term && hasSameContent(first.entry, entry);
+      report(checkCommittedEntryKept(node, { kind: 'applied', index, other: first.node, isSameEntry }));
+      return;
+    }
+    const hasEntry = (voter: NodeId): boolean => diskOf(voter).holds(entry);
+    const voterConfigs = [this.#latestConfig.config, this.#stepConfig.config];
+    report(checkCommitQuorum(node, { entry, voterConfigs, hasEntry, observed: 'on-disk' }));
+    this.#committed.set(index, { node, term, entry });
+    this.#highestCommitIndex = Math.max(this.#highestCommitIndex, index);
+    const config = configIn(entry);
+    if (config !== undefined) this.#addConfig(node, { config, index, term: entry.term });
+    for (const leader of currentLeaders()) this.#checkCompleteness(leader);
+  }
+
+  /** A node has applied the log up to `index`. */
+  onApplied(node: NodeId, index: number, hash: string): void {
+    const first = this.#hashesByIndex.get(index);
+    if (first === undefined) this.#hashesByIndex.set(index, { node, hash });
+    else this.#options.report(checkEqualState({ node, hash }, index, first));
+  }
+
+  /** A node sends a vote, or a vote request, which implies a vote for itself. */
+  onVoteSent(voter: NodeId, term: number, candidate: NodeId): void {
+    const { diskOf, report } = this.#options;
+    const { wipes, hardState } = diskOf(voter);
+    const votes = this.#votesByTerm.get(term) ?? [];
+    this.#votesByTerm.set(term, votes);
+    const own = votes.filter((vote) => vote.voter === voter);
+    const other = own.find((vote) => vote.wipes === wipes && vote.candidate !== candidate);
+    report(
+      checkOneVotePerTerm(voter, {
+        term,
+        vote: candidate,
+        previousVote: other?.candidate,
+        hasRestarted: false,
+      }),
+    );
+    if (!own.some((vote) => vote.candidate === candidate)) votes.push({ voter, candidate, wipes });
+    report(checkPersistedBeforeSent(voter, { kind: 'vote', term, candidate, onDisk: hardState }));
+  }
+
+  /** A node acknowledges the entries up to `index` to the leader of `term`. */
+  onAcknowledgementSent(node: NodeId, term: number, index: number): void {
+    const { diskOf, report } = this.#options;
+    const { hardState, lastIndex } = diskOf(node);
+    // One flush may both store an entry of an earlier term and truncate it. The node did have that entry, and took it into
+    // account in every vote since.
+    if (term < hardState.term) return;
+    report(
+      checkPersistedBeforeSent(node, { kind: 'acknowledgement', index, lastOnDisk: { index: lastIndex } }),
+    );
+  }
+
+  #checkCompleteness(leader: Leader): void {
+    const committed = this.#committed.get(this.#highestCommitIndex);
+    if (committed === undefined) return;
+    const { node, term, entry } = committed;
+    this.#options.report(
+      checkLeaderCompleteness(leader, { node, term, index: entry.index, entryTerm: entry.term }),
+    );
+  }
+
+  #addConfig(node: NodeId, next: CommittedConfig<Config>): void {
+    const { onConfigCommitted, report } = this.#options;
+    const previous = this.#latestConfig;
+    this.#configs.push(next);
+    onConfigCommitted(previous, next);
+    report(checkQuorumsIntersect(node, previous.config, next.config));
+  }
+}

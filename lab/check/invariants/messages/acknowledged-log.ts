@@ -1,0 +1,66 @@
+/**
+ * The part of a node's log that its messages prove. An entry that the node acknowledged, or replicated as the leader, stays
+ * in its log until a later leader overwrites it. Its votes and vote requests must be consistent with that entry.
+ */
+import type { AppendEntries, Call } from '../../../formats/history/rpc.ts';
+import { isUpToDate, type Position } from '../term-log.ts';
+import { positionsIn } from './rpc-facts.ts';
+
+/** An entry that the node is known to have stored. */
+export interface StoredEntry extends Position {
+  /** The term of the leader that replicated the entry. */
+  readonly leaderTerm: number;
+  /** Whether the node itself was that leader. */
+  readonly wasLeader: boolean;
+  /** The incarnation of the node that stored it. */
+  readonly incarnation: number;
+}
+
+export class AcknowledgedLog {
+  /** The term of the latest leader that sent a request to the node. */
+  #leaderTerm = 0;
+  #last: StoredEntry | undefined;
+  /** The known terms of the entries, by index. */
+  readonly #terms = new Map<number, number>();
+
+  get last(): StoredEntry | undefined {
+    return this.#last;
+  }
+
+  /** Forgets the last entry if a request from a new leader may overwrite it. */
+  receives(request: Call): void {
+    const { type, term } = request;
+    if ((type !== 'AppendEntries' && type !== 'InstallSnapshot') || term < this.#leaderTerm) return;
+    this.#leaderTerm = term;
+    if (this.#last === undefined || this.#last.leaderTerm === term) return;
+    if (type === 'InstallSnapshot' || this.#mayConflict(request, this.#last.index)) this.#last = undefined;
+  }
+
+  /** Records that the node acknowledged a request up to `matchIndex`. */
+  acknowledges(request: AppendEntries, matchIndex: number, incarnation: number): void {
+    const lastIndex = request.prevLogIndex + request.entries.length;
+    // The response may cover only some of the entries, or be captured after a later leader has overwritten them.
+    if (request.term >= this.#leaderTerm && matchIndex >= lastIndex)
+      this.#store(request, lastIndex, incarnation, false);
+  }
+
+  /** Records that a follower acknowledged the node's own request up to `matchIndex`. */
+  replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
+    if (request.term >= this.#leaderTerm) this.#store(request, matchIndex, incarnation, true);
+  }
+
+  #store(request: AppendEntries, lastIndex: number, incarnation: number, wasLeader: boolean): void {
+    const positions = positionsIn(request);
+    for (const { index, term } of positions) this.#terms.set(index, term);
+    const entry = positions.find(({ index }) => index === lastIndex);
+    if (entry !== undefined && (this.#last === undefined || !isUpToDate(this.#last, entry)))
+      this.#last = { ...entry, leaderTerm: request.term, incarnation, wasLeader };
+  }
+
+  /** Returns whether the leader's log may differ from the node's at or before `lastIndex`. */
+  #mayConflict(request: AppendEntries, lastIndex: number): boolean {
+    return positionsIn(request).some(
+      ({ index, term }) => index <= lastIndex && this.#terms.get(index) !== term,
+    );
+  }
+}

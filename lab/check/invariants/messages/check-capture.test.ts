@@ -1,0 +1,317 @@
+import { describe, expect, test } from '@jest/globals';
+import type { MessageLine } from '../../../formats/history/messages.ts';
+import type { Answer, Call, LogEntry } from '../../../formats/history/rpc.ts';
+import { checkCapture, type NodeEvent } from './check-capture.ts';
+
+interface Rpc {
+  readonly from: string;
+  readonly to: string;
+  readonly call: Call;
+  readonly answer?: Answer | undefined;
+}
+
+const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
+
+/**
+ * Returns the captured lines of these RPCs, one nanosecond apart, with each response right after its request.
+ */
+function captureOf(...rpcs: readonly Rpc[]): readonly MessageLine[] {
+  const messages: MessageLine[] = [];
+  for (const [id, { from, to, call, answer }] of rpcs.entries()) {
+    messages.push({ time: messages.length, id, from, to, call });
+    if (answer !== undefined) messages.push({ time: messages.length, re: id, answer });
+  }
+  return messages;
+}
+
+const vote = (from: string, to: string, term: number, voteGranted: boolean, last = 0): Rpc => ({
+  ...{ from, to, call: { type: 'RequestVote', term, lastLogIndex: last, lastLogTerm: last } },
+  answer: { term, voteGranted },
+});
+const append = (
+  from: string,
+  to: string,
+  term: number,
+  after: readonly [index: number, term: number],
+  entries: readonly (number | LogEntry)[],
+  leaderCommit: number,
+  answer?: Answer,
+): Rpc => ({
+  ...{ from, to, answer },
+  call: {
+    ...{ type: 'AppendEntries', term, prevLogIndex: after[0], prevLogTerm: after[1], leaderCommit },
+    entries: entries.map((entry) => (typeof entry === 'number' ? { term: entry, command: 'x' } : entry)),
+  },
+});
+const rulesIn = (
+  messages: readonly MessageLine[],
+  events: readonly NodeEvent[] = [],
+  initialConfig = first,
+) => checkCapture(messages, initialConfig, events).map(({ rule }) => rule);
+
+test('accepts an election followed by a commit on a majority', () => {
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    vote('n1', 'n3', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: true }),
+    append('n1', 'n3', 1, [1, 1], [], 1, { term: 1, success: false }),
+  );
+  expect(rulesIn(messages)).toEqual([]);
+});
+
+test('forgets the term and votes of a node whose disk was wiped, and checks its later messages', () => {
+  const before = [
+    vote('n1', 'n2', 5, true),
+    append('n1', 'n2', 5, [0, 0], [5], 0, { term: 5, success: true }),
+  ];
+  const after = [vote('n3', 'n2', 3, true), vote('n3', 'n2', 5, true)];
+  const stopped = { node: 'n2', timeNs: 3.5 };
+  const wiped = [{ ...stopped, isDiskWiped: true }];
+  expect(rulesIn(captureOf(...before, ...after), [stopped])).toContain('term-remembered');
+  expect(rulesIn(captureOf(...before, ...after), wiped)).toEqual([]);
+  expect(rulesIn(captureOf(...before, ...after, vote('n1', 'n2', 5, true)), wiped)).toEqual([
+    'one-vote-a-term',
+  ]);
+  // One captured heartbeat stands for identical later ones, so it has responses from before and after the
+  // wipe.
+  const beats = captureOf(...before, append('n1', 'n2', 5, [0, 0], [], 0));
+  const responded = [...beats, { time: 6, re: 2, answer: { term: 3, success: false } }];
+  expect(rulesIn(responded, [{ ...stopped, timeNs: 5, isDiskWiped: true }])).toEqual([]);
+});
+
+test('treats the entries that candidates have before the first election as committed', () => {
+  const won = vote('n1', 'n2', 2, true, 1);
+  expect(rulesIn(captureOf(won, append('n1', 'n2', 2, [1, 1], [2], 1)))).toEqual([]);
+  expect(rulesIn(captureOf(won, append('n1', 'n2', 2, [1, 1], [2], 2)))).toEqual(['committed-on-quorum']);
+});
+
+test('treats initial entries of term 0 as committed', () => {
+  const call = { type: 'RequestVote', term: 1, lastLogIndex: 1, lastLogTerm: 0 } as const;
+  const won = { from: 'n1', to: 'n2', call, answer: { term: 1, voteGranted: true } };
+  const next = (commit: number) => append('n1', 'n2', 1, [1, 0], [1], commit);
+  expect(rulesIn(captureOf(won, next(1)))).toEqual([]);
+  expect(rulesIn(captureOf(won, next(2)))).toEqual(['committed-on-quorum']);
+});
+
+test('counts an acknowledgement of a repeated heartbeat', () => {
+  const rpcs = captureOf(
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1, 1], 0),
+    append('n1', 'n2', 1, [2, 1], [], 0, { term: 1, success: true, matchIndex: 1 }),
+  );
+  const again: MessageLine = { time: 10, re: 2, answer: { term: 1, success: true, matchIndex: 2 } };
+  const commits = append('n1', 'n3', 1, [2, 1], [], 2).call;
+  const commit: MessageLine = { time: 11, id: 9, from: 'n1', to: 'n3', call: commits };
+  expect(rulesIn([...rpcs, again, commit])).toEqual([]);
+  expect(rulesIn([...rpcs, commit])).toEqual(['committed-on-quorum']);
+});
+
+test('reports a second vote in a term, under a different rule after a restart', () => {
+  const messages = captureOf(vote('n1', 'n2', 1, true), vote('n3', 'n2', 1, true));
+  expect(rulesIn(messages)).toEqual(['one-vote-a-term']);
+  expect(rulesIn(messages, [{ node: 'n2', timeNs: 2 }])).toEqual(['votes-remembered']);
+});
+
+test('does not count a pre-vote as a vote', () => {
+  const request = vote('n3', 'n2', 1, true);
+  const pre = { ...request, call: { ...request.call, preVote: true } };
+  expect(rulesIn(captureOf(vote('n1', 'n2', 1, true), pre))).toEqual([]);
+});
+
+test('counts a vote whose response has an earlier term than the request, but not such an acknowledgement', () => {
+  const early = { ...vote('n1', 'n2', 2, true), answer: { term: 1, voteGranted: true } };
+  const later = { ...vote('n1', 'n2', 2, true), answer: { term: 3, voteGranted: true } };
+  const sent = append('n1', 'n2', 2, [0, 0], [2], 0, { term: 1, success: true });
+  expect(rulesIn(captureOf(early, sent))).toEqual([]);
+  expect(rulesIn(captureOf(later, append('n1', 'n2', 2, [0, 0], [2], 0)))).toEqual(['elected-by-quorum']);
+  expect(rulesIn(captureOf(early, sent, append('n1', 'n2', 2, [1, 2], [], 1)))).toEqual([
+    'committed-on-quorum',
+  ]);
+});
+
+test('reports a leader without the votes of a majority', () => {
+  const messages = captureOf(append('n1', 'n2', 1, [0, 0], [], 0));
+  expect(rulesIn(messages)).toEqual(['elected-by-quorum']);
+});
+
+test('reports a commit before a majority has the entry', () => {
+  const led = [vote('n1', 'n2', 1, true)];
+  const sent = append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: false });
+  expect(rulesIn(captureOf(...led, sent, append('n1', 'n2', 1, [1, 1], [], 1)))).toEqual([
+    'committed-on-quorum',
+  ]);
+});
+
+test('reports a commit of an entry from an earlier term by counting replicas', () => {
+  const messages = captureOf(
+    vote('n1', 'n2', 2, true),
+    append('n1', 'n2', 2, [0, 0], [1], 0, { term: 2, success: true }),
+    append('n1', 'n2', 2, [1, 1], [], 1),
+  );
+  expect(rulesIn(messages)).toEqual(['commits-own-term']);
+});
+
+test('lets a new leader announce a commit of an earlier leader', () => {
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: true }),
+    vote('n2', 'n3', 2, true, 1),
+    append('n2', 'n3', 2, [1, 1], [], 1),
+  );
+  expect(rulesIn(messages)).toEqual([]);
+});
+
+test('lets a leader use a new configuration before it sends it', () => {
+  const alone = { term: 1, configuration: { voters: ['n1'], learners: ['n2', 'n3'] } };
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0),
+    append('n1', 'n2', 1, [1, 1], [], 1),
+    append('n1', 'n2', 1, [1, 1], [alone], 1),
+  );
+  expect(rulesIn(messages)).toEqual([]);
+});
+
+describe('after a gap in the capture', () => {
+  const afterGap = (...rpcs: readonly Rpc[]) =>
+    rulesIn([{ time: 0, unheard: 'the proxy was restarted' }, ...captureOf(...rpcs)]);
+
+  test('tolerates missing votes, acknowledgements and truncations', () => {
+    expect(afterGap(append('n1', 'n2', 1, [0, 0], [1], 1))).toEqual([]);
+    const acknowledged = append('n1', 'n2', 1, [0, 0], [1, 1], 0, { term: 1, success: true });
+    expect(afterGap(acknowledged, vote('n3', 'n2', 3, true, 1))).toEqual([]);
+  });
+
+  test.each<[string, Rpc[]]>([
+    ['one-vote-a-term', [vote('n1', 'n2', 1, true), vote('n3', 'n2', 1, true)]],
+    ['one-leader-a-term', [append('n1', 'n2', 1, [0, 0], [], 0), append('n3', 'n2', 1, [0, 0], [], 0)]],
+    ['entries-keep-term', [append('n1', 'n2', 3, [0, 0], [5], 0)]],
+    ['leader-completeness', [append('n1', 'n2', 1, [0, 0], [1], 1), append('n3', 'n2', 2, [0, 0], [2], 0)]],
+  ])('still reports a violation of %s', (rule, rpcs) => {
+    expect(afterGap(...rpcs)).toEqual([rule]);
+  });
+});
+
+test('reports a vote for a candidate that is missing entries which the voter has acknowledged', () => {
+  const acknowledged = append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: true });
+  const messages = captureOf(vote('n1', 'n2', 1, true), acknowledged, vote('n3', 'n2', 2, true));
+  expect(rulesIn(messages)).toEqual(['votes-for-newer-logs']);
+});
+
+test('allows that vote if a later leader may have overwritten the voter’s entries', () => {
+  const five = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'], outgoing: [] };
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    vote('n1', 'n4', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: true }),
+    vote('n3', 'n4', 2, true),
+    vote('n3', 'n5', 2, true),
+    append('n3', 'n2', 2, [0, 0], [2], 0),
+    vote('n5', 'n2', 3, true),
+  );
+  expect(rulesIn(messages, [], five)).toEqual([]);
+});
+
+test('reports a later leader that is missing a committed entry', () => {
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0, { term: 1, success: true }),
+    append('n1', 'n2', 1, [1, 1], [], 1),
+    vote('n3', 'n1', 2, true),
+    append('n3', 'n1', 2, [0, 0], [2], 0),
+  );
+  expect(rulesIn(messages)).toEqual(['leader-completeness']);
+});
+
+test('ignores a late acknowledgement to an earlier leader', () => {
+  const late = append('n1', 'n2', 1, [0, 0], [1], 0).call;
+  const messages: readonly MessageLine[] = [
+    ...captureOf(vote('n1', 'n2', 1, true), vote('n3', 'n1', 2, true)),
+    { time: 10, id: 10, from: 'n1', to: 'n2', call: late },
+    { time: 11, id: 11, from: 'n3', to: 'n2', call: { ...late, term: 2 } },
+    { time: 12, re: 10, answer: { term: 1, success: true } },
+    ...captureOf(vote('n3', 'n2', 3, true)).map((line) => ({ ...line, time: 13 })),
+  ];
+  expect(rulesIn(messages)).toEqual([]);
+});
+
+describe('a candidate in a joint configuration', () => {
+  const joint = { voters: ['n1', 'n4', 'n5'], learners: [], joint: { outgoing: ['n1', 'n2', 'n3'] } };
+  const request = (to: string): Rpc => {
+    const call = { type: 'RequestVote', term: 2, lastLogIndex: 2, lastLogTerm: 1 } as const;
+    return { from: 'n3', to, call, answer: { term: 2, voteGranted: true } };
+  };
+  const rpcs = (...voters: string[]) =>
+    captureOf(
+      vote('n1', 'n2', 1, true),
+      append('n1', 'n3', 1, [0, 0], [1, { term: 1, configuration: joint }], 0),
+      ...voters.map(request),
+      append('n3', 'n1', 2, [2, 1], [], 0),
+    );
+  const reported = { node: 'n3', timeNs: 2, configIndex: 2 };
+
+  test('needs a majority of both the old and the new voters', () => {
+    expect(rulesIn(rpcs('n2'), [reported])).toEqual(['elected-by-quorum']);
+    expect(rulesIn(rpcs('n2', 'n1', 'n4'), [reported])).toEqual([]);
+  });
+
+  test('may use the previous configuration if it never reported the joint one, or has restarted since', () => {
+    expect(rulesIn(rpcs('n2'))).toEqual([]);
+    expect(rulesIn(rpcs('n2'), [reported, { node: 'n3', timeNs: 2 }])).toEqual([]);
+  });
+});
+
+test('keeps a configuration usable when an older snapshot repeats it with a lower index', () => {
+  const configuration = { ...first, learners: [] };
+  const call = { type: 'InstallSnapshot', term: 2, lastIncludedIndex: 1, lastIncludedTerm: 1 } as const;
+  const older = { ...call, offset: 0, data: '', done: true, configuration: { ...configuration, index: 0 } };
+  const messages = captureOf(
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1, { term: 1, configuration }], 0),
+    vote('n3', 'n1', 2, true),
+    { from: 'n3', to: 'n2', call: older },
+    append('n3', 'n2', 2, [2, 1], [], 0),
+  );
+  expect(rulesIn(messages, [{ node: 'n3', timeNs: 2, configIndex: 2 }])).toEqual([]);
+});
+
+test('lets a single voter commit each change by itself, before any other node has it', () => {
+  const alone = { voters: ['n1'], outgoing: [] };
+  const adding = (learner: string) => ({ term: 1, configuration: { voters: ['n1'], learners: [learner] } });
+  const messages = captureOf(append('n1', 'n2', 1, [0, 0], [1, adding('n2'), adding('n3')], 0));
+  expect(rulesIn(messages, [], alone)).toEqual([]);
+});
+
+describe('an entry that a node has acknowledged', () => {
+  const stored = append('n1', 'n2', 1, [0, 0], [1, 1], 0, { term: 1, success: true });
+  const elected = [vote('n1', 'n2', 1, true), vote('n1', 'n3', 1, true), stored];
+  const requestsVote = (lastLogIndex: number, term = 2): Rpc => ({
+    ...{ from: 'n2', to: 'n3' },
+    call: { type: 'RequestVote', term, lastLogIndex, lastLogTerm: 1 },
+  });
+  const restart = { node: 'n2', timeNs: 6 };
+
+  test('must be in its log when it requests votes', () => {
+    expect(rulesIn(captureOf(...elected, requestsVote(2)))).toEqual([]);
+    expect(rulesIn(captureOf(...elected, requestsVote(1)))).toEqual(['truncates-conflicts-only']);
+    expect(rulesIn(captureOf(...elected, requestsVote(1)), [restart])).toEqual(['log-remembered']);
+  });
+
+  test('may be missing from a vote request of the same term, or if a later leader overwrote it', () => {
+    expect(rulesIn(captureOf(...elected, requestsVote(1, 1)))).not.toContain('truncates-conflicts-only');
+    const replaced = append('n3', 'n2', 2, [0, 0], [2], 0);
+    const rpcs = captureOf(...elected, replaced, requestsVote(1, 3));
+    expect(rulesIn(rpcs)).not.toContain('truncates-conflicts-only');
+  });
+
+  test('is not overwritten by a heartbeat or by the same entry', () => {
+    const repeated = append('n3', 'n2', 2, [0, 0], [1], 0);
+    for (const call of [append('n3', 'n2', 2, [0, 0], [], 0), repeated])
+      expect(rulesIn(captureOf(...elected, call, requestsVote(1, 3)))).toContain('truncates-conflicts-only');
+  });
+});
+
+test('reports a leader that sends an entry of a later term than its own', () => {
+  const won = [vote('n1', 'n2', 1, true), vote('n1', 'n3', 1, true)];
+  expect(rulesIn(captureOf(...won, append('n1', 'n2', 1, [0, 0], [1, 2], 0)))).toEqual(['entries-keep-term']);
+});

@@ -1,0 +1,105 @@
+/** Checks all captured messages of a run against the invariants. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { MessageLine } from '../../../formats/history/messages.ts';
+import type { RaftRuleName } from '../catalogue.ts';
+import type { VoterConfig } from '../quorums.ts';
+import { checkOneLeaderPerTerm } from '../rules/elections.ts';
+import type { Violation } from '../violation.ts';
+import { checkAgainstCommits, checkSender } from './check-message.ts';
+import { UsableConfigurations } from './configurations.ts';
+import { MessageIndex, type IndexedMessage } from './message-index.ts';
+
+/** Something that the lab observed about a node outside its messages. */
+export interface NodeEvent {
+  readonly node: NodeId;
+  readonly timeNs: number;
+  /**
+   * The index of the committed configuration that the node reports. It uses no earlier one until it stops. Undefined if
+   * the event is that the node stopped.
+   */
+  readonly configIndex?: number;
+  /** Whether the lab wiped the disk of the stopped node. */
+  readonly isDiskWiped?: boolean;
+}
+
+/**
+ * The rules whose violations follow from captured messages alone. The others conclude from an absent message (a vote, an
+ * acknowledgement, a truncation), so after a gap in the capture they would accuse correct nodes.
+ */
+const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
+  'one-vote-a-term',
+  'votes-remembered',
+  'one-leader-a-term',
+  'entries-keep-term',
+  'leader-completeness',
+]);
+
+/**
+ * Replays the messages, and returns the first violation of each rule by each node, in order of time.
+ * @param events in order of time
+ * @param complete the index of all the lines. The replay looks ahead in it for configurations.
+ */
+export function checkCapture(
+  lines: readonly MessageLine[],
+  initialConfig: VoterConfig,
+  events: readonly NodeEvent[],
+  complete = MessageIndex.of(lines),
+): readonly Violation[] {
+  const usable = new UsableConfigurations(initialConfig, complete.configurations);
+  const index = new MessageIndex({
+    isTracked: () => true,
+    voterConfigs: usable.configs,
+    initialEntries: countInitialEntries(complete),
+  });
+  const violations = new Map<string, Violation>();
+  const pendingEvents = events.values();
+  let event = pendingEvents.next().value;
+  for (const line of lines) {
+    for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
+      applyEvent(index, usable, event);
+    if ('call' in line) usable.advanceTo(index.messages.length);
+    const message = index.addLine(line);
+    if (message === undefined) continue;
+    for (const violation of checkMessage(index, message)) {
+      const key = `${violation.node} ${violation.rule}`;
+      if (violations.has(key) || (index.hasGap && !soundAfterGap.has(violation.rule))) continue;
+      violations.set(key, { ...violation, atNs: line.time });
+    }
+  }
+  return [...violations.values()];
+}
+
+function checkMessage(index: MessageIndex, message: IndexedMessage): readonly Violation[] {
+  const { exchange, response } = message;
+  if (response !== undefined) return checkSender(index, message);
+  const { from, request } = exchange;
+  const { type, term } = request;
+  const violations = [...checkSender(index, message), ...checkAgainstCommits(index.commits, from, request)];
+  // Without a gap, counting the votes has already shown which of two leaders was not elected.
+  if (type !== 'AppendEntries' || !index.hasGap) return violations;
+  const secondLeader = checkOneLeaderPerTerm(from, term, index.commits.firstLeaderOf(term) ?? from);
+  return secondLeader === undefined ? violations : [...violations, secondLeader];
+}
+
+function applyEvent(
+  index: MessageIndex,
+  usable: UsableConfigurations,
+  { node, configIndex, isDiskWiped = false }: NodeEvent,
+): void {
+  const state = index.node(node);
+  if (isDiskWiped) state.diskWiped();
+  if (configIndex === undefined) state.restarted();
+  else if (usable.hasIndex(configIndex)) state.usesConfig(configIndex);
+}
+
+/** Until the first leader is elected, candidates have only the entries that every log starts with. */
+function countInitialEntries({ messages }: MessageIndex): number {
+  let count = 0;
+  for (const {
+    exchange: { request },
+  } of messages) {
+    if (request.type !== 'RequestVote') break;
+    count = Math.max(count, request.lastLogIndex);
+  }
+  return count;
+}

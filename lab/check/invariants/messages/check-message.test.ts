@@ -1,0 +1,73 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Answer, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
+import { checkResentCommands, checkSender } from './check-message.ts';
+import { MessageIndex, type IndexedMessage } from './message-index.ts';
+
+const appendOf = (command?: unknown): AppendEntries => ({
+  type: 'AppendEntries',
+  ...{ term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1, command }], leaderCommit: 0 },
+});
+const voteRequest = (term: number, lastLogIndex: number): RequestVote => ({
+  ...{ type: 'RequestVote', term, lastLogIndex, lastLogTerm: lastLogIndex },
+});
+
+/** n1 has sent one entry as the leader. */
+function leader() {
+  const index = new MessageIndex({ isTracked: (node) => node === 'n1', voterConfigs: [], initialEntries: 0 });
+  const node = index.node('n1');
+  node.keepsOwnEntries = true;
+  const rules: string[] = [];
+  const check = (message: IndexedMessage): void => {
+    rules.push(...checkSender(index, message).map(({ rule }) => rule));
+  };
+  /** Returns a function that adds the response. */
+  const send = (from: string, to: string, request: Call) => {
+    const message = index.addRequest({ from, to, request, timeNs: 0 });
+    check(message);
+    return (response: Answer) => check(index.addResponse(message.exchange, { response, timeNs: 0 }));
+  };
+  const respond = send('n1', 'n2', appendOf());
+  return { node, rules, send, acknowledge: () => respond({ term: 1, success: true }) };
+}
+
+describe('a leader that has replicated an entry', () => {
+  test.each([
+    [1, []],
+    [0, ['leader-appends-only']],
+  ])('and then requests votes with a log of %i entries violates %j', (last, expected) => {
+    const { rules, send, acknowledge } = leader();
+    acknowledge();
+    send('n1', 'n2', voteRequest(2, last));
+    expect(rules).toEqual(expected);
+  });
+
+  test('must not vote for a candidate without that entry', () => {
+    const { rules, send, acknowledge } = leader();
+    acknowledge();
+    send('n3', 'n1', voteRequest(2, 0))({ term: 2, voteGranted: true });
+    expect(rules).toEqual(['votes-for-newer-logs']);
+  });
+
+  test('may lose it in a restart, even if the acknowledgement arrives after the restart', () => {
+    const { node, rules, send, acknowledge } = leader();
+    node.restarted();
+    acknowledge();
+    send('n1', 'n2', voteRequest(2, 0));
+    expect(rules).toEqual([]);
+  });
+});
+
+test.each([
+  [{ id: 7, put: { value: [1, 2], key: 'x' } }, []],
+  [{ id: 7, put: { value: [2, 1], key: 'x' } }, ['log-matching']],
+])('ignores the order of fields when a command is sent again: %j violates %j', (command, expected) => {
+  const index = new MessageIndex();
+  index.addRequest({
+    from: 'n2',
+    to: 'n1',
+    request: appendOf({ put: { key: 'x', value: [1, 2] }, id: 7 }),
+    timeNs: 0,
+  });
+  const { exchange } = index.addRequest({ from: 'n1', to: 'n3', request: appendOf(command), timeNs: 1 });
+  expect(checkResentCommands(index, exchange).map(({ rule }) => rule)).toEqual(expected);
+});

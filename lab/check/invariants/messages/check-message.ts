@@ -1,0 +1,211 @@
+/** Checks one captured message against the invariants. Call these functions right after adding it to the index. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Answer, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
+import { checkCommitInOwnTerm, checkCommitQuorum, checkLeaderCompleteness } from '../rules/commits.ts';
+import { checkLogSurvivesRestart } from '../rules/durability.ts';
+import {
+  checkElectionQuorum,
+  checkElectionRestriction,
+  checkOneVotePerTerm,
+  checkTermNeverDecreases,
+} from '../rules/elections.ts';
+import type { CandidateLog } from '../rules/log-loss.ts';
+import { checkOneChangeAtATime } from '../rules/membership.ts';
+import {
+  checkEntryKeepsTerm,
+  checkLeaderAppendOnly,
+  checkLogMatching,
+  checkOnlyConflictsTruncated,
+} from '../rules/replication.ts';
+import type { Violation } from '../violation.ts';
+import type { StoredEntry } from './acknowledged-log.ts';
+import type { Commits } from './commits.ts';
+import { hasSameCommand } from './entries.ts';
+import type { Exchange, IndexedMessage, MessageIndex } from './message-index.ts';
+import type { NodeState, RequestNews } from './node-state.ts';
+import { isBindingVoteRequest, positionsIn } from './rpc-facts.ts';
+
+type Results = readonly (Violation | undefined)[];
+
+/** Checks a message against the earlier messages of its sender. Finds nothing if the sender is not tracked. */
+export function checkSender(
+  index: MessageIndex,
+  { exchange, response }: IndexedMessage,
+): readonly Violation[] {
+  const results =
+    response === undefined ? checkRequest(index, exchange) : checkResponse(index, exchange, response);
+  return results.filter((result) => result !== undefined);
+}
+
+/** Checks a request against the entries that earlier leaders reported as committed (Raft §5.4). */
+export function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): readonly Violation[] {
+  if (request.type === 'InstallSnapshot') {
+    const last = { index: request.lastIncludedIndex, term: request.lastIncludedTerm };
+    const committed = commits.entryAt(last.index);
+    const violation =
+      committed &&
+      checkEntryKeepsTerm(from, {
+        kind: 'snapshot',
+        last,
+        committedBy: committed.node,
+        committedTerm: committed.entryTerm,
+      });
+    return violation === undefined ? [] : [violation];
+  }
+  if (request.type !== 'AppendEntries') return [];
+  return positionsIn(request).flatMap(({ index, term }) => {
+    const committed = commits.entryAt(index);
+    // Some nodes send term 0 for an entry that they have compacted.
+    if (committed === undefined || term === 0) return [];
+    const log = { base: { index: 0, term: 0 }, termAt: () => term };
+    return checkLeaderCompleteness({ node: from, term: request.term, log }, committed) ?? [];
+  });
+}
+
+/** Checks the commands in a request against earlier entries with the same index and term. Needs untruncated commands. */
+export function checkResentCommands(
+  { entries }: MessageIndex,
+  { from, request }: Exchange,
+): readonly Violation[] {
+  if (request.type !== 'AppendEntries') return [];
+  return request.entries.flatMap((entry, offset) => {
+    const first = entries.at({ index: request.prevLogIndex + 1 + offset, term: entry.term });
+    if (first === undefined) return [];
+    const isSameCommand = hasSameCommand(first.entry, entry);
+    return (
+      checkLogMatching(from, { kind: 'shared-entry', entry: first, other: first.sender, isSameCommand }) ?? []
+    );
+  });
+}
+
+function checkRequest(index: MessageIndex, { from, request, news }: Exchange): Results {
+  if (news === undefined) return [];
+  const sender = index.node(from);
+  const { term } = request;
+  if (request.type === 'RequestVote')
+    return [
+      checkCandidateLog(sender, request),
+      isBindingVoteRequest(request) ? checkVote(sender, from, term) : undefined,
+    ];
+  const hasVoted = (voter: NodeId): boolean => sender.hasVoteOf(voter, term);
+  return [
+    // The election is checked only once, because the leader may change the voters later.
+    news.isFirstAsLeader === true
+      ? checkElectionQuorum(from, { term, voterConfigs: sender.electionConfigs(term), hasVoted })
+      : undefined,
+    ...(request.type === 'AppendEntries' ? checkAppendEntries(index, sender, request, news) : []),
+  ];
+}
+
+function checkAppendEntries(
+  { commits }: MessageIndex,
+  leader: NodeState,
+  request: AppendEntries,
+  { advancesCommit = false, newConfigs = [] }: RequestNews,
+): Results {
+  const { name } = leader;
+  const entryTerms = positionsIn(request).map((entry) =>
+    checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: request.term, entry }),
+  );
+  if (leader.mayBeSoleVoter) return entryTerms;
+  return [
+    ...entryTerms,
+    advancesCommit ? checkNewCommit(leader, request) : undefined,
+    ...newConfigs.map((config) =>
+      checkOneChangeAtATime(name, { ...config, commitIndex: commits.highestIndex }),
+    ),
+  ];
+}
+
+/** Checks a commit index that no earlier message justifies. If a quorum has the entry, it must be from an earlier term. */
+function checkNewCommit(
+  leader: NodeState,
+  { term, leaderCommit: index }: AppendEntries,
+): Violation | undefined {
+  const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
+  const voterConfigs = leader.votings.toReversed();
+  return (
+    checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
+    checkCommitInOwnTerm(leader.name, term, { index })
+  );
+}
+
+function checkCandidateLog(candidate: NodeState, request: RequestVote): Violation | undefined {
+  const {
+    name,
+    incarnation,
+    snapshot: { lastEntry },
+  } = candidate;
+  // A node may acknowledge entries of the same term after it has sent its vote request.
+  if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
+  if (mayBeUnpersisted(lastEntry, incarnation)) return undefined;
+  const facts: CandidateLog = {
+    kind: 'candidate-log',
+    claimedLast: { index: request.lastLogIndex, term: request.lastLogTerm },
+    storedEntry: lastEntry,
+    leaderTerm: lastEntry.leaderTerm,
+    wasLeader: lastEntry.wasLeader,
+    hasRestarted: lastEntry.incarnation !== incarnation,
+  };
+  return (
+    checkLogMatching(name, facts) ??
+    checkLeaderAppendOnly(name, facts) ??
+    checkOnlyConflictsTruncated(name, facts) ??
+    checkLogSurvivesRestart(name, facts)
+  );
+}
+
+function checkResponse(
+  index: MessageIndex,
+  { from, to, request, receiverBefore: before }: Exchange,
+  response: Answer,
+): Results {
+  if (before === undefined) return [];
+  const responder = index.node(to);
+  // The response may have been sent before or after the disk was wiped.
+  if (before.diskWipes !== responder.snapshot.diskWipes) return [];
+  const hasRestarted = before.term.incarnation !== responder.incarnation;
+  const termResult = checkTermNeverDecreases(to, {
+    term: response.term,
+    previousTerm: before.term.value,
+    hasRestarted,
+  });
+  if (request.type !== 'RequestVote' || !isBindingVoteRequest(request) || response.voteGranted !== true)
+    return [termResult];
+  return [
+    termResult,
+    checkVote(responder, from, request.term),
+    checkVoterLog(responder, from, request, before.lastEntry),
+  ];
+}
+
+function checkVote(voter: NodeState, candidate: NodeId, term: number): Violation | undefined {
+  const first = voter.firstVoteIn(term);
+  const hasRestarted = first?.incarnation !== voter.incarnation;
+  return checkOneVotePerTerm(voter.name, {
+    term,
+    vote: candidate,
+    previousVote: first?.candidate,
+    hasRestarted,
+  });
+}
+
+/** @param voterLast the last entry that the voter was known to have when the request was sent */
+function checkVoterLog(
+  voter: NodeState,
+  candidate: NodeId,
+  { term, lastLogIndex, lastLogTerm }: RequestVote,
+  voterLast: StoredEntry | undefined,
+): Violation | undefined {
+  // A later leader may have overwritten the entry in the meantime.
+  if (voterLast === undefined || voterLast.leaderTerm !== voter.snapshot.lastEntry?.leaderTerm)
+    return undefined;
+  if (mayBeUnpersisted(voterLast, voter.incarnation)) return undefined;
+  const candidateLast = { index: lastLogIndex, term: lastLogTerm };
+  return checkElectionRestriction(voter.name, { term, candidate, candidateLast, voterLast, isGranted: true });
+}
+
+/** A leader may send entries before it persists them, and so may lose them in a restart. */
+function mayBeUnpersisted(entry: StoredEntry, incarnation: number): boolean {
+  return entry.wasLeader && entry.incarnation !== incarnation;
+}

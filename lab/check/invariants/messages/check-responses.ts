@@ -1,0 +1,181 @@
+/**
+ * Checks the responses to clients and operators against the captured messages. A write is found in the log by its value,
+ * so responses to clients cannot be checked for a node whose commands do not contain the values as text.
+ */
+import type { NodeId } from '../../../formats/history/history.ts';
+import {
+  checkAcknowledgedWriteCommitted,
+  checkOperatorRequestCompleted,
+  checkRejectedWriteNotCommitted,
+} from '../rules/client-responses.ts';
+import type { Violation } from '../violation.ts';
+import { votersKey, type SentEntry } from './entries.ts';
+import type { MessageIndex } from './message-index.ts';
+import type { Timeline, VoterSets } from './timeline.ts';
+
+export interface WriteRequest {
+  readonly node: NodeId;
+  readonly value: string;
+  readonly sentNs: number;
+  /** The client ID and sequence number of a request that may be retried, and so may be in the log already. */
+  readonly request?: string | undefined;
+}
+
+interface TimedResponse {
+  readonly node: NodeId;
+  readonly sentNs: number;
+  /** When the response arrived. */
+  readonly timeNs: number;
+}
+
+export interface WriteResponse extends WriteRequest, TimedResponse {
+  readonly outcome: 'ok' | 'fail' | 'info';
+  /** When a compare-and-set first expected this value. From then on, the value may appear in other commands too. */
+  readonly comparedNs?: number;
+}
+
+/** A successful response to a leadership transfer. */
+interface TransferResponse extends TimedResponse {
+  readonly successor: NodeId;
+}
+
+/** A successful response to a membership change. */
+interface ChangeResponse extends TimedResponse {
+  readonly voters: readonly NodeId[];
+}
+
+export type OperatorResponse = TransferResponse | ChangeResponse;
+
+/** The error of message timestamps that are based on an estimate of the history's clock. */
+const estimatedClockErrorNs = 1e6;
+
+interface Capture {
+  readonly timeline: Timeline;
+  /** The maximum difference between the clocks of the messages and of the responses. */
+  readonly errorNs: number;
+}
+
+/**
+ * Returns the violations, and the number of responses that could be compared with a captured message.
+ * @param responses in any order
+ * @param voterSetsBetween returns every configuration that may have been active at some point of a time span. A leader
+ *   may have counted replicas in the configuration that it was about to leave.
+ * @param errorNs 0 if messages and responses were timestamped with the same clock
+ */
+export function checkResponses(
+  { entries, timeline, gapNs }: MessageIndex,
+  responses: readonly (WriteResponse | OperatorResponse)[],
+  voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
+  errorNs = estimatedClockErrorNs,
+): { readonly violations: readonly Violation[]; readonly compared: number } {
+  const capture = { timeline, errorNs };
+  const writesByValue = Map.groupBy(
+    responses.filter((response) => 'value' in response),
+    ({ value }) => value,
+  );
+  const [byValue, byVoters] = [entries.byValue(new Set(writesByValue.keys())), entries.byVoters()];
+  const entriesOf = (response: WriteResponse | ChangeResponse): readonly SentEntry[] =>
+    ('voters' in response ? byVoters.get(votersKey(response.voters)) : byValue.get(response.value)) ?? [];
+  const check = (response: WriteResponse | OperatorResponse): Violation | undefined => {
+    if ('successor' in response) return checkTransfer(capture, response);
+    const voterSets = voterSetsBetween(response.sentNs, response.timeNs + errorNs);
+    // Either the old or the new voters may commit a change.
+    if ('voters' in response)
+      return checkChange(capture, response, entriesOf(response), [...voterSets, response]);
+    if (response.outcome === 'ok') return checkWrite(capture, response, entriesOf(response), voterSets);
+    // If two requests write the same value, the entry may belong to the other request.
+    const isUnique = writesByValue.get(response.value)?.length === 1;
+    return response.outcome === 'fail' && isUnique
+      ? checkRejection(capture, response, entriesOf(response))
+      : undefined;
+  };
+  const isCompared = (response: WriteResponse | OperatorResponse): boolean => {
+    if ('successor' in response) return timeline.lastTermLedBy(response.node, response.timeNs) !== undefined;
+    return ('voters' in response || response.outcome !== 'info') && entriesOf(response).length > 0;
+  };
+  const beforeGap = responses.filter(({ timeNs }) => timeNs <= gapNs);
+  return {
+    violations: beforeGap.flatMap((response) => {
+      const violation = check(response);
+      return violation === undefined ? [] : [{ atNs: response.timeNs, ...violation }];
+    }),
+    compared: beforeGap.filter(isCompared).length,
+  };
+}
+
+/** Returns the pending writes whose outcome the node can report, because it has learned that their indexes are committed. */
+export function writesWithKnownOutcome(
+  { entries, timeline }: MessageIndex,
+  pending: readonly WriteRequest[],
+): readonly WriteRequest[] {
+  const byValue = entries.byValue(new Set(pending.map(({ value }) => value)));
+  return pending.filter((write) => {
+    const own = createdBy(write, byValue.get(write.value) ?? [], estimatedClockErrorNs).filter(
+      ({ term }) => write.request !== undefined || timeline.leaderOf(term) === write.node,
+    );
+    return own.length > 0 && own.every(({ index }) => timeline.hasLearnedCommit(write.node, index));
+  });
+}
+
+/** Drops the entries that were sent before the request, unless the request may be a retry. */
+function createdBy(
+  { sentNs, request }: WriteRequest,
+  entries: readonly SentEntry[],
+  errorNs: number,
+): readonly SentEntry[] {
+  return request === undefined ? entries.filter(({ timeNs }) => timeNs >= sentNs - errorNs) : entries;
+}
+
+function checkWrite(
+  { timeline, errorNs }: Capture,
+  response: WriteResponse,
+  withValue: readonly SentEntry[],
+  voterSets: VoterSets,
+): Violation | undefined {
+  const { node, value, timeNs, comparedNs = Infinity } = response;
+  const entries = createdBy(response, withValue, errorNs);
+  const [entry] = entries;
+  if (entry === undefined || entry.timeNs >= comparedNs) return undefined;
+  const mayBeCommitted = entries.some((sent) => timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets));
+  return checkAcknowledgedWriteCommitted(node, { value, entry, mayBeCommitted });
+}
+
+function checkRejection(
+  { timeline, errorNs }: Capture,
+  { node, value, sentNs, timeNs }: WriteResponse,
+  entries: readonly SentEntry[],
+): Violation | undefined {
+  if (entries.some((entry) => entry.timeNs < sentNs - errorNs)) return undefined;
+  const committed = entries.filter((entry) => timeline.committedNs(entry) < Infinity);
+  const violation = checkRejectedWriteNotCommitted(node, { value }, committed[0]);
+  const committedNs = Math.min(...committed.map((entry) => timeline.committedNs(entry)));
+  return violation && { ...violation, atNs: Math.max(timeNs, committedNs) };
+}
+
+function checkChange(
+  { timeline, errorNs }: Capture,
+  { node, voters, sentNs, timeNs }: ChangeResponse,
+  entries: readonly SentEntry[],
+  voterSets: VoterSets,
+): Violation | undefined {
+  // If no entry was sent during the request, an earlier request may already have set the same voters.
+  const entry = entries.find((sent) => sent.timeNs >= sentNs - errorNs && sent.timeNs <= timeNs + errorNs);
+  if (entry === undefined) return undefined;
+  const mayBeCommitted = entries.some((sent) => timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets));
+  return checkOperatorRequestCompleted(node, { kind: 'membership-change', voters, entry, mayBeCommitted });
+}
+
+/** The target must start an election, and its vote request is captured before the old leader can receive it. */
+function checkTransfer(
+  { timeline, errorNs }: Capture,
+  { node, successor: target, timeNs }: TransferResponse,
+): Violation | undefined {
+  const term = timeline.lastTermLedBy(node, timeNs);
+  if (term === undefined || target === node) return undefined;
+  const hasStartedElection = timeline
+    .candidatesAfter(term)
+    .some(
+      (candidate, rank) => candidate.node === target && (rank === 0 || candidate.timeNs <= timeNs + errorNs),
+    );
+  return checkOperatorRequestCompleted(node, { kind: 'transfer', term, target, hasStartedElection });
+}

@@ -1,0 +1,65 @@
+/** The entries that captured messages show to be committed. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Call } from '../../../formats/history/rpc.ts';
+import type { CommittedEntry } from '../rules/commits.ts';
+import { positionsIn } from './rpc-facts.ts';
+
+/** What the leader of one term has sent. */
+interface SentLog {
+  readonly firstLeader: NodeId;
+  /** The terms of the entries, by index. */
+  readonly terms: Map<number, number>;
+  commitIndex: number;
+}
+
+export class Commits {
+  #highestIndex: number;
+  readonly #entries = new Map<number, CommittedEntry>();
+  readonly #logsByTerm = new Map<number, SentLog>();
+
+  constructor(initialIndex: number) {
+    this.#highestIndex = initialIndex;
+  }
+
+  /**
+   * The highest index that a tracked node may know to be committed. It is shared by all nodes, because they may pass it
+   * on in custom fields that the lab cannot read.
+   */
+  get highestIndex(): number {
+    return this.#highestIndex;
+  }
+
+  advanceTo(index: number): void {
+    this.#highestIndex = Math.max(this.#highestIndex, index);
+  }
+
+  /** Returns the entry that a leader sent and was the first to report as committed at this index. */
+  entryAt(index: number): CommittedEntry | undefined {
+    return this.#entries.get(index);
+  }
+
+  /** Returns the first node that sent AppendEntries in this term, before or after a gap in the capture. */
+  firstLeaderOf(term: number): NodeId | undefined {
+    return this.#logsByTerm.get(term)?.firstLeader;
+  }
+
+  add(from: NodeId, request: Call): void {
+    if (request.type !== 'AppendEntries') return;
+    const { term, leaderCommit } = request;
+    const log = this.#logsByTerm.get(term) ?? {
+      firstLeader: from,
+      terms: new Map<number, number>(),
+      commitIndex: 0,
+    };
+    this.#logsByTerm.set(term, log);
+    // Some nodes send term 0 for an entry that they have compacted.
+    for (const entry of positionsIn(request))
+      if (entry.index > 0 && entry.term > 0) log.terms.set(entry.index, entry.term);
+    for (let index = log.commitIndex + 1; index <= leaderCommit; index += 1) {
+      const entryTerm = log.terms.get(index);
+      if (entryTerm !== undefined && !this.#entries.has(index))
+        this.#entries.set(index, { node: from, term, index, entryTerm });
+    }
+    log.commitIndex = Math.max(log.commitIndex, leaderCommit);
+  }
+}

@@ -1,0 +1,93 @@
+/** The configurations that leaders sent in entries and snapshots. */
+import type { Call, Configuration } from '../../../formats/history/rpc.ts';
+import type { VoterConfig } from '../quorums.ts';
+
+export interface LoggedVoterConfig extends VoterConfig {
+  /** The log index of the configuration. */
+  readonly index: number;
+}
+
+interface SentConfiguration {
+  readonly config: LoggedVoterConfig;
+  /**
+   * The number of the first message at which a leader may already use the configuration. A leader may use a configuration
+   * before it sends it, so this is the message that first contained the previous configuration.
+   */
+  readonly usableFrom: number;
+}
+
+export class Configurations {
+  /** In the order of their first appearance. */
+  readonly sent: SentConfiguration[] = [];
+  readonly #seen = new Set<string>();
+  #lastMessageNumber = 0;
+
+  /** @param messageNumber the position of the request in `MessageIndex.messages` */
+  add(request: Call, messageNumber: number): void {
+    for (const config of configsIn(request)) {
+      const key = JSON.stringify(config);
+      if (this.#seen.has(key)) continue;
+      this.#seen.add(key);
+      this.sent.push({ config, usableFrom: this.#lastMessageNumber });
+      this.#lastMessageNumber = messageNumber;
+    }
+  }
+}
+
+/** The configurations that a node may be using, at one point of a replay of the messages. */
+export class UsableConfigurations {
+  /** Configurations are never removed, because a node that lags may still use any earlier one. */
+  readonly configs: LoggedVoterConfig[];
+  readonly #indexes = new Set<number>();
+  readonly #sent: readonly SentConfiguration[];
+  #next = 0;
+
+  constructor(initial: VoterConfig, { sent }: Configurations) {
+    this.configs = [{ ...initial, index: 0 }];
+    this.#sent = sent;
+  }
+
+  advanceTo(messageNumber: number): void {
+    for (
+      let next = this.#sent[this.#next];
+      next !== undefined && next.usableFrom <= messageNumber;
+      next = this.#sent[this.#next]
+    ) {
+      this.#add(next.config);
+      this.#next += 1;
+    }
+  }
+
+  /** Returns whether a usable configuration is at this log index. */
+  hasIndex(index: number): boolean {
+    return this.#indexes.has(index);
+  }
+
+  /** Of several configurations with the same voters, keeps the one with the highest index. */
+  #add(config: LoggedVoterConfig): void {
+    const position = this.configs.findIndex((other) => hasSameVoters(other, config));
+    const existing = this.configs[position];
+    if (existing === undefined) this.configs.push(config);
+    else if (existing.index < config.index) this.configs[position] = config;
+    this.#indexes.add(config.index);
+  }
+}
+
+function hasSameVoters(a: VoterConfig, b: VoterConfig): boolean {
+  return String([a.voters, ';', a.outgoing]) === String([b.voters, ';', b.outgoing]);
+}
+
+function configsIn(request: Call): readonly LoggedVoterConfig[] {
+  if (request.type === 'InstallSnapshot')
+    return configAt(request.configuration?.index ?? 0, request.configuration);
+  if (request.type !== 'AppendEntries') return [];
+  return request.entries.flatMap(({ configuration }, offset) =>
+    configAt(request.prevLogIndex + 1 + offset, configuration),
+  );
+}
+
+function configAt(index: number, configuration: Configuration | undefined): readonly LoggedVoterConfig[] {
+  if (configuration === undefined) return [];
+  const { voters, joint } = configuration;
+  return [{ voters: voters.toSorted(), outgoing: (joint?.outgoing ?? []).toSorted(), index }];
+}

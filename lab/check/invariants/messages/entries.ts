@@ -1,0 +1,130 @@
+/** The log entries that leaders sent. An index and a term identify an entry and all entries before it (Raft §5.3). */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Call, LogEntry } from '../../../formats/history/rpc.ts';
+import { parseJson } from '../../../support/parse-json.ts';
+import type { Position } from '../term-log.ts';
+
+export interface SentEntry extends Position {
+  readonly entry: LogEntry;
+  readonly previous: Position;
+  /** The node that first sent the entry. */
+  readonly sender: NodeId;
+  /** Whether `sender` created the entry, as the leader of its term. */
+  readonly isSendersOwn: boolean;
+  /** When the entry was first sent. */
+  readonly timeNs: number;
+  /** The terms of the leaders that sent it. */
+  readonly leaderTerms: Set<number>;
+}
+
+export class Entries {
+  /** In the order in which they were first sent. */
+  readonly #all: SentEntry[] = [];
+  /** Faulty nodes may send several versions of the entry at one position. */
+  readonly #versions = new Map<string, SentEntry[]>();
+
+  add(sender: NodeId, request: Call, timeNs: number): void {
+    if (request.type !== 'AppendEntries') return;
+    let previous: Position = { index: request.prevLogIndex, term: request.prevLogTerm };
+    for (const entry of request.entries) {
+      const position = { index: previous.index + 1, term: entry.term };
+      const versions = this.#versions.get(keyOf(position)) ?? [];
+      this.#versions.set(keyOf(position), versions);
+      const existing = versions.find((version) => hasSameContent(version.entry, entry));
+      if (existing === undefined) {
+        const isSendersOwn = entry.term === request.term;
+        const sent = {
+          ...position,
+          entry,
+          previous,
+          sender,
+          isSendersOwn,
+          timeNs,
+          leaderTerms: new Set([request.term]),
+        };
+        versions.push(sent);
+        this.#all.push(sent);
+      } else existing.leaderTerms.add(request.term);
+      previous = position;
+    }
+  }
+
+  /** Returns the first version of the entry at a position. */
+  at(position: Position): SentEntry | undefined {
+    return this.#versions.get(keyOf(position))?.[0];
+  }
+
+  /** Returns the log from `afterIndex + 1` to `last`, or undefined if one of these entries was never sent. */
+  logUpTo(last: Position, afterIndex: number): readonly SentEntry[] | undefined {
+    const log: SentEntry[] = [];
+    for (let position = last; position.index > afterIndex;) {
+      const entry = this.at(position);
+      if (entry === undefined) return undefined;
+      log.push(entry);
+      position = entry.previous;
+    }
+    return log.toReversed();
+  }
+
+  /** Returns, for each of the values, the entries whose command contains it as a word. Scans all entries. */
+  byValue(values: ReadonlySet<string>): ReadonlyMap<string, readonly SentEntry[]> {
+    return this.#groupBy((entry) =>
+      entry.configuration === undefined ? wordsIn(entry).filter((word) => values.has(word)) : [],
+    );
+  }
+
+  /** Returns the entries with a configuration that is not joint, keyed by `votersKey`. Scans all entries. */
+  byVoters(): ReadonlyMap<string, readonly SentEntry[]> {
+    return this.#groupBy(({ configuration }) =>
+      configuration !== undefined && (configuration.joint ?? null) === null
+        ? [votersKey(configuration.voters)]
+        : [],
+    );
+  }
+
+  /** Within a group, merges the versions of one position. */
+  #groupBy(keysOf: (entry: LogEntry) => readonly string[]): ReadonlyMap<string, readonly SentEntry[]> {
+    const groups = new Map<string, Map<string, SentEntry>>();
+    for (const sent of this.#all)
+      for (const key of keysOf(sent.entry)) {
+        const group = groups.get(key) ?? new Map<string, SentEntry>();
+        groups.set(key, group);
+        const first = group.get(keyOf(sent));
+        group.set(
+          keyOf(sent),
+          first === undefined
+            ? sent
+            : { ...first, leaderTerms: new Set([...first.leaderTerms, ...sent.leaderTerms]) },
+        );
+      }
+    return new Map([...groups].map(([key, group]) => [key, [...group.values()]]));
+  }
+}
+
+export const votersKey = (voters: readonly NodeId[]): string => voters.toSorted().join(', ');
+
+const keyOf = ({ index, term }: Position): string => `${index}/${term}`;
+
+export function hasSameCommand({ command: a = null }: LogEntry, { command: b = null }: LogEntry): boolean {
+  return a === b || canonicalJson(a) === canonicalJson(b);
+}
+
+function hasSameContent(a: LogEntry, b: LogEntry): boolean {
+  return hasSameCommand(a, b) && canonicalJson(a.configuration) === canonicalJson(b.configuration);
+}
+
+/** Sorts the keys of objects, because a node may serialize the fields of a command in any order. */
+function canonicalJson(value: unknown): string {
+  return JSON.stringify(value ?? null, (_, part: unknown) =>
+    part instanceof Object && !Array.isArray(part)
+      ? Object.fromEntries(Object.entries(part).toSorted())
+      : part,
+  );
+}
+
+function wordsIn({ command }: LogEntry): readonly string[] {
+  const text = typeof command === 'string' ? command : JSON.stringify(command ?? null);
+  const words = text.split(/[^\w-]+/);
+  // The capture truncates long commands, so the last word of a command that is not valid JSON may be incomplete.
+  return parseJson(text) === undefined ? words.slice(0, -1) : words;
+}

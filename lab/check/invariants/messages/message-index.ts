@@ -1,0 +1,151 @@
+/**
+ * The Raft state that captured messages reveal. Every check and report that reads messages queries this index.
+ * Messages must be added in causal order, which holds because the lab records a message before it forwards it.
+ */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { MessageLine } from '../../../formats/history/messages.ts';
+import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { VoterConfig } from '../quorums.ts';
+import { Commits } from './commits.ts';
+import { Configurations } from './configurations.ts';
+import { Entries } from './entries.ts';
+import { NodeState, type NodeSnapshot, type RequestNews } from './node-state.ts';
+import { Timeline } from './timeline.ts';
+
+interface CapturedRequest {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly request: Call;
+  readonly timeNs: number;
+  /** Whether an injected fault dropped the message. */
+  readonly isLost?: boolean;
+}
+
+interface CapturedResponse {
+  readonly response: Answer;
+  readonly timeNs: number;
+  readonly isLost?: boolean;
+}
+
+/** A request and its responses. It has several if it stands for repeated heartbeats, or if a fault duplicated it. */
+export interface Exchange extends CapturedRequest {
+  /** The responses before the first gap in the capture. */
+  readonly responses: CapturedResponse[];
+  /** What the request revealed about its sender. Undefined if the sender is not tracked. */
+  readonly news: RequestNews | undefined;
+  /** The known state of the receiver when the request was sent. Undefined if the receiver is not tracked. */
+  readonly receiverBefore: NodeSnapshot | undefined;
+}
+
+/** The request of `exchange` or, if `response` is set, one of its responses. */
+export interface IndexedMessage {
+  readonly exchange: Exchange;
+  readonly response?: Answer;
+  readonly timeNs: number;
+}
+
+/** Options for indexing the state of individual nodes, which only the checks of `check-message.ts` need. */
+interface Tracking {
+  readonly isTracked: (node: NodeId) => boolean;
+  /** The initial value of `NodeState.votings`. */
+  readonly voterConfigs: readonly VoterConfig[];
+  /** The number of entries that every log starts with. They count as committed. */
+  readonly initialEntries: number;
+}
+
+const noTracking: Tracking = { isTracked: () => false, voterConfigs: [], initialEntries: 0 };
+
+export class MessageIndex {
+  /** All requests and responses, in order. */
+  readonly messages: IndexedMessage[] = [];
+  readonly commits: Commits;
+  readonly configurations = new Configurations();
+  // Queries of the next three parts draw conclusions from the absence of a message, so these parts end at the first gap.
+  readonly exchanges: Exchange[] = [];
+  readonly entries = new Entries();
+  readonly timeline = new Timeline();
+  readonly #tracking: Tracking;
+  readonly #nodes = new Map<NodeId, NodeState>();
+  readonly #exchangesById = new Map<number, Exchange>();
+  #gapNs = Infinity;
+
+  constructor(tracking = noTracking) {
+    this.#tracking = tracking;
+    this.commits = new Commits(tracking.initialEntries);
+  }
+
+  static of(lines: readonly MessageLine[]): MessageIndex {
+    const index = new MessageIndex();
+    for (const line of lines) index.addLine(line);
+    return index;
+  }
+
+  /** The time from which messages are missing from the capture. Infinity if it is complete. */
+  get gapNs(): number {
+    return this.#gapNs;
+  }
+
+  get hasGap(): boolean {
+    return this.#gapNs < Infinity;
+  }
+
+  /** Returns the state of a tracked node. */
+  node(name: NodeId): NodeState {
+    const state = this.#nodes.get(name) ?? new NodeState(name, this.#tracking.voterConfigs, this.commits);
+    this.#nodes.set(name, state);
+    return state;
+  }
+
+  /** Adds a line of `messages.jsonl`. Returns undefined unless it is a request, or a response to a known request. */
+  addLine(line: MessageLine): IndexedMessage | undefined {
+    const timeNs = line.time;
+    if ('unheard' in line && !this.hasGap) this.#gapNs = timeNs;
+    if ('call' in line) {
+      const { id, from, to, call: request, lost } = line;
+      const message = this.addRequest({ from, to, request, timeNs, isLost: lost === true });
+      this.#exchangesById.set(id, message.exchange);
+      return message;
+    }
+    if (!('answer' in line)) return undefined;
+    const exchange = this.#exchangesById.get(line.re);
+    return (
+      exchange && this.addResponse(exchange, { response: line.answer, timeNs, isLost: line.lost === true })
+    );
+  }
+
+  addRequest(captured: CapturedRequest): IndexedMessage {
+    const { from, to, request, timeNs } = captured;
+    const news = this.#tracked(from)?.sendsRequest(request);
+    const receiverBefore = this.#tracked(to)?.receivesRequest(request);
+    const exchange = { ...captured, responses: [], news, receiverBefore };
+    this.commits.add(from, request);
+    this.configurations.add(request, this.messages.length);
+    if (!this.hasGap) {
+      this.exchanges.push(exchange);
+      this.entries.add(from, request, timeNs);
+      this.timeline.addRequest(from, request, timeNs);
+    }
+    return this.#record({ exchange, timeNs });
+  }
+
+  addResponse(exchange: Exchange, captured: CapturedResponse): IndexedMessage {
+    const { from, to, request, receiverBefore } = exchange;
+    const { response, timeNs, isLost = false } = captured;
+    if (receiverBefore !== undefined) this.node(to).sendsResponse(from, request, response, receiverBefore);
+    this.#tracked(from)?.receivesResponse(to, request, response);
+    if (!this.hasGap) {
+      exchange.responses.push(captured);
+      if (!isLost) this.timeline.addResponse(to, request, response, timeNs);
+    }
+    return this.#record({ exchange, response, timeNs });
+  }
+
+  #tracked(name: NodeId): NodeState | undefined {
+    return this.#tracking.isTracked(name) ? this.node(name) : undefined;
+  }
+
+  #record(message: IndexedMessage): IndexedMessage {
+    this.messages.push(message);
+    return message;
+  }
+}

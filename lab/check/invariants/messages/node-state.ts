@@ -1,0 +1,207 @@
+/** The state of one node, as far as the messages that it sends and receives reveal it. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Answer, AppendEntries, Call } from '../../../formats/history/rpc.ts';
+import { isQuorum, type VoterConfig } from '../quorums.ts';
+import { AcknowledgedLog, type StoredEntry } from './acknowledged-log.ts';
+import type { Commits } from './commits.ts';
+import { commitIndexIn, isBindingVoteRequest, matchIndexIn, positionsIn } from './rpc-facts.ts';
+
+/** The node's candidacy and leadership in one term. */
+interface OwnTerm {
+  /** The peers that voted for the node. */
+  readonly votes: Set<NodeId>;
+  /** The index of a configuration that the node was already using when it requested votes. */
+  configIndexAsCandidate?: number;
+  /** The incarnation that last sent a request as the leader. */
+  leaderIncarnation?: number;
+  /** The index of the latest configuration that the node has appended as the leader. */
+  lastConfigIndex: number;
+  readonly matchIndexes: Map<NodeId, number>;
+  /** The index of the first entry of this term that the node has sent. All later entries are from this term too. */
+  firstOwnIndex: number;
+}
+
+/** The known state of a node at one moment. */
+export interface NodeSnapshot {
+  /** The highest term in a response of the node, and the incarnation that sent that response. */
+  readonly term: { readonly value: number; readonly incarnation: number };
+  readonly lastEntry: StoredEntry | undefined;
+  readonly diskWipes: number;
+}
+
+/** What a request reveals about its sender that no earlier message did. */
+export interface RequestNews {
+  /** It is the sender's first request as the leader of its term. */
+  readonly isFirstAsLeader?: boolean;
+  /** Its `leaderCommit` is higher than any index that earlier messages show to be committed. */
+  readonly advancesCommit?: boolean;
+  /** The configurations that the sender has appended in its term, each with the index of its previous one or 0. */
+  readonly newConfigs?: readonly { readonly index: number; readonly previousIndex: number }[];
+}
+
+export class NodeState {
+  /** The node uses one of these configurations, given with their log indexes if known. If empty, quorums are not checked. */
+  votings: readonly (VoterConfig & { readonly index?: number })[];
+  /** Whether the node's vote for itself counts. False while a disk fault prevents it from persisting that vote. */
+  hasOwnVote = true;
+  /** Whether the node must keep the entries that it replicates as the leader. A failing disk may lose them. */
+  keepsOwnEntries = false;
+  readonly name: NodeId;
+  readonly #commits: Commits;
+  /** The node's first vote in each term. */
+  readonly #votes = new Map<number, { readonly candidate: NodeId; readonly incarnation: number }>();
+  readonly #ownTerms = new Map<number, OwnTerm>();
+  #log = new AcknowledgedLog();
+  #incarnation = 1;
+  #diskWipes = 0;
+  /** The index of the latest configuration that this incarnation is known to have used. */
+  #configIndex = 0;
+  #term: NodeSnapshot['term'] = { value: 0, incarnation: 1 };
+
+  constructor(name: NodeId, voterConfigs: readonly VoterConfig[], commits: Commits) {
+    this.name = name;
+    this.votings = voterConfigs;
+    this.#commits = commits;
+  }
+
+  get incarnation(): number {
+    return this.#incarnation;
+  }
+
+  get snapshot(): NodeSnapshot {
+    return { term: this.#term, lastEntry: this.#log.last, diskWipes: this.#diskWipes };
+  }
+
+  /** Whether the node may be a quorum by itself, in which case it commits without sending a message. */
+  get mayBeSoleVoter(): boolean {
+    return this.#mayBeQuorum((voter) => voter === this.name);
+  }
+
+  firstVoteIn(term: number): { readonly candidate: NodeId; readonly incarnation: number } | undefined {
+    return this.#votes.get(term);
+  }
+
+  hasVoteOf(voter: NodeId, term: number): boolean {
+    return this.#ownTerm(term).votes.has(voter) || (voter === this.name && this.hasOwnVote);
+  }
+
+  /** Returns whether the node, as the leader of `term`, can count `voter` as a replica of the entry at `index`. */
+  isReplica(voter: NodeId, term: number, index: number): boolean {
+    return voter === this.name || (this.#ownTerm(term).matchIndexes.get(voter) ?? 0) >= index;
+  }
+
+  /** Returns the configurations that the node may have used as a candidate in `term`, the latest first. */
+  electionConfigs(term: number): readonly VoterConfig[] {
+    const indexMin = this.#ownTerm(term).configIndexAsCandidate ?? 0;
+    return this.votings.filter(({ index = Infinity }) => index >= indexMin).toReversed();
+  }
+
+  restarted(): void {
+    this.#incarnation += 1;
+    this.#configIndex = 0;
+  }
+
+  /** Forgets the node's term, votes and log. Its leaderships are kept, because their requests may still be in flight. */
+  diskWiped(): void {
+    this.#diskWipes += 1;
+    this.#term = { value: 0, incarnation: this.#incarnation };
+    this.#votes.clear();
+    this.#log = new AcknowledgedLog();
+  }
+
+  /** Records that the node uses the committed configuration at this index. */
+  usesConfig(index: number): void {
+    this.#configIndex = Math.max(this.#configIndex, index);
+  }
+
+  sendsRequest(request: Call): RequestNews {
+    const { type, term } = request;
+    if (type === 'ReadIndex') return {};
+    const own = this.#ownTerm(term);
+    if (type === 'RequestVote') {
+      // Entries of term 0 are in every log from the start, so no leader needs to commit them.
+      if (request.lastLogTerm === 0) this.#commits.advanceTo(request.lastLogIndex);
+      if (!isBindingVoteRequest(request)) return {};
+      this.#voteFor(this.name, term);
+      own.configIndexAsCandidate ??= this.#configIndex;
+      return {};
+    }
+    const isFirstAsLeader = own.leaderIncarnation === undefined;
+    own.leaderIncarnation = this.#incarnation;
+    return { isFirstAsLeader, ...(type === 'AppendEntries' && this.#sendsEntries(request, own)) };
+  }
+
+  /** Returns the state with which the response must be consistent. Responses can be reordered, so later state is not used. */
+  receivesRequest(request: Call): NodeSnapshot {
+    this.#log.receives(request);
+    this.#commits.advanceTo(commitIndexIn(request));
+    return this.snapshot;
+  }
+
+  /** @param before the result of `receivesRequest` */
+  sendsResponse(peer: NodeId, request: Call, response: Answer, before: NodeSnapshot): void {
+    // The response may have been sent before or after the disk was wiped.
+    if (before.diskWipes !== this.#diskWipes) return;
+    if (response.term > this.#term.value)
+      this.#term = { value: response.term, incarnation: this.#incarnation };
+    if (isBindingVoteRequest(request) && response.voteGranted === true) this.#voteFor(peer, request.term);
+    const matchIndex = matchIndexIn(request, response);
+    if (request.type === 'AppendEntries' && matchIndex !== undefined)
+      this.#log.acknowledges(request, matchIndex, this.#incarnation);
+  }
+
+  receivesResponse(peer: NodeId, request: Call, response: Answer): void {
+    const own = this.#ownTerm(request.term);
+    // Some voters respond with the term that they had before the request. Their vote is still for the requested term.
+    if (isBindingVoteRequest(request) && response.voteGranted === true && response.term <= request.term)
+      own.votes.add(peer);
+    const matchIndex = matchIndexIn(request, response);
+    if (matchIndex === undefined) return;
+    own.matchIndexes.set(peer, Math.max(own.matchIndexes.get(peer) ?? 0, matchIndex));
+    // The response may be to a request that an earlier incarnation sent.
+    if (request.type === 'AppendEntries' && this.keepsOwnEntries)
+      this.#log.replicates(request, matchIndex, own.leaderIncarnation ?? 0);
+    this.#commitReplicated(request.term);
+  }
+
+  #sendsEntries(request: AppendEntries, own: OwnTerm): RequestNews {
+    const { term, prevLogIndex, entries, leaderCommit } = request;
+    const firstOwn = positionsIn(request).find((entry) => entry.term === term);
+    if (firstOwn !== undefined) own.firstOwnIndex = Math.min(own.firstOwnIndex, firstOwn.index);
+    this.#commitReplicated(term);
+    const advancesCommit = leaderCommit > this.#commits.highestIndex;
+    this.#commits.advanceTo(leaderCommit);
+    const newConfigs = [];
+    for (const [offset, entry] of entries.entries()) {
+      const index = prevLogIndex + 1 + offset;
+      if (entry.configuration === undefined || entry.term !== term || index <= own.lastConfigIndex) continue;
+      newConfigs.push({ index, previousIndex: own.lastConfigIndex });
+      own.lastConfigIndex = index;
+    }
+    return { advancesCommit, newConfigs };
+  }
+
+  /** An entry of the leader's own term is committed once a quorum has it, even before the leader announces that. */
+  #commitReplicated(term: number): void {
+    const { matchIndexes, firstOwnIndex } = this.#ownTerm(term);
+    for (const index of matchIndexes.values()) {
+      if (index < firstOwnIndex || index <= this.#commits.highestIndex) continue;
+      if (this.#mayBeQuorum((voter) => this.isReplica(voter, term, index))) this.#commits.advanceTo(index);
+    }
+  }
+
+  #voteFor(candidate: NodeId, term: number): void {
+    if (!this.#votes.has(term)) this.#votes.set(term, { candidate, incarnation: this.#incarnation });
+  }
+
+  #ownTerm(term: number): OwnTerm {
+    let own = this.#ownTerms.get(term);
+    own ??= { votes: new Set(), lastConfigIndex: 0, matchIndexes: new Map(), firstOwnIndex: Infinity };
+    this.#ownTerms.set(term, own);
+    return own;
+  }
+
+  #mayBeQuorum(isIn: (voter: NodeId) => boolean): boolean {
+    return this.votings.length === 0 || this.votings.some((config) => isQuorum(config, isIn));
+  }
+}

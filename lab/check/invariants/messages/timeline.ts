@@ -1,0 +1,124 @@
+/** When terms started, and when entries were acknowledged and committed. Used to check the timing of client responses. */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { SentEntry } from './entries.ts';
+import { commitIndexIn, isBindingVoteRequest, matchIndexIn } from './rpc-facts.ts';
+
+/** The history of a number that only grows. */
+class HighWaterMark {
+  readonly #steps: { readonly value: number; readonly timeNs: number }[] = [];
+
+  raise(value: number, timeNs: number): void {
+    if (value > (this.#steps.at(-1)?.value ?? 0)) this.#steps.push({ value, timeNs });
+  }
+
+  /** Returns when the number first reached `value`, or Infinity. Uses binary search, since a run has thousands of entries. */
+  reachedNs(value: number): number {
+    let [low, high] = [0, this.#steps.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#steps[middle]?.value ?? 0) < value) low = middle + 1;
+      else high = middle;
+    }
+    return this.#steps[low]?.timeNs ?? Infinity;
+  }
+}
+
+type MarksByNode = Map<NodeId, HighWaterMark>;
+
+function raise(marks: MarksByNode, node: NodeId, value: number, timeNs: number): void {
+  const mark = marks.get(node) ?? new HighWaterMark();
+  marks.set(node, mark);
+  mark.raise(value, timeNs);
+}
+
+function reachedNs(mark: HighWaterMark | undefined, value: number): number {
+  return mark?.reachedNs(value) ?? Infinity;
+}
+
+interface Leadership {
+  readonly leader: NodeId;
+  /** The commit index that the leader has sent. */
+  readonly commitIndex: HighWaterMark;
+  /** The match index of each follower, from responses that reached the leader. */
+  readonly matchIndexes: MarksByNode;
+}
+
+export type VoterSets = readonly { readonly voters: readonly NodeId[] }[];
+
+export class Timeline {
+  /** By term. */
+  readonly #leaderships = new Map<number, Leadership>();
+  /** The highest term in which each node was a candidate or the leader. */
+  readonly #activeTerms: MarksByNode = new Map();
+  /** The highest index that each follower has stored and has been notified of as committed. */
+  readonly #followerCommits: MarksByNode = new Map();
+
+  addRequest(from: NodeId, request: Call, timeNs: number): void {
+    const { type, term } = request;
+    const isLeader = type === 'AppendEntries' || type === 'InstallSnapshot';
+    if (isLeader || isBindingVoteRequest(request)) raise(this.#activeTerms, from, term, timeNs);
+    if (!isLeader) return;
+    const leadership = this.#leaderships.get(term) ?? {
+      leader: from,
+      commitIndex: new HighWaterMark(),
+      matchIndexes: new Map(),
+    };
+    this.#leaderships.set(term, leadership);
+    leadership.commitIndex.raise(commitIndexIn(request), timeNs);
+  }
+
+  addResponse(follower: NodeId, request: Call, response: Answer, timeNs: number): void {
+    const leadership = this.#leaderships.get(request.term);
+    const matchIndex = matchIndexIn(request, response);
+    if (leadership === undefined || matchIndex === undefined) return;
+    raise(leadership.matchIndexes, follower, matchIndex, timeNs);
+    raise(this.#followerCommits, follower, Math.min(matchIndex, commitIndexIn(request)), timeNs);
+  }
+
+  /** Returns the first node that sent a request as the leader of this term. */
+  leaderOf(term: number): NodeId | undefined {
+    return this.#leaderships.get(term)?.leader;
+  }
+
+  /** Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. */
+  mayBeCommitted({ index, term }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
+    return [...this.#leaderships].some(([leaderTerm, { leader, commitIndex, matchIndexes }]) => {
+      if (leaderTerm < term) return false;
+      if (commitIndex.reachedNs(index) <= byNs) return true;
+      const hasEntry = (node: NodeId): boolean =>
+        node === leader || reachedNs(matchIndexes.get(node), index) <= byNs;
+      return voterSets.some(({ voters }) => voters.filter(hasEntry).length * 2 > voters.length);
+    });
+  }
+
+  /** Returns when a leader that had sent the entry first reported it as committed, or Infinity. */
+  committedNs({ index, leaderTerms }: SentEntry): number {
+    return Math.min(
+      ...[...leaderTerms].map((term) => reachedNs(this.#leaderships.get(term)?.commitIndex, index)),
+    );
+  }
+
+  /** Returns the latest term that the node had led by `byNs`. */
+  lastTermLedBy(node: NodeId, byNs: number): number | undefined {
+    const terms = [...this.#leaderships]
+      .filter(([term, { leader }]) => leader === node && reachedNs(this.#activeTerms.get(node), term) <= byNs)
+      .map(([term]) => term);
+    return terms.length === 0 ? undefined : Math.max(...terms);
+  }
+
+  /** Returns the nodes that became a candidate or the leader in a term after `term`, the earliest first. */
+  candidatesAfter(term: number): readonly { readonly node: NodeId; readonly timeNs: number }[] {
+    return [...this.#activeTerms]
+      .map(([node, terms]) => ({ node, timeNs: terms.reachedNs(term + 1) }))
+      .filter(({ timeNs }) => timeNs < Infinity)
+      .toSorted((a, b) => a.timeNs - b.timeNs);
+  }
+
+  /** Returns whether the node has the committed entry at `index` and has learned that it is committed. */
+  hasLearnedCommit(node: NodeId, index: number): boolean {
+    const ownTerms = [...this.#leaderships.values()].filter(({ leader }) => leader === node);
+    const marks = [this.#followerCommits.get(node), ...ownTerms.map(({ commitIndex }) => commitIndex)];
+    return marks.some((mark) => reachedNs(mark, index) < Infinity);
+  }
+}

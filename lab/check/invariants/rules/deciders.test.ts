@@ -1,0 +1,41 @@
+/** Keeps each invariant decided in one place: one function in this folder. */
+import { expect, test } from '@jest/globals';
+import { raftRuleNames } from '../catalogue.ts';
+import { deciders, sourcesOf } from '../testdata/deciders.ts';
+
+/** A statement that builds a violation, or sets its rule, with the name of a rule. */
+const construction = new RegExp(
+  `(?:\\b(?:violated|\\w*[vV]iolation(?:Error)?)\\(|\\brule(?::| =) )[^;{}]*?(?:\\{[^;]*?)?'(${raftRuleNames.join('|')})'`,
+  'g',
+);
+
+/**
+ * Handwritten test cases name the rule that they test. Properties have verdicts of their own, and name a rule only as a
+ * hint for the diagnosis.
+ */
+const allowed = /^(check\/invariants\/rules|conformance\/cases|check\/properties)\//;
+
+const rulesConstructedIn = (text: string): readonly (string | undefined)[] =>
+  [...text.matchAll(construction)].map(([, rule]) => rule);
+
+test('no rule is decided by two functions', () => {
+  const byRule = Map.groupBy(deciders(), ({ rule }) => rule);
+  expect(byRule.get('log-matching')).toEqual([{ name: 'checkLogMatching', rule: 'log-matching' }]);
+  expect([...byRule.values()].filter((functions) => functions.length > 1)).toEqual([]);
+});
+
+test('no file outside this folder constructs the violation of a rule', () => {
+  const sources = sourcesOf('**/*.ts').filter(({ file }) => !allowed.test(file));
+  expect(sources.map(({ file }) => file)).toContain('conformance/harness/judge.ts');
+  const found = sources.flatMap(({ file, text }) => rulesConstructedIn(text).map((rule) => ({ file, rule })));
+  expect(found).toEqual([]);
+});
+
+test.each([
+  "report({ rule: 'log-matching', node, message });",
+  "throw violation(expected, `n1 sent ${index}`, 'log-matching');",
+  "return violated('log-matching', node, action);",
+  "const rule = isLost ? 'log-matching' : undefined;",
+])('recognizes the construction %s', (source) => {
+  expect(rulesConstructedIn(source)).toEqual(['log-matching']);
+});

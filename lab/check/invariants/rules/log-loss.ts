@@ -1,0 +1,37 @@
+/** Two observations that show a missing log entry. Which invariant the loss violates depends on the circumstances. */
+import { isUpToDate, type Position } from '../term-log.ts';
+import { describeEntry, describeLog } from './violated.ts';
+
+/** A candidate states the end of its log, and an earlier message proves that it once had `storedEntry`. */
+export interface CandidateLog {
+  readonly kind: 'candidate-log';
+  readonly claimedLast: Position;
+  readonly storedEntry: Position;
+  /** The term of the leader that replicated `storedEntry`. */
+  readonly leaderTerm: number;
+  /** Whether the candidate was that leader. */
+  readonly wasLeader: boolean;
+  readonly hasRestarted: boolean;
+}
+
+/** A follower rejects an AppendEntries request although it has acknowledged the entry at `prevLogIndex`, or that is 0. */
+export interface RejectedAppend {
+  readonly kind: 'rejected-append';
+  readonly prevLogIndex: number;
+  readonly hasRestarted: boolean;
+}
+
+export function hasLostEntry({ claimedLast, storedEntry }: CandidateLog): boolean {
+  return !isUpToDate(claimedLast, storedEntry);
+}
+
+export function describeLoss(facts: CandidateLog | RejectedAppend): string {
+  const when = facts.hasRestarted ? 'after a restart' : 'later';
+  if (facts.kind === 'rejected-append')
+    return facts.prevLogIndex === 0
+      ? 'rejected an AppendEntries request that starts at the first entry of the log'
+      : `acknowledged entry ${facts.prevLogIndex}, but ${when} rejected an AppendEntries request that follows that entry`;
+  const entry = describeEntry(facts.storedEntry);
+  const action = facts.wasLeader ? `sent ${entry} as` : `acknowledged ${entry} to`;
+  return `${action} the leader of term ${facts.leaderTerm}, but ${when} requested votes with ${describeLog(facts.claimedLast)}`;
+}

@@ -1,0 +1,198 @@
+/** Invariants of log replication (Raft §5.1, §5.3). */
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { Position } from '../term-log.ts';
+import type { Violation } from '../violation.ts';
+import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } from './log-loss.ts';
+import { describeEntry, describeLog, violated } from './violated.ts';
+
+/** An entry in the log of a follower in `term`, and the entry that the leader of `term` has at the same index. */
+export interface FollowerEntry {
+  readonly term: number;
+  readonly entry: Position;
+  readonly leader: NodeId;
+  readonly leaderEntryTerm: number;
+}
+
+/** The terms of the entries that precede one entry in two logs. Undefined if unknown. */
+interface Predecessors {
+  readonly entry: Position;
+  readonly previousTerm?: number | undefined;
+  readonly other: NodeId;
+  readonly otherPreviousTerm?: number | undefined;
+}
+
+function havePredecessorsDiverged({ previousTerm, otherPreviousTerm }: Predecessors): boolean {
+  return previousTerm !== undefined && otherPreviousTerm !== undefined && previousTerm !== otherPreviousTerm;
+}
+
+function describePredecessors({ entry, previousTerm, other, otherPreviousTerm }: Predecessors): string {
+  return `appended ${describeEntry(entry)} after an entry of term ${previousTerm}, but ${other} has it after an entry of term ${otherPreviousTerm}`;
+}
+
+type MatchingLogs =
+  | CandidateLog
+  | RejectedAppend
+  /** Two logs, or two messages, have an entry with the same index and term. */
+  | (Predecessors & { readonly kind: 'shared-entry'; readonly isSameCommand: boolean })
+  /** The node has acknowledged a committed configuration entry, so its log must yield that configuration. */
+  | { readonly kind: 'configuration'; readonly isActive: boolean };
+
+export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation | undefined {
+  const fail = (action: string): Violation => violated('log-matching', node, action);
+  switch (facts.kind) {
+    case 'shared-entry': {
+      const { entry, other, isSameCommand } = facts;
+      if (isSameCommand)
+        return havePredecessorsDiverged(facts) ? fail(describePredecessors(facts)) : undefined;
+      const action = other === node ? 'had two different commands' : `and ${other} had different commands`;
+      return fail(`${action} in ${describeEntry(entry)}`);
+    }
+    case 'candidate-log': {
+      // The log is long enough, so it must have a different entry at that index.
+      const isReplaced = facts.claimedLast.index >= facts.storedEntry.index && hasLostEntry(facts);
+      return isReplaced && !facts.hasRestarted ? fail(describeLoss(facts)) : undefined;
+    }
+    case 'rejected-append':
+      return facts.hasRestarted && facts.prevLogIndex > 0 ? undefined : fail(describeLoss(facts));
+    case 'configuration':
+      return facts.isActive ? undefined : fail('did not use the latest configuration in its log');
+  }
+}
+
+type AppendedEntries =
+  | { readonly kind: 'appended-index'; readonly index: number; readonly last: Position }
+  | (Predecessors & { readonly kind: 'predecessors' })
+  /** The follower received entries that follow `previous`, which is not in its log. */
+  | {
+      readonly kind: 'mismatch';
+      readonly leader: NodeId;
+      readonly previous: Position;
+      readonly isRejected: boolean;
+    };
+
+export function checkAppendConsistency(node: NodeId, facts: AppendedEntries): Violation | undefined {
+  const fail = (action: string): Violation => violated('agrees-before-appending', node, action);
+  switch (facts.kind) {
+    case 'appended-index':
+      if (facts.index <= facts.last.index + 1) return undefined;
+      return fail(`appended entry ${facts.index} to ${describeLog(facts.last)}`);
+    case 'predecessors':
+      return havePredecessorsDiverged(facts) ? fail(describePredecessors(facts)) : undefined;
+    case 'mismatch':
+      if (facts.isRejected) return undefined;
+      return fail(
+        `did not reject entries from ${facts.leader} that follow ${describeEntry(facts.previous)}, which is not in its log`,
+      );
+  }
+}
+
+/** The node deleted its entries from `fromIndex` on, and then appended `entry`, all in `term`. */
+interface Truncation {
+  readonly kind: 'truncation';
+  readonly term: number;
+  readonly isLeader: boolean;
+  readonly fromIndex: number;
+  readonly entry: Position;
+  /** The term that the log had at the index of `entry` before the truncation. */
+  readonly deletedTerm: number | undefined;
+}
+
+export function checkLeaderAppendOnly(node: NodeId, facts: Truncation | CandidateLog): Violation | undefined {
+  const fail = (action: string): Violation => violated('leader-appends-only', node, action);
+  if (facts.kind === 'candidate-log')
+    return facts.wasLeader && hasLostEntry(facts) ? fail(describeLoss(facts)) : undefined;
+  if (!facts.isLeader || facts.entry.term !== facts.term) return undefined;
+  return fail(
+    `deleted its entries from index ${facts.fromIndex} on while it was the leader of term ${facts.term}`,
+  );
+}
+
+export function checkOnlyConflictsTruncated(
+  node: NodeId,
+  facts: Truncation | CandidateLog,
+): Violation | undefined {
+  const fail = (action: string): Violation => violated('truncates-conflicts-only', node, action);
+  if (facts.kind === 'candidate-log')
+    return !facts.hasRestarted && hasLostEntry(facts) ? fail(describeLoss(facts)) : undefined;
+  const { term, fromIndex, entry, deletedTerm } = facts;
+  if (entry.index < fromIndex || deletedTerm !== entry.term) return undefined;
+  return fail(`deleted ${describeEntry(entry)} and then appended the same entry again in term ${term}`);
+}
+
+type EntryTerm =
+  | { readonly kind: 'sent'; readonly leaderTerm: number; readonly entry: Position }
+  | (FollowerEntry & { readonly kind: 'received' })
+  | {
+      readonly kind: 'snapshot';
+      readonly last: Position;
+      readonly committedBy: NodeId;
+      readonly committedTerm: number | undefined;
+    };
+
+export function checkEntryKeepsTerm(node: NodeId, facts: EntryTerm): Violation | undefined {
+  const fail = (action: string): Violation => violated('entries-keep-term', node, action);
+  switch (facts.kind) {
+    case 'sent':
+      if (facts.entry.term <= facts.leaderTerm) return undefined;
+      return fail(`sent ${describeEntry(facts.entry)} as the leader of the earlier term ${facts.leaderTerm}`);
+    case 'received': {
+      const { term, entry, leader, leaderEntryTerm } = facts;
+      if (entry.term !== term || leaderEntryTerm === term) return undefined;
+      return fail(
+        `received ${describeEntry(entry)} from the leader ${leader}, whose own entry at that index is from term ${leaderEntryTerm}`,
+      );
+    }
+    case 'snapshot':
+      if (facts.committedTerm === facts.last.term) return undefined;
+      return fail(
+        `sent a snapshot that ends with ${describeEntry(facts.last)}, but ${facts.committedBy} had committed an entry of term ${facts.committedTerm} at that index`,
+      );
+  }
+}
+
+type StaleMessage =
+  /** The follower overwrote a part of its log with `entry`. */
+  | (FollowerEntry & { readonly kind: 'overwrite' })
+  | {
+      readonly kind: 'message';
+      readonly term: number;
+      readonly sender: NodeId;
+      readonly messageKind: string;
+      readonly wasElected: boolean;
+      readonly hasCommitted: boolean;
+      readonly hasAppended: boolean;
+    };
+
+export function checkStaleTermIgnored(node: NodeId, facts: StaleMessage): Violation | undefined {
+  const fail = (action: string): Violation => violated('earlier-terms-ignored', node, action);
+  if (facts.kind === 'overwrite') {
+    const { term, entry, leader, leaderEntryTerm } = facts;
+    if (entry.term === term || entry.term === leaderEntryTerm) return undefined;
+    return fail(
+      `overwrote its log with ${describeEntry(entry)} in term ${term}, but the leader of that term, ${leader}, has an entry of term ${leaderEntryTerm} at that index`,
+    );
+  }
+  const { term, sender, messageKind, wasElected, hasCommitted, hasAppended } = facts;
+  if (!wasElected && !hasCommitted && !hasAppended) return undefined;
+  const effect = wasElected
+    ? 'became leader'
+    : hasCommitted
+      ? 'advanced its commit index'
+      : 'appended entries';
+  return fail(
+    `${effect} in term ${term} because of a message from an earlier term (${messageKind} from ${sender})`,
+  );
+}
+
+/** Checks the last entry that a follower acknowledged. */
+export function checkAcknowledgedEntry(
+  node: NodeId,
+  { term, entry, leader, leaderEntryTerm }: FollowerEntry,
+): Violation | undefined {
+  if (entry.term === leaderEntryTerm) return undefined;
+  return violated(
+    'acknowledges-the-leaders',
+    node,
+    `acknowledged index ${entry.index} to the leader ${leader} in term ${term}, but had an entry of term ${entry.term} at that index, where ${leader} has one of term ${leaderEntryTerm}`,
+  );
+}

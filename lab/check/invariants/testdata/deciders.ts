@@ -1,0 +1,22 @@
+/** Reads from the source code which functions decide which Raft rules. */
+import { globSync, readFileSync } from 'node:fs';
+import { raftRuleNames, type RaftRuleName } from '../catalogue.ts';
+
+const lab = new URL('../../../', import.meta.url);
+
+/** Returns the source files, without tests, that match a pattern relative to `lab/`. */
+export function sourcesOf(pattern: string): readonly { readonly file: string; readonly text: string }[] {
+  return globSync(pattern, { cwd: lab })
+    .filter((file) => !/\.test\.ts$|\/testdata\/|node_modules|^dist\//.test(file))
+    .map((file) => ({ file, text: readFileSync(new URL(file, lab), 'utf8') }));
+}
+
+/** Returns one pair for each function in `rules/` and each rule that it names. */
+export function deciders(): readonly { readonly name: string; readonly rule: RaftRuleName }[] {
+  return sourcesOf('check/invariants/rules/*.ts').flatMap(({ text }) =>
+    text.split(/^(?:export )?function /m).flatMap((source) => {
+      const name = source.slice(0, source.indexOf('('));
+      return raftRuleNames.filter((rule) => source.includes(`'${rule}'`)).map((rule) => ({ name, rule }));
+    }),
+  );
+}

@@ -1,0 +1,76 @@
+/** Compares the votes and leaderships in the traces of all nodes (Raft §5.2, §5.4.1). */
+import type { NodeId } from '../../../formats/history/history.ts';
+import { isQuorum } from '../quorums.ts';
+import { checkPersistedBeforeSent } from '../rules/durability.ts';
+import { checkElectionQuorum, checkElectionRestriction, checkOneLeaderPerTerm } from '../rules/elections.ts';
+import type { NodeTraceEvent, Violation } from '../violation.ts';
+import type { Report } from './report.ts';
+import type { TracedCluster, TracedLeadership, TracedVote } from './traced-cluster.ts';
+
+export function checkElections(cluster: TracedCluster, report: Report): void {
+  const { votes, leaderships } = cluster;
+  const votesByTerm = Map.groupBy(votes, ({ term }) => term);
+  for (const termVotes of votesByTerm.values()) {
+    const selfVotes = Map.groupBy(
+      termVotes.filter(({ node, candidate }) => node === candidate),
+      ({ node }) => node,
+    );
+    for (const vote of termVotes) checkVote(vote, selfVotes.get(vote.candidate)?.[0], report);
+  }
+  const firstByTerm = new Map<number, TracedLeadership>();
+  for (const leadership of leaderships) {
+    const { node, term } = leadership;
+    const first = firstByTerm.get(term) ?? leadership;
+    firstByTerm.set(term, first);
+    report(checkOneLeaderPerTerm(node, term, first.node), leadership, [first, leadership]);
+  }
+  const invalid = leaderships.flatMap((leadership) => {
+    const received = (votesByTerm.get(leadership.term) ?? []).filter(
+      (vote) => vote.candidate === leadership.node,
+    );
+    return checkElection(leadership, received, cluster) ?? [];
+  });
+  // If one leader certainly had no quorum, lost votes are an unlikely explanation for the other invalid elections.
+  const certain = invalid.filter(({ rule }) => rule === 'elected-by-quorum');
+  for (const violation of certain.length > 0 ? certain : invalid)
+    report(violation, violation, violation.proof);
+}
+
+/** @param candidacy the candidate's first vote for itself in that term, which shows the end of its log */
+function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: Report): void {
+  const { node, term, candidate, last: voterLast, event } = vote;
+  if (node === candidate || event.line.raft === 'start' || candidacy === undefined) return;
+  const decision = { term, candidate, candidateLast: candidacy.last, voterLast, isGranted: true };
+  report(checkElectionRestriction(node, decision), vote, [candidacy, vote]);
+}
+
+/** If the traces show too few votes, either the leader had no quorum or a voter did not persist its vote. */
+function checkElection(
+  leadership: TracedLeadership,
+  votes: readonly TracedVote[],
+  { starts }: TracedCluster,
+): (Violation & { readonly term: number; readonly proof: readonly NodeTraceEvent[] }) | undefined {
+  const { node, term } = leadership;
+  const voters = new Set(votes.map((vote) => vote.node));
+  const candidacy = votes.find((vote) => vote.node === node);
+  const voterConfigs = [
+    ...leadership.voterConfigs,
+    ...(candidacy === undefined ? [] : [candidacy.voterConfig]),
+  ];
+  const noQuorum = checkElectionQuorum(node, { term, voterConfigs, hasVoted: (voter) => voters.has(voter) });
+  if (noQuorum === undefined) return undefined;
+  // A node that crashed during the election may have sent its vote before persisting it.
+  const restarts = starts.filter(
+    (start) => start.term < term && start.event.timeNs > (candidacy?.event.timeNs ?? Infinity),
+  );
+  const restarted = new Set(restarts.map((start) => start.node));
+  const mayHaveVoted = (voter: NodeId): boolean => voters.has(voter) || restarted.has(voter);
+  if (!voterConfigs.some((config) => isQuorum(config, mayHaveVoted)))
+    return { ...noQuorum, term, proof: [...votes, leadership] };
+  const lostVote = checkPersistedBeforeSent(node, {
+    kind: 'lost-vote',
+    term,
+    restartedVoters: [...restarted],
+  });
+  return lostVote && { ...lostVote, term, proof: [leadership, ...restarts] };
+}

@@ -1,0 +1,93 @@
+/**
+ * Checks the responses to clients against the logs in the traces. This requires that each traced command contains its key
+ * and ends with the value that it writes.
+ */
+import { hasWritten, valueToWrite, type Operation } from '../../../formats/history/operations.ts';
+import type { Traces } from '../../../formats/history/trace.ts';
+import { nodeOf } from '../../describe-operation.ts';
+import { appliedWriteOf, appliedWritesIn, isPlain, lastWord } from '../places.ts';
+import {
+  checkAcknowledgedWriteCommitted,
+  checkRejectedWriteNotCommitted,
+} from '../rules/client-responses.ts';
+import type { Position, TermLog } from '../term-log.ts';
+import { checkStaleResponses } from './check-stale-responses.ts';
+import type { Report } from './report.ts';
+import type { AppendedCommand, TracedCluster } from './traced-cluster.ts';
+
+/** If a smaller share of the written values is in the traced commands, the commands do not have the required format. */
+const tracedShareMin = 0.9;
+
+export function checkResponses(
+  operations: readonly Operation[],
+  traces: Traces,
+  cluster: TracedCluster,
+  report: Report,
+): void {
+  const applied = appliedWritesIn(cluster);
+  const writes = operations.filter(
+    (operation) => hasWritten(operation.completion) && isPlain(valueToWrite(operation)),
+  );
+  const appended = new Map<string, AppendedCommand>();
+  for (const entry of cluster.entries.all()) appended.set(lastWord(entry.command), entry);
+  const tracedWrites = writes.filter((write) => appended.has(valueOf(write)));
+  if (tracedWrites.length < writes.length * tracedShareMin) return;
+  // Values that only some nodes applied are reported under `committed-never-changes`.
+  const divergent = new Set(cluster.divergentApplies.map(([, { command }]) => lastWord(command)));
+  for (const write of writes)
+    if (appliedWriteOf(write, applied) === undefined && !divergent.has(valueOf(write)))
+      checkUnappliedWrite(write, appended.get(valueOf(write)), cluster, report);
+  for (const operation of operations) {
+    const entry = operation.outcome === 'fail' ? appliedWriteOf(operation, applied) : undefined;
+    if (entry === undefined) continue;
+    const write = { value: valueOf(operation), key: operation.key };
+    report(
+      checkRejectedWriteNotCommitted(nodeOf(operation), write, { index: entry.index }),
+      { term: entry.term, operation },
+      [entry],
+    );
+  }
+  checkStaleResponses(operations, applied, traces, cluster, report);
+}
+
+const valueOf = (operation: Operation): string => valueToWrite(operation) ?? '';
+
+/** Checks an acknowledged write that no node applied. */
+function checkUnappliedWrite(
+  operation: Operation,
+  appended: AppendedCommand | undefined,
+  cluster: TracedCluster,
+  report: Report,
+): void {
+  const entry = appended?.entry;
+  const mayBeCommitted = entry !== undefined && mayHaveBeenCommitted(entry, cluster);
+  const violation = checkAcknowledgedWriteCommitted(nodeOf(operation), {
+    value: valueOf(operation),
+    key: operation.key,
+    entry,
+    mayBeCommitted,
+  });
+  const term = entry?.term ?? Math.max(0, ...cluster.votes.map((vote) => vote.term));
+  const appliedInstead = entry && cluster.applied.get(entry.index);
+  report(
+    violation,
+    { term, operation },
+    [appended, appliedInstead].filter((line) => line !== undefined),
+  );
+}
+
+function mayHaveBeenCommitted(entry: Position, { commits, applied, leaderships }: TracedCluster): boolean {
+  const { index, term } = entry;
+  // Losing an entry after it was committed violates a different rule.
+  if (commits.some((commit) => commit.index >= index && (commit.term === term || commit.entryTerm === term)))
+    return true;
+  // A later leader may have committed the entry, unless no later leader had it.
+  const laterLeaders = leaderships.filter((leadership) => leadership.term > term);
+  const isLost = laterLeaders.length > 0 && laterLeaders.every(({ log }) => isMissingFrom(log, entry));
+  return !applied.has(index) && !isLost && commits.some((commit) => commit.term > term);
+}
+
+/** Returns false for an index that a snapshot covers, because the entry there is unknown. */
+function isMissingFrom(log: TermLog, { index, term }: Position): boolean {
+  return index > log.lastIndex || (log.termAt(index) ?? term) !== term;
+}

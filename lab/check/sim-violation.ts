@@ -1,0 +1,40 @@
+/** The simulator stops a node that violates an invariant. That violation decides the verdict of the run. */
+import type { HistoryEvent } from '../formats/history/history.ts';
+import type { Run } from './facts/facts.ts';
+import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
+import { formatCause } from './violation-formats.ts';
+import { seconds } from './words.ts';
+
+/** Puts the violation first among the results, and skips the properties that fail only because its node was stopped. */
+export function withSimViolation(
+  { law: name, node, message, atNs }: NonNullable<Run['brokenLaw']>,
+  results: readonly (PropertyResult | UnjudgedProperty)[],
+  history: readonly HistoryEvent[],
+): readonly (PropertyResult | UnjudgedProperty)[] {
+  const exit = history.find((event) => event.f === 'exit' && event.node === node);
+  const summary = `At ${seconds(atNs)}: ${message}`;
+  const evidence = [{ summary, events: exit === undefined ? [] : [exit.index] }];
+  const isConsequence = (result: PropertyResult | UnjudgedProperty): boolean =>
+    'verdict' in result &&
+    (result.name === 'alive' || (result.verdict === 'fail' && result.concern === 'liveness'));
+  const skip = {
+    reason: 'the simulator stopped a node that violated an invariant',
+    remedy: 'Fix that violation first.',
+  };
+  return [
+    { name, verdict: 'fail', concern: 'safety', evidence },
+    ...results.map((result) =>
+      isConsequence(result) ? skippedProperty(result.name, skip, 'not-checked') : result,
+    ),
+  ];
+}
+
+/** Returns undefined for a failed assertion in the node, which names no Raft rule. */
+export function causeOfSimViolation({
+  law: name,
+  node,
+  message,
+  atNs,
+}: NonNullable<Run['brokenLaw']>): ReturnType<typeof formatCause> | undefined {
+  return name === 'core' ? undefined : formatCause(name, { node, atNs, says: message });
+}

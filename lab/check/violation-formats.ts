@@ -1,0 +1,66 @@
+/** Converts a `Violation` into the released formats of `Judgement` and `results.json`, whose field names must not change. */
+import type { NodeId } from '../formats/history/history.ts';
+import type { Operation } from '../formats/history/operations.ts';
+import type { TraceLine } from '../formats/history/trace.ts';
+import { describeRule, type RaftRuleName } from './invariants/catalogue.ts';
+import type { Violation } from './invariants/violation.ts';
+
+/** Limits the trace lines that a report quotes as proof. */
+const proofLinesMax = 4;
+
+/** Returns the value of `Evidence.deed`. Its time and line are those of the last line of the node in the proof. */
+export function formatDetails({ node, message, atNs, operation, proof }: Violation): {
+  readonly node: NodeId;
+  readonly atNs?: number;
+  /** What the node did, as a sentence. */
+  readonly says: string;
+  /** The client operation whose response was the violation. */
+  readonly operation?: Operation | undefined;
+  /** The trace line that is the violation. */
+  readonly line?: TraceLine;
+  /** The vote that the violating vote conflicts with. */
+  readonly vote?: { readonly node: NodeId; readonly atNs: number; readonly line: TraceLine };
+} {
+  const details = {
+    node,
+    ...(atNs !== undefined && { atNs }),
+    says: `${message}.`,
+    ...(operation && { operation }),
+  };
+  const last = proof?.findLast((shown) => shown.node === node)?.event;
+  if (last === undefined) return details;
+  const vote = proof?.find(({ event }) => event !== last && event.line.raft === 'vote');
+  return {
+    ...{ ...details, atNs: last.timeNs, line: last.line },
+    ...(last.line.raft === 'vote' &&
+      vote && { vote: { node: vote.node, atNs: vote.event.timeNs, line: vote.event.line } }),
+  };
+}
+
+/** Returns the value of `Judgement.cause` for a rule whose violation no trace shows. */
+export function formatCause(
+  rule: RaftRuleName,
+  details?: ReturnType<typeof formatDetails>,
+): {
+  readonly rule: RaftRuleName;
+  /** The rule and its source. If traces show the violation, what the node did comes first. */
+  readonly says: string;
+  /** The trace lines that show the violation. */
+  readonly proof: readonly string[];
+  readonly deed?: ReturnType<typeof formatDetails>;
+} {
+  return { rule, says: describeRule(rule), proof: [], ...(details && { deed: details }) };
+}
+
+/** Returns the value of `Judgement.cause` for a violation found in the traces. */
+export function formatTracedCause(violation: Violation): ReturnType<typeof formatCause> {
+  const { rule, message, proof = [] } = violation;
+  return {
+    rule,
+    says: `${message}. ${describeRule(rule)}`,
+    proof: proof
+      .slice(0, proofLinesMax)
+      .map(({ node, event: { at, line } }) => `${node}, line ${at}: ${JSON.stringify(line)}`),
+    deed: formatDetails(violation),
+  };
+}

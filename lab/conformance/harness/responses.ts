@@ -1,0 +1,52 @@
+/** Records the node's responses to clients and operators, and checks them against the messages of the test case. */
+import {
+  checkResponses,
+  writesWithKnownOutcome,
+  type OperatorResponse,
+  type WriteRequest,
+  type WriteResponse,
+} from '../../check/invariants/messages/check-responses.ts';
+import type { MessageIndex } from '../../check/invariants/messages/message-index.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
+import { checkClientsGetResponses } from '../../check/invariants/rules/client-responses.ts';
+import type { Violation } from '../../check/invariants/violation.ts';
+import { throwIfFound } from './outcome.ts';
+import { realNode } from './settings.ts';
+import type { HarnessTime } from './time.ts';
+
+export class HarnessResponses {
+  /** The responses to writes. */
+  readonly toClients: WriteResponse[] = [];
+  /** The successful responses to membership changes and leadership transfers. */
+  readonly toOperator: OperatorResponse[] = [];
+  /** The writes that have no response yet. */
+  readonly openWrites = new Set<WriteRequest>();
+  /** The values that a compare-and-set expected. They are not checked, because an entry may contain them without writing them. */
+  readonly comparedValues = new Set<string>();
+  readonly #index: MessageIndex;
+  readonly #time: HarnessTime;
+
+  constructor(index: MessageIndex, time: HarnessTime) {
+    this.#index = index;
+    this.#time = time;
+  }
+
+  firstViolation(initialConfig: VoterConfig): Violation | undefined {
+    const configs = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
+    const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
+    return checkResponses(this.#index, responses, () => configs).violations[0];
+  }
+
+  /** Waits for the responses to the writes whose outcome the node knows. Throws `ViolationError` after the liveness timeout. */
+  async requireResponses(pauseMs: number): Promise<void> {
+    const time = this.#time;
+    const writes = writesWithKnownOutcome(this.#index, [...this.openWrites].filter(this.#isCheckable));
+    const countWaiting = (): number => writes.filter((write) => this.openWrites.has(write)).length;
+    const endMs = time.nowMs + time.livenessTimeoutMs;
+    while (countWaiting() > 0 && time.nowMs < endMs) await time.wait(pauseMs);
+    const expected = 'a response to every client, “maybe” if the outcome is unknown';
+    throwIfFound(checkClientsGetResponses(realNode, countWaiting(), time.livenessTimeoutMs), { expected });
+  }
+
+  readonly #isCheckable = ({ value }: WriteRequest): boolean => !this.comparedValues.has(value);
+}

@@ -1,0 +1,56 @@
+/** Adapts the cluster-wide invariant checker to the entries and messages of the reference node, and updates the counters. */
+import { isJoint, isVoter, votersOnly, type Configuration } from '@raft-lab/node/core/configuration.ts';
+import type { Entry } from '@raft-lab/node/core/entry.ts';
+import type { Outgoing } from '@raft-lab/node/core/messages.ts';
+import {
+  ClusterChecker,
+  type DiskView,
+  type ReportViolation,
+} from '../../check/invariants/full-view/cluster-checker.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Counts } from '../counters.ts';
+
+export class SimInvariants extends ClusterChecker<Entry, Configuration> {
+  constructor(
+    counts: Counts,
+    initialVoters: readonly NodeId[],
+    diskOf: (node: NodeId) => DiskView<Entry>,
+    report: ReportViolation,
+  ) {
+    super({
+      initialConfig: votersOnly(initialVoters),
+      diskOf,
+      hasSameContent,
+      configIn: ({ payload }) => (payload.kind === 'configuration' ? payload.configuration : undefined),
+      report,
+      onElection: () => {
+        counts.elections += 1;
+      },
+      onConfigCommitted: (previous, { config, term }) => {
+        const leader = this.leaderOf(term);
+        counts.configurationsEntered += 1;
+        if (isJoint(config)) counts.jointEntered += 1;
+        else if (isJoint(previous.config) && this.leaderOf(previous.term) !== leader)
+          counts.jointLeftUnderAnotherLeader += 1;
+        if (leader !== undefined && !isVoter(config, leader)) counts.leadersRemoved += 1;
+      },
+    });
+  }
+
+  /** Checks a message against its sender's disk at the moment when it is sent. */
+  onSend(node: NodeId, { to, message }: Outgoing): void {
+    if (message.kind === 'vote' && message.granted && !message.pre) this.onVoteSent(node, message.term, to);
+    else if (message.kind === 'vote-request' && !message.pre) this.onVoteSent(node, message.term, node);
+    else if (message.kind === 'append-ack' || message.kind === 'heartbeat-ack')
+      this.onAcknowledgementSent(node, message.term, message.matched);
+  }
+}
+
+/** Compares by value, because a payload that was read from a disk is a copy whose fields may be in a different order. */
+function hasSameContent({ payload: a }: Entry, { payload: b }: Entry): boolean {
+  if (a === b) return true;
+  if (a.kind === 'command' && b.kind === 'command') return String(a.command) === String(b.command);
+  if (a.kind !== 'configuration' || b.kind !== 'configuration') return a.kind === b.kind;
+  const fields = Object.keys(a.configuration) as (keyof Configuration)[];
+  return fields.every((field) => String(a.configuration[field]) === String(b.configuration[field]));
+}

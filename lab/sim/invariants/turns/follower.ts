@@ -1,0 +1,107 @@
+/** Checks how a follower handles entries and snapshots (Raft §5.1, §5.3, §7). */
+import { isMember } from '@raft-lab/node/core/configuration.ts';
+import type { LogIndex } from '@raft-lab/node/core/ids.ts';
+import type { Append } from '@raft-lab/node/core/messages.ts';
+import { checkFollowerCommit } from '../../../check/invariants/rules/commits.ts';
+import {
+  checkAppendConsistency,
+  checkStaleTermIgnored,
+} from '../../../check/invariants/rules/replication.ts';
+import {
+  checkSnapshotIncludesNode,
+  checkSnapshotIsNewer,
+} from '../../../check/invariants/rules/state-machine.ts';
+import { carriesCommittedEntry, termOf, type Arrival, type Turn } from './turn.ts';
+
+export class FollowerChecker {
+  /** The index up to which the log is known to match that of the current term's leader. */
+  #matchIndex: LogIndex;
+
+  constructor(initialCommitIndex: LogIndex) {
+    this.#matchIndex = initialCommitIndex;
+  }
+
+  check(turn: Turn): void {
+    const { before, after, arrival } = turn;
+    checkInstall(turn);
+    if (arrival !== null) {
+      const term = termOf(arrival.message);
+      if (term !== undefined && term < before.term) checkStaleMessage(turn, arrival);
+      else this.#checkMessage(turn, arrival);
+    }
+    if (after.term !== before.term)
+      this.#matchIndex = Math.max(after.status.commitIndex, matchIndexProvenBy(arrival, after.term));
+  }
+
+  #checkMessage(turn: Turn, arrival: Arrival): void {
+    const { from, message } = arrival;
+    if (message.kind === 'append' && !hasPreviousEntry(turn, arrival, message)) {
+      checkRejection(turn, arrival, message);
+      return;
+    }
+    const { node, before, after, report } = turn;
+    const committed = before.status.commitIndex;
+    // In a new term, only the committed entries and those that this message proves are known to match.
+    const previous = after.term === before.term ? this.#matchIndex : committed;
+    this.#matchIndex = Math.max(previous, committed, matchIndexProvenBy(arrival, after.term));
+    if (message.kind !== 'append' && message.kind !== 'heartbeat' && message.kind !== 'read-index-answer')
+      return;
+    // The entries that the leader of another term has committed may differ from those in this log.
+    const matchIndex = termOf(message) === after.term ? this.#matchIndex : committed;
+    report(
+      checkFollowerCommit(node, {
+        kind: 'matched-prefix',
+        sender: from,
+        commitIndex: after.status.commitIndex,
+        matchIndex,
+      }),
+    );
+  }
+}
+
+/** Returns the index up to which a message proves that the log of a node in `term` matches the leader's. */
+function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
+  if (arrival === null || termOf(arrival.message) !== term) return 0;
+  const { message, localTerm } = arrival;
+  if (message.kind === 'append') return message.previous.index + message.entries.length;
+  return message.kind === 'snapshot-chunk' && localTerm === message.base.term ? message.base.index : 0;
+}
+
+/** The consistency check of AppendEntries. A committed entry always matches. */
+function hasPreviousEntry({ before }: Turn, { localTerm }: Arrival, { previous }: Append): boolean {
+  return previous.index < before.status.commitIndex || localTerm === previous.term;
+}
+
+function checkRejection(
+  { node, outgoing, effects, report }: Turn,
+  { from }: Arrival,
+  { previous }: Append,
+): void {
+  const hasSentRejection = outgoing.some(
+    ({ to, message }) => to === from && message.kind === 'append-reject',
+  );
+  const isRejected = hasSentRejection && (effects.append?.entries.length ?? 0) === 0;
+  report(checkAppendConsistency(node, { kind: 'mismatch', leader: from, previous, isRejected }));
+}
+
+function checkStaleMessage({ node, before, after, effects, report }: Turn, { from, message }: Arrival): void {
+  report(
+    checkStaleTermIgnored(node, {
+      kind: 'message',
+      term: before.term,
+      sender: from,
+      messageKind: message.kind,
+      wasElected: before.status.role !== 'leader' && after.status.role === 'leader',
+      hasCommitted: !carriesCommittedEntry(message) && after.status.commitIndex !== before.status.commitIndex,
+      hasAppended: (effects.append?.entries.length ?? 0) > 0,
+    }),
+  );
+}
+
+function checkInstall({ node, before, arrival, effects, report }: Turn): void {
+  if (effects.install === null) return;
+  const { base: last, configuration } = effects.install;
+  const { commitIndex } = before.status;
+  report(checkSnapshotIsNewer(node, { kind: 'log', last, commitIndex, localTerm: arrival?.localTerm }));
+  report(checkSnapshotIncludesNode(node, last.index, isMember(configuration, node)));
+}

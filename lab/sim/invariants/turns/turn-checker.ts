@@ -1,0 +1,114 @@
+/**
+ * Checks each turn of a node against the messages that it has received. Some violations show in a node's messages and
+ * writes long before they affect the state of the cluster, if they ever do. These checks are based on the literature and
+ * are independent of the Raft core that they check.
+ */
+import type { Configuration } from '@raft-lab/node/core/configuration.ts';
+import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
+import type { Position } from '@raft-lab/node/core/entry.ts';
+import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
+import type { Message } from '@raft-lab/node/core/messages.ts';
+import type { Timing } from '@raft-lab/node/core/state.ts';
+import type { RaftStatus } from '@raft-lab/node/core/status.ts';
+import type { ReportViolation } from '../../../check/invariants/full-view/cluster-checker.ts';
+import type { ShadowLog } from '../shadow-log.ts';
+import { ElectionChecker } from './elections.ts';
+import { FollowerChecker } from './follower.ts';
+import { LeaderChecker } from './leadership.ts';
+import { MembershipChecker } from './membership.ts';
+import { changesConfiguration, type Arrival, type TurnEnd, type Turn } from './turn.ts';
+
+interface TurnCheckerOptions {
+  readonly node: NodeId;
+  readonly timing: Timing;
+  /** The caller applies the effects of a turn to this log before it calls `onEffects`. */
+  readonly log: ShadowLog;
+  /** The status of the node at startup. */
+  readonly status: RaftStatus;
+  /** The indexes of the configuration entries in its log at startup. */
+  readonly configurations: readonly LogIndex[];
+  /** Returns the committed configuration at an index. */
+  readonly configurationAt: (index: LogIndex) => Configuration;
+  readonly report: ReportViolation;
+}
+
+/** Checks one incarnation of one node. */
+export class TurnChecker {
+  readonly #options: TurnCheckerOptions;
+  readonly #elections: ElectionChecker;
+  readonly #follower: FollowerChecker;
+  readonly #membership: MembershipChecker;
+  #leader: LeaderChecker | null = null;
+  #before: TurnEnd;
+  /** The inputs since the last turn. */
+  #inputs: Input[] = [];
+  #arrival: Arrival | null = null;
+
+  constructor(options: TurnCheckerOptions) {
+    const { status, timing, configurations, configurationAt } = options;
+    this.#options = options;
+    this.#elections = new ElectionChecker(timing, configurationAt);
+    this.#follower = new FollowerChecker(status.commitIndex);
+    this.#membership = new MembershipChecker(configurations);
+    this.#before = { status, term: status.term };
+  }
+
+  /** Call this before the core processes the input. */
+  onInput(input: Input): void {
+    this.#inputs.push(input);
+    if (input.kind === 'message') this.#arrival = this.#arrivalOf(input.from, input.message);
+  }
+
+  /**
+   * Checks the effects of all inputs since the last turn.
+   * @param snapshotIndex the last index of the node's latest snapshot, which may be before the start of the log
+   */
+  onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
+    const { node, log, timing, report } = this.#options;
+    const { send, append } = effects;
+    const turn: Turn = {
+      report,
+      node,
+      log,
+      before: this.#before,
+      after: { status, term: append?.hardState?.term ?? this.#before.term },
+      inputs: this.#inputs,
+      arrival: this.#arrival,
+      effects,
+      outgoing: append === null || append.then.length === 0 ? send : [...send, ...append.then],
+    };
+    this.#inputs = [];
+    this.#arrival = null;
+    this.#before = turn.after;
+    this.#elections.check(turn);
+    this.#follower.check(turn);
+    this.#membership.update(turn);
+    if (status.role !== 'leader') {
+      this.#leader = null;
+      return;
+    }
+    if (this.#leader?.term === turn.after.term) this.#leader.update(turn);
+    else this.#leader = new LeaderChecker(turn.after.term);
+    this.#leader.check(turn, timing);
+    this.#membership.check(turn, this.#leader, snapshotIndex);
+    if (changesConfiguration(turn)) this.#leader.forgetRemovedPeers(status);
+  }
+
+  #arrivalOf(from: NodeId, message: Message): Arrival {
+    const { log } = this.#options;
+    const position = positionIn(message);
+    return {
+      from,
+      message,
+      last: log.last,
+      localTerm: position === null ? undefined : log.termAt(position.index),
+    };
+  }
+}
+
+/** Returns the log position that a message refers to. */
+function positionIn(message: Message): Position | null {
+  if ('committed' in message) return message.committed;
+  if ('previous' in message) return message.previous;
+  return 'base' in message ? message.base : null;
+}
