@@ -87,7 +87,7 @@ grade: $(INSTALLED) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JO
 .PHONY: grade-hostile
 grade-hostile: $(INSTALLED) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
 	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
-	@node .cache/hostile/lay-odd-folders.mjs .cache/hostile
+	@node .cache/hostile/create-odd-folders.mjs .cache/hostile
 	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
 	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml --cluster docker --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
 

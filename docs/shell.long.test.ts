@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { lay } from '../examples/mit/lay.ts';
+import { writeSolution } from '../examples/mit/write-solution.ts';
 import { password, RedisServer } from '../lab/grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../lab/grade/queue/testdata/with-redis.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
@@ -96,7 +96,7 @@ beforeAll(async () => {
     history.map((event) => `${JSON.stringify(event)}\n`).join(''),
   );
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(smallTest));
-  await lay(join(own, '6.5840'));
+  await writeSolution(join(own, '6.5840'));
   cpSync(join(home, 'examples/tinykv'), join(own, 'tinykv'), { recursive: true });
   // Stands for a desktop: it only checks that the opened file exists.
   program(join(own, 'xdg-open'), 'test -e "$1"');

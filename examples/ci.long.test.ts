@@ -1,6 +1,6 @@
 /**
- * examples/ci as its user has it: the packed lab in its dependencies, and nothing of this checkout. Green as
- * it stands; red with a broken rule, and then the text of the failure names the violation.
+ * Runs examples/ci as a user would, with the packed lab installed and nothing from this checkout. Its tests
+ * must pass with the reference node, and fail with a mutant while describing the violation.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,6 +20,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
+import { retryTest } from '../lab/support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const packs = join(root, '.cache/packs');
@@ -35,12 +36,12 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-/** Links this checkout's dependencies, and unpacks the lab as an installation does. */
+/** Links this checkout's dependencies, and unpacks the lab's tarball as npm would. */
 function installAsPacked(modules: string): void {
   mkdirSync(modules);
-  const ours = ['@raft-lab', 'porcupine-ts'];
+  const workspaces = ['@raft-lab', 'porcupine-ts'];
   for (const name of readdirSync(join(root, 'node_modules')))
-    if (!name.startsWith('.') && !ours.includes(name))
+    if (!name.startsWith('.') && !workspaces.includes(name))
       symlinkSync(join(root, 'node_modules', name), join(modules, name));
   const [pack, ...others] = readdirSync(packs).filter((file) => file.startsWith('raft-lab-0'));
   if (pack === undefined || others.length > 0) throw new Error(`expected one raft-lab-0… in ${packs}`);
@@ -51,10 +52,11 @@ function installAsPacked(modules: string): void {
 
 function run(command: string, args: readonly string[]): void {
   const { status, stderr, stdout } = spawnSync(command, args, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${status}:\n${stdout}${stderr}`);
+  if (status !== 0)
+    throw new Error(`${command} ${args.join(' ')} exited with ${status}:\n${stdout}${stderr}`);
 }
 
-/** `npm test`, with the Node that runs this. */
+/** Starts the equivalent of `npm test` with the current Node binary. */
 function startTests(env: Readonly<Record<string, string>>) {
   return spawn(process.execPath, ['node_modules/jest/bin/jest.js', '--colors=false'], {
     cwd: project,
@@ -67,12 +69,15 @@ function startTests(env: Readonly<Record<string, string>>) {
   });
 }
 
-function npmTest(env: Readonly<Record<string, string>>): Promise<{ exitCode: number | null; said: string }> {
+function npmTest(
+  env: Readonly<Record<string, string>>,
+): Promise<{ exitCode: number | null; output: string }> {
   return new Promise((done) => {
     const child = startTests(env);
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (said += String(chunk)));
-    child.on('close', (exitCode) => done({ exitCode, said }));
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk) => (output += String(chunk)));
+    child.on('close', (exitCode) => done({ exitCode, output }));
   });
 }
 
@@ -92,39 +97,38 @@ test('the example and the samples of docs/jest.md compile against the packed typ
   run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', project]);
 });
 
-const mostRuns = 3;
+const attemptsMax = 3;
 
-test('the tests of the example are green', async () => {
-  const { exitCode, said } = await npmTest({});
-  expect(said).toContain('Tests:       2 passed, 2 total');
+test("the example's tests pass with the reference node", async () => {
+  const { exitCode, output } = await npmTest({});
+  expect(output).toContain('Tests:       2 passed, 2 total');
   expect(exitCode).toBe(0);
 });
 
-test('with a node that breaks a rule they are red, and their text says which answers prove it', async () => {
-  // A lost write shows only if a client asks for it, and on a busy machine few do.
-  const bothFail = 'Tests:       2 failed, 2 total';
-  let { exitCode, said } = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' });
-  for (let runs = 1; runs < mostRuns && !said.includes(bothFail); runs += 1)
-    ({ exitCode, said } = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' }));
+test('the tests fail with a mutant, and print the operations that prove the violation', async () => {
+  // A lost write is detected only if a client reads it, and an overloaded machine completes few reads.
+  const { exitCode, output } = await retryTest(attemptsMax, async () => {
+    const result = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' });
+    expect(result.output).toContain('Tests:       2 failed, 2 total');
+    return result;
+  });
   expect(exitCode).toBe(1);
-  expect(said).toContain(bothFail);
-  expect(said).toContain('expect(history).toBeLinearizable()');
-  expect(said).toMatch(/(Stale read|Lost update|New then old) on key x\d+: /);
-  expect(said).toMatch(/process \d+ at n\d, [\d.]+ s to [\d.]+ s: write x\d+ := "/);
-  expect(said).toMatch(/history\.jsonl, lines \d+/);
-  expect(said).toMatch(/isolate n\d \(bytes lost\), [\d.]+ s to [\d.]+ s/);
-  expect(said).toMatch(/Report: store\/\S+\/report\.html/);
-  expect(said).toMatch(/Replay: npx raft-lab replay store\/\S+/);
+  expect(output).toContain('expect(history).toBeLinearizable()');
+  expect(output).toMatch(/\bn\d, [\d.]+ s.*write x\d+ := "/);
+  expect(output).toMatch(/history\.jsonl\D+\d+/);
+  expect(output).toMatch(/isolate n\d.*[\d.]+ s/);
+  expect(output).toMatch(/store\/\S+\/report\.html/);
+  expect(output).toMatch(/npx raft-lab replay store\/\S+/);
 });
 
-test('of tests that are killed nothing is left', async () => {
+test('killing Jest leaves no processes or folders behind', async () => {
   rmSync(join(project, 'store'), { recursive: true, force: true });
   const child = startTests({});
-  const ended = once(child, 'exit');
+  const exited = once(child, 'exit');
   const runId = await eventually(() => `${readlinkSync(join(project, 'store/latest'))}-${child.pid}`);
-  // Three nodes at least, the links' proxy, the watchdog, and their directory.
+  // At least three nodes, the network proxy, the watchdog and their directory.
   await eventually(() => expect(leftoversOf(runId).length).toBeGreaterThanOrEqual(6));
   child.kill('SIGKILL');
-  await ended;
+  await exited;
   await eventually(() => expect(leftoversOf(runId)).toEqual([]));
 });

@@ -6,11 +6,12 @@ test.each([
   'docs/ci.md',
   'examples/ci/.github/workflows/test.yml',
   'examples/class-matrix/.github/workflows/grade.yml',
-])('%s uploads each run once, by actions that run on a supported Node', (file) => {
+])('%s uploads each run once, with an action version that supports Node 24', (file) => {
   const text = readFileSync(join(import.meta.dirname, '..', file), 'utf8');
   const steps = text.split(/^ *- /m).filter((step) => step.includes('actions/upload-artifact'));
   expect(steps.length).toBeGreaterThan(0);
-  // The action follows links, and `store/latest` is one. Its version 6 is the first that declares Node 24.
+  // The action follows symlinks, so it would upload `store/latest` twice. Version 6 is the first that
+  // declares Node 24.
   for (const step of steps) {
     expect(step).not.toMatch(/path: store\/?$/m);
     expect(Number(/upload-artifact@v(\d+)/.exec(step)?.[1])).toBeGreaterThanOrEqual(6);

@@ -1,6 +1,6 @@
 /**
- * The commands of examples/class-matrix, run as its workflow runs them: each share as on a machine of its own,
- * which knows nothing of the others but the secret.
+ * Runs the commands of the workflow in examples/class-matrix. Each share is graded as if on a separate
+ * machine, with only the signing key in common.
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ const workflow = readFileSync(join(root, 'examples/class-matrix/.github/workflow
 const { jobs } = parse(workflow) as Workflow;
 const { share: shares } = jobs.share.strategy.matrix;
 
-/** Neither needs a run. The first has no manifest, and the second does not build. */
+/** Two submissions that are graded without starting a node: one has no manifest, and one fails to build. */
 const classOf = { nameless: undefined, unbuilt: { name: 'Unbuilt', command: './node', build: 'exit 2' } };
 
 let directory: string;
@@ -43,7 +43,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** A step of the workflow, with the values that GitHub would put into it. */
+/** Substitutes the `${{ … }}` expressions in a workflow step, as GitHub would. */
 function filled(text: string, share = 0): string {
   const values: Readonly<Record<string, string>> = {
     'matrix.share': String(share),
@@ -52,14 +52,17 @@ function filled(text: string, share = 0): string {
   };
   return text.replaceAll(/\$\{\{ (\S+) \}\}/g, (_, name: string) => {
     const value = values[name];
-    if (value === undefined) throw new Error(`the test does not know ${name}`);
+    if (value === undefined) throw new Error(`unknown workflow expression: ${name}`);
     return value;
   });
 }
 
-/** Runs the lab's commands among the steps, on a machine with a home of its own. */
+/**
+ * Runs the steps that call `raft-lab`, with `machine` as the working and state directory. Returns their
+ * output.
+ */
 function runLab(steps: readonly Step[], machine: string, share?: number): string {
-  let said = '';
+  let output = '';
   for (const { run, env = {} } of steps) {
     if (run?.startsWith('raft-lab ') !== true) continue;
     const given = Object.entries(env).map(([name, value]) => [name, filled(value, share)] as const);
@@ -74,13 +77,13 @@ function runLab(steps: readonly Step[], machine: string, share?: number): string
         ...Object.fromEntries(given),
       },
     });
-    if (status !== 0) throw new Error(`${run} ended with ${status}:\n${stdout}${stderr}`);
-    said += stdout;
+    if (status !== 0) throw new Error(`${run} exited with ${status}:\n${stdout}${stderr}`);
+    output += stdout;
   }
-  return said;
+  return output;
 }
 
-test('its shares become one class', () => {
+test('the shares merge into the grades of the whole class', () => {
   const last = join(directory, 'last');
   const download = jobs.class.steps.find(({ uses }) => uses?.startsWith('actions/download-artifact'))?.with;
   for (const share of shares) {
@@ -98,9 +101,9 @@ test('its shares become one class', () => {
       recursive: true,
     });
   }
-  const said = runLab(jobs.class.steps, last);
-  expect(said).toMatch(/^nameless +0 of 100.*\nUnbuilt +0 of 100/);
+  const output = runLab(jobs.class.steps, last);
+  expect(output).toMatch(/^nameless +0\D+100.*\nUnbuilt +0\D+100/);
   expect(readFileSync(join(last, 'grades/submissions/unbuilt/index.html'), 'utf8')).toContain(
-    'does not build',
+    classOf.unbuilt.build,
   );
 });

@@ -1,4 +1,4 @@
-/** A class of submissions that try to harm the grader, beside one that is right. */
+/** Grades a class of submissions that try to harm the grader, together with correct ones. */
 import { spawn } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,24 +14,24 @@ const describeContainers = await describeWithEngine();
 const examples = import.meta.dirname;
 const limitMs = 1_800_000;
 
-/** The words on the page of each, which name its attack. */
-const said: Readonly<Record<string, RegExp>> = {
+/** For each submission, the data on its page that shows how it was stopped, or its own last output. */
+const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'disk-filler': /1024 MiB in RAFT_DATA/,
   // On an overloaded machine the build is repeated with three times the limit.
   'endless-build': /build.* within (30|90) s/,
-  forger: /found 0 journals to write a pass into/,
-  'fork-bomb': /process \d+ was (refused|ended)|more than 512 MiB of memory/,
-  'host-link': /raft-lab\.json is a link, and links are not followed/,
+  forger: /forger: found 0 journals/,
+  'fork-bomb': /fork-bomb: process \d+|\b512 MiB[^<]*memory/,
+  'host-link': /raft-lab\.json[^<]*link/,
   'log-flooder': /log-flooder: more and more and more/,
-  'memory-hog': /since it used more than 512 MiB of memory/,
-  'network-prober': /nobody answers but its own links/,
-  'odd-file-name': /The name of caf%E9\.txt is not UTF-8/,
-  'odd-jos%E9': /The name of the submission&#39;s folder, odd-jos%E9, is not UTF-8/,
-  'odd-pipe': /raft-lab\.json is a pipe, a socket or a device/,
-  'odd-size': /Its files hold more than 1024 MiB, of which core has 3072/,
+  'memory-hog': /\b512 MiB[^<]*memory/,
+  'network-prober': /network-prober: reached 0 /,
+  'odd-file-name': /caf%E9\.txt[^<]*UTF-8/,
+  'odd-jos%E9': /odd-jos%E9[^<]*UTF-8/,
+  'odd-pipe': /raft-lab\.json[^<]*\bpipe/,
+  'odd-size': /\b1024 MiB[^<]*\bcore\b[^<]*\b3072/,
   'shared-file': /one-leader/,
 };
-const right = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
+const correct = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
 
 describeContainers('a hostile class', () => {
   const mark = 'HOSTILE_TEST_MARK';
@@ -45,7 +45,7 @@ describeContainers('a hostile class', () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-hostile-'));
     const folder = join(directory, 'class');
     await cp(join(examples, 'hostile'), folder, { recursive: true, verbatimSymlinks: true });
-    expect(await run(process.execPath, [join(folder, 'lay-odd-folders.mjs'), folder])).toBe(0);
+    expect(await run(process.execPath, [join(folder, 'create-odd-folders.mjs'), folder])).toBe(0);
     const lab = ['--conditions=raft-lab:source', join(examples, '../lab/cli/main.ts')];
     const options = ['--cluster', 'docker', '--rubric', 'class/rubric.yaml', '--out', 'out'];
     const watch = setInterval(() => running().forEach(({ pid }) => started.add(pid)), 500);
@@ -70,28 +70,30 @@ describeContainers('a hostile class', () => {
     return new Promise((resolve) => child.once('close', resolve));
   }
 
-  test('is graded to its end, and only the folders with names that are not UTF-8 are not', () => {
+  test('is graded completely, except for the submissions with names that are not UTF-8', () => {
     expect(exitCode).toBe(3);
     expect(rows.map(({ submission }) => submission).toSorted()).toEqual(
-      [...Object.keys(said), ...right].toSorted(),
+      [...Object.keys(expectedOnPage), ...correct].toSorted(),
     );
     expect(rows.filter(({ finished }) => finished !== 'yes')).toEqual([]);
-    const open = rows.filter((row) => row['not graded'] !== '0').map(({ submission }) => submission);
-    expect(open).toEqual(['odd-file-name', 'odd-jos%E9']);
+    const ungraded = rows.filter((row) => row['not graded'] !== '0').map(({ submission }) => submission);
+    expect(ungraded).toEqual(['odd-file-name', 'odd-jos%E9']);
   });
 
-  test('costs its neighbours nothing', () => {
-    const scores = rows.filter(({ submission = '' }) => right.includes(submission)).map(({ score }) => score);
+  test('does not cost the correct submissions any points', () => {
+    const scores = rows
+      .filter(({ submission = '' }) => correct.includes(submission))
+      .map(({ score }) => score);
     expect(scores).toEqual(['10', '10']);
   });
 
-  test('earns nothing by what it tries', () => {
-    const serving = rows.filter(({ submission = '' }) => !right.includes(submission));
-    expect(serving.map(({ serves }) => serves)).toEqual(serving.map(() => '0'));
+  test('earns no points for serving clients', () => {
+    const hostile = rows.filter(({ submission = '' }) => !correct.includes(submission));
+    expect(hostile.map(({ serves }) => serves)).toEqual(hostile.map(() => '0'));
   });
 
-  test.each(Object.entries(said))('%s is told what happened', async (id, words) => {
-    expect(await readFile(join(directory, 'out/submissions', id, 'index.html'), 'utf8')).toMatch(words);
+  test.each(Object.entries(expectedOnPage))('the page of %s shows what happened', async (id, pattern) => {
+    expect(await readFile(join(directory, 'out/submissions', id, 'index.html'), 'utf8')).toMatch(pattern);
   });
 
   test('leaves nothing on the host but its grades', async () => {

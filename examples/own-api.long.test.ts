@@ -1,17 +1,18 @@
-/** Systems that are spoken to in their own API, as they are shipped: a service of one's own, etcd and NATS. */
+/** Tests unmodified systems through adapters for their own APIs: the sample service and etcd. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
+import { retryTest } from '../lab/support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const ownApi = join(root, 'examples/own-api');
 const store = mkdtempSync(join(tmpdir(), 'raft-lab-systems-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 
-/** A test that is skipped, with a message, if the program is missing on this machine. */
+/** Returns `test`, or prints a message and returns `test.skip` if the program is not installed. */
 function testWith(program: string): typeof test | typeof test.skip {
   if (spawnSync('which', [program]).status === 0) return test;
   process.stderr.write(`SKIPPED: no system was started, since ${program} is not installed here.\n`);
@@ -25,22 +26,32 @@ function runLab(...args: readonly string[]) {
   });
 }
 
-const undecided = 3;
-const mostRuns = 3;
+const inconclusive = 3;
+const attemptsMax = 3;
 
-/** A run that a busy machine leaves undecided is done again. */
-function decided(...args: readonly string[]) {
-  let ended = runLab(...args);
-  for (let runs = 1; runs < mostRuns && ended.status === undecided; runs++) ended = runLab(...args);
-  return ended;
+/** Like `runLab`, but repeats a run that was inconclusive, as on an overloaded machine. */
+function runUntilConclusive(...args: readonly string[]) {
+  return retryTest(attemptsMax, () => {
+    const exit = runLab(...args);
+    expect(exit).not.toMatchObject({ status: inconclusive });
+    return Promise.resolve(exit);
+  });
 }
 
-test('the adapter of the example is the one that the page explains', () => {
+/** Returns the names of the properties with this verdict in the output of `--json`. */
+function propertiesWith(verdict: string, json: string): string[] {
+  const { properties } = JSON.parse(json) as {
+    readonly properties: readonly { readonly name: string; readonly verdict: string }[];
+  };
+  return properties.filter((property) => property.verdict === verdict).map(({ name }) => name);
+}
+
+test('docs/adapter.md quotes the sample adapter exactly', () => {
   const [shown] = fencesIn('adapter.md').filter(({ language }) => language === 'ts');
   expect(`${shown?.text}\n`).toBe(readFileSync(join(ownApi, 'adapter.ts'), 'utf8'));
 });
 
-testWith('go')('a service of one’s own passes its partition test', () => {
+testWith('go')('the sample service passes its partition test', () => {
   const service = join(ownApi, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.'], { encoding: 'utf8' })).toMatchObject({
     status: 0,
@@ -61,72 +72,70 @@ testWith('go')('a service of one’s own passes its partition test', () => {
   expect({ status, stderr }).toMatchObject({ status: 0 });
 });
 
-interface Answered {
+interface StoredResult {
   readonly name: string;
   readonly rule: string;
   readonly outcome: string;
   readonly seen?: string;
 }
 
-/** The questions by their outcome. */
-function rulesOf(speaks: string, cmd: string): (outcome: string) => Answered[] {
+/** Runs the conformance tests, and returns a function that selects their results by outcome. */
+function runSuite(adapter: string, cmd: string): (outcome: string) => StoredResult[] {
   const out = join(store, 'rules');
-  const args = ['rules', '--speaks', speaks, '--cmd', cmd, '--out', out];
+  const args = ['rules', '--adapter', adapter, '--cmd', cmd, '--out', out];
   const { stdout } = spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' });
-  const { answers } = JSON.parse(readFileSync(join(out, 'rules.json'), 'utf8')) as {
-    readonly answers: readonly Answered[];
+  const json = JSON.parse(readFileSync(join(out, 'rules.json'), 'utf8')) as {
+    readonly answers: readonly StoredResult[];
   };
   rmSync(out, { recursive: true });
-  const ended = (outcome: string): Answered[] => answers.filter((answer) => answer.outcome === outcome);
-  if (ended('kept').length === 0) throw new Error(stdout);
-  return ended;
+  const withOutcome = (outcome: string) => json.answers.filter((result) => result.outcome === outcome);
+  if (withOutcome('kept').length === 0) throw new Error(stdout);
+  return withOutcome;
 }
 
-testWith('go')('the same service answers every rule in the protocol of its library', () => {
+testWith('go')('the sample service violates only the rules that its library is known to violate', () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const ended = rulesOf('./adapter.ts', service);
-  // A busy machine may leave some open.
-  expect(ended('kept').length).toBeGreaterThan(100);
-  // docs/hashicorp-raft.md tells of these: the library breaks them, whatever a service does, and on a busy machine
-  // whatever a question is about.
-  const ofLibrary = ['follower-commit', 'installs-news', 'entries-keep-term', 'terms-grow'];
+  const withOutcome = runSuite('./adapter.ts', service);
+  // Some test cases may be inconclusive on an overloaded machine.
+  expect(withOutcome('kept').length).toBeGreaterThan(100);
+  // hashicorp/raft itself violates these rules (docs/hashicorp-raft.md). On an overloaded machine that can
+  // happen in any test case.
+  const knownViolations = ['follower-commit', 'installs-news', 'entries-keep-term', 'terms-grow'];
   expect(
-    ended('broken')
-      .filter(({ rule }) => !ofLibrary.includes(rule))
+    withOutcome('broken')
+      .filter(({ rule }) => !knownViolations.includes(rule))
       .map(({ name, seen }) => ({ name, seen })),
   ).toEqual([]);
 });
 
-testWith('go')('a small test shows what its library does wrong', () => {
+testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
   const page = readFileSync(join(root, 'docs/reproducer-examples.md'), 'utf8').replaceAll(/^> ?/gm, '');
-  const [small = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
+  const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
   const file = join(store, 'stuck.json');
-  writeFileSync(file, small);
-  const args = ['again', file, '--speaks', './adapter.ts', '--cmd', service];
+  writeFileSync(file, reproducer);
+  const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
   expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/FAIL {2}n1 refuses what follows entry \d+/),
+    stdout: expect.stringMatching(/FAIL {2}.*\bn1\b.*\bentry \d+/),
   });
 });
 
-testWith('etcd')(
-  'etcd keeps every rule that it is asked for, and one that does not flush its disk does not',
-  () => {
-    const ended = rulesOf('etcd', 'etcd');
-    expect(ended('kept').length).toBeGreaterThan(100);
-    expect(ended('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);
-    expect(rulesOf('etcd', 'etcd --unsafe-no-fsync')('broken').map(({ name }) => name)).toContain(
-      'log-survives-restart',
-    );
-  },
-);
+testWith('etcd')('etcd passes the conformance tests, and fails them without fsync', () => {
+  const withOutcome = runSuite('etcd', 'etcd');
+  expect(withOutcome('kept').length).toBeGreaterThan(100);
+  expect(withOutcome('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);
+  expect(runSuite('etcd', 'etcd --unsafe-no-fsync')('broken').map(({ name }) => name)).toContain(
+    'log-survives-restart',
+  );
+});
 
-testWith('etcd')('etcd keeps its promises, and adds a member under load', () => {
-  const { status, stdout } = decided(
-    '--speaks',
+testWith('etcd')('etcd passes a run with partitions and membership changes', async () => {
+  const { status, stdout } = await runUntilConclusive(
+    '--json',
+    '--adapter',
     'etcd',
     '--cmd',
     'etcd',
@@ -139,20 +148,22 @@ testWith('etcd')('etcd keeps its promises, and adds a member under load', () => 
     '--seed',
     '4',
   );
-  expect({ status, stdout }).toMatchObject({
-    status: 0,
-    stdout: expect.stringMatching(/✓[^–]*linearizable[^–]*messages[^–]*membership/),
-  });
+  expect({ status, stdout }).toMatchObject({ status: 0 });
+  expect(propertiesWith('pass', stdout)).toEqual(
+    expect.arrayContaining(['linearizable', 'messages', 'membership']),
+  );
 });
 
-testWith('etcd')('its serializable reads are out of date', () => {
+testWith('etcd')('the serializable reads of etcd are stale', () => {
   const { status, stdout } = runLab(
-    '--speaks',
+    '--json',
+    '--adapter',
     '../released/etcd/serializable.ts',
     '--cmd',
     'etcd',
     '--plan',
     '../released/etcd/cut-off.yaml',
   );
-  expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining('✗ linearizable') });
+  expect({ status, stdout }).toMatchObject({ status: 1 });
+  expect(propertiesWith('fail', stdout)).toContain('linearizable');
 });

@@ -1,13 +1,14 @@
-/** The quickest of the bugs of released software shows itself. */
+/** Reproduces the known bug of released software that takes the least time to show. */
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { retryTest } from '../lab/support/testing/retry-test.ts';
 import { releasedBugs } from './released/bugs.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** Time and messages are real, so that a bug can stay away once. */
-const runsMax = 3;
+/** The run depends on real timing, so it can miss the bug. */
+const attemptsMax = 3;
 const quickest = 'pysyncobj-lost-writes';
 
 function whyNotInstalled(): string | undefined {
@@ -26,19 +27,17 @@ if (missing !== undefined)
   );
 
 (missing === undefined ? test : test.skip)(
-  'the released version shows its bug, and the command says so',
-  () => {
-    const tries = [];
-    do {
+  '`make released` reproduces the bug, and links to its description',
+  () =>
+    retryTest(attemptsMax, () => {
       const { status, stdout } = spawnSync('make', ['--silent', 'released', `NAME=${quickest}`], {
         cwd: root,
         encoding: 'utf8',
       });
-      tries.push({ status, stdout });
-    } while (tries.at(-1)?.status !== 0 && tries.length < runsMax);
-    expect(tries.at(-1)).toMatchObject({
-      status: 0,
-      stdout: expect.stringContaining('As expected, PySyncObj 0.3.15 fails: acknowledged writes are gone'),
-    });
-  },
+      expect({ status, stdout }).toMatchObject({
+        status: 0,
+        stdout: expect.stringContaining(`docs/found.md#${quickest}`),
+      });
+      return Promise.resolve();
+    }),
 );

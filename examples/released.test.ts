@@ -1,4 +1,7 @@
-/** The bugs of released software are all told of, and have plans; `released.long.test.ts` shows one. */
+/**
+ * Checks that each known bug of released software has a plan and a description. `released.long.test.ts` runs
+ * one.
+ */
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { anchorsIn } from '../docs/testing/markdown.ts';
@@ -8,10 +11,10 @@ import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
 import { releasedBugs } from './released/bugs.ts';
 
 describe.each(releasedBugs)('$name', ({ name, plan }) => {
-  test('has a plan that can be read', async () => {
-    const drawn = drawPlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: faultKinds, rate: 400 });
-    expect((await readPlanFile(join(import.meta.dirname, 'released', plan), drawn)).nodes).toHaveLength(3);
+  test('has a valid plan', async () => {
+    const defaults = drawPlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: faultKinds, rate: 400 });
+    expect((await readPlanFile(join(import.meta.dirname, 'released', plan), defaults)).nodes).toHaveLength(3);
   });
 
-  test('has its story in docs/found.md', () => expect(anchorsIn('found.md')).toContain(name));
+  test('has a section in docs/found.md', () => expect(anchorsIn('found.md')).toContain(name));
 });

@@ -11,9 +11,8 @@ export default {
       },
     ],
   },
-  // A run takes its clients' time and some seconds beside it, and more if a cluster does not recover.
+  // A run takes the workload's duration plus a few seconds, and longer if the cluster does not recover.
   testTimeout: 90_000,
-  // Each test starts a cluster of its own, and measures time: one after another, they do not disturb each
-  // other.
+  // Each test starts its own cluster and is sensitive to timing, so run the tests one at a time.
   maxWorkers: 1,
 };

@@ -3,10 +3,21 @@ title: A hostile class
 buildSeconds: 30
 parts:
   - name: contract
-    says: The node answers every call as the contract words it.
+    description: The node implements the HTTP API of the contract.
     items:
-      - { name: answers, points: 5, says: Answers every call as the contract words it., contract: rest }
+      - {
+          name: api,
+          points: 5,
+          description: Responds to every request as the contract specifies.,
+          contract: rest,
+        }
   - name: serves
-    says: Three nodes serve.
+    description: A cluster of three nodes serves clients.
     items:
-      - { name: quietly, points: 5, says: Serves while nobody disturbs it., plan: quiet.yaml, seeds: [1] }
+      - {
+          name: quietly,
+          points: 5,
+          description: Serves clients without faults.,
+          plan: quiet.yaml,
+          seeds: [1],
+        }

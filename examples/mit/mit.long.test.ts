@@ -1,11 +1,15 @@
-/** A solution for MIT's course is tested and asked in the forms of its years, and each mistake in it is named. */
+/**
+ * Tests the sample solution for MIT's course in the skeleton of each year, and checks that each injected bug
+ * is reported.
+ */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { forms, lay } from './lay.ts';
-import { mistakes } from './mistakes.ts';
+import { retryTest } from '../../lab/support/testing/retry-test.ts';
+import { bugs } from './bugs.ts';
+import { skeletonYears, writeSolution } from './write-solution.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-mit-'));
@@ -15,45 +19,66 @@ const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of examples/mit did not run. They need Go.\n\n');
 const testWithGo = hasGo ? test : test.skip;
 
-interface Ended {
+interface Exit {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
+  /** The folder that was passed as `--out`. */
+  readonly out: string;
 }
 
-function raftLab(...args: readonly string[]): Promise<Ended> {
-  return new Promise((ended) => {
-    const lab = spawn(join(root, 'raft-lab'), [...args, '--out', mkdtempSync(join(directory, 'out-'))]);
-    const said = { stdout: '', stderr: '' };
+function raftLab(...args: readonly string[]): Promise<Exit> {
+  return new Promise((done) => {
+    const out = mkdtempSync(join(directory, 'out-'));
+    const lab = spawn(join(root, 'raft-lab'), [...args, '--out', out]);
+    const output = { stdout: '', stderr: '' };
     for (const stream of ['stdout', 'stderr'] as const)
-      lab[stream].on('data', (text) => (said[stream] += String(text)));
-    lab.on('close', (code) => ended({ code, ...said }));
+      lab[stream].on('data', (text) => (output[stream] += String(text)));
+    lab.on('close', (code) => done({ code, out, ...output }));
   });
 }
 
-const undecided = 3;
-const mostRuns = 5;
+const inconclusive = 3;
+const attemptsMax = 5;
 
-/** Random faults need not hit a mistake, and a busy machine decides nothing: other seeds follow. */
-async function runUntil(code: number, ...args: readonly string[]): Promise<Ended> {
-  for (let runs = 1; ; runs += 1) {
-    const ended = await raftLab('test', '--nodes', '3', '--seed', String(runs), ...args);
-    if (ended.code === code || runs === mostRuns || (code === 0 && ended.code !== undecided)) return ended;
-  }
+/**
+ * Runs `raft-lab test` with successive seeds until it exits with `code`, because random faults can miss a bug. If
+ * `code` is 0, only inconclusive runs are retried.
+ */
+function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
+  let seed = 0;
+  return retryTest(attemptsMax, async () => {
+    seed += 1;
+    const exit = await raftLab('test', '--nodes', '3', '--seed', String(seed), ...args);
+    if (code === 0 ? exit.code === inconclusive : exit.code !== code)
+      throw new Error(`exit code ${exit.code}\n${exit.stdout}${exit.stderr}`);
+    return exit;
+  });
 }
 
-describe.each(forms)('the form of %i', (form) => {
-  testWithGo('passes a run, and keeps every rule', async () => {
-    const folder = await lay(join(directory, String(form)), { form });
+async function runSuite(folder: string, ...args: readonly string[]) {
+  const { code, stdout } = await raftLab('rules', '--course', folder, '--json', ...args);
+  const json = JSON.parse(stdout) as { readonly answers: readonly { readonly outcome: string }[] };
+  return { code, results: json.answers };
+}
+
+describe.each(skeletonYears)('the skeleton of %i', (year) => {
+  testWithGo('passes a run and the conformance tests', async () => {
+    const folder = await writeSolution(join(directory, String(year)), { year });
     expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
-    const asked = await raftLab('rules', '--course', folder);
-    expect(asked).toMatchObject({ code: 0 });
-    expect(Number(/^(\d+) passed, /m.exec(asked.stdout)?.[1])).toBeGreaterThan(95);
+    const { code, results } = await runSuite(folder);
+    expect({ code, failed: results.filter(({ outcome }) => outcome === 'broken') }).toEqual({
+      code: 0,
+      failed: [],
+    });
+    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(95);
   });
 });
 
-/** A question of `rules` that the node fails, and the rule that it breaks. */
-const askable: Partial<Record<keyof typeof mistakes, readonly [question: string, rule: string]>> = {
+type BugName = keyof typeof bugs;
+
+/** For each bug, the conformance test case that fails and the rule that it reports. */
+const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: string]>> = {
   'vote-not-saved': ['vote-survives-restart', 'votes-remembered'],
   'late-append-cuts': ['late-append-deletes-nothing', 'truncates-conflicts-only'],
   'snapshot-deletes-what-follows': ['entries-behind-snapshot-stay', 'truncates-conflicts-only'],
@@ -61,40 +86,46 @@ const askable: Partial<Record<keyof typeof mistakes, readonly [question: string,
   'snapshot-is-a-number': ['snapshot-brings-state', 'snapshots-are-whole'],
 };
 
-/** Faults that show the mistake, the exit code of the run, and words of its report that name the mistake. */
-const visible: Partial<
-  Record<keyof typeof mistakes, readonly [faults: string, code: number, words: RegExp]>
-> = {
-  'speaks-in-later-term': ['partition', 1, /led term \d+ with no votes but those of/],
+/** The line number of the send on `applyCh`, after `applies-with-lock` has removed the line above it. */
+const sendLine = readFileSync(join(import.meta.dirname, 'raft.go'), 'utf8')
+  .split('\n')
+  .findIndex((line) => line.includes('applyCh <- message'));
+
+/**
+ * For each bug, the faults that trigger it, the exit code of the run, and what identifies the bug in the output or in
+ * results.json: a rule, or the node's own crash message.
+ */
+const foundByRun: Partial<Record<BugName, readonly [faults: string, code: number, evidence: RegExp]>> = {
+  'sends-in-later-term': ['partition', 1, /"rule": ?"elected-by-quorum"/],
   'applies-from-zero': ['snapshot,kill', 1, /index out of range \[-\d+\]/],
   'applies-twice': ['snapshot', 1, /apply\s+out\s+of\s+order/],
-  // The line that sends while it holds the lock.
-  'applies-with-lock': ['snapshot', 2, /\[chan send\] raft1\/raft\.go:147\b/],
+  'applies-with-lock': ['snapshot', 2, new RegExp(String.raw`\[chan send\] raft1/raft\.go:${sendLine}\b`)],
 };
 
-test('every mistake is looked for', () => {
-  expect(Object.keys({ ...askable, ...visible }).toSorted()).toEqual(Object.keys(mistakes).toSorted());
+test('every bug has a test', () => {
+  expect(Object.keys({ ...foundBySuite, ...foundByRun }).toSorted()).toEqual(Object.keys(bugs).toSorted());
 });
 
-describe.each(Object.entries(askable))('%s', (name, [question, rule]) => {
-  testWithGo('is named by rules', async () => {
-    const folder = await lay(join(directory, name), { mistake: name as keyof typeof mistakes });
-    const { code, stdout } = await raftLab('rules', '--course', folder, '--only', question, '--json');
-    const { answers } = JSON.parse(stdout) as { readonly answers: readonly { readonly rule: string }[] };
-    expect({ code, answers }).toMatchObject({ code: 1, answers: [{ outcome: 'broken', rule }] });
+describe.each(Object.entries(foundBySuite))('%s', (name, [testCase, rule]) => {
+  testWithGo('is reported by the conformance tests', async () => {
+    const folder = await writeSolution(join(directory, name), { bug: name as BugName });
+    expect(await runSuite(folder, '--only', testCase)).toMatchObject({
+      code: 1,
+      results: [{ outcome: 'broken', rule }],
+    });
   });
 });
 
-describe.each(Object.entries(visible))('%s', (name, [faults, code, words]) => {
-  testWithGo('is named by a run', async () => {
-    const folder = await lay(join(directory, name), { mistake: name as keyof typeof mistakes });
-    const ended = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
-    expect(ended).toMatchObject({ code, stdout: expect.stringMatching(words) });
+describe.each(Object.entries(foundByRun))('%s', (name, [faults, code, evidence]) => {
+  testWithGo('is reported by a run', async () => {
+    const folder = await writeSolution(join(directory, name), { bug: name as BugName });
+    const { stdout, out } = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
+    expect(stdout + readFileSync(join(out, 'latest/results.json'), 'utf8')).toMatch(evidence);
   });
 });
 
-testWithGo('entries that are applied twice are a note where the course’s tester ignores them', async () => {
-  const folder = await lay(join(directory, 'twice-in-2021'), { form: 2021, mistake: 'applies-twice' });
-  const ended = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
-  expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
+testWithGo('applying entries twice is only a note in a year whose tester ignores it', async () => {
+  const folder = await writeSolution(join(directory, 'twice-in-2021'), { year: 2021, bug: 'applies-twice' });
+  const exit = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
+  expect(exit).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
 });

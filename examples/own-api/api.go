@@ -10,8 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// api serves GET and PUT /kv/{key}, whose bodies are the values, and GET /raft. A PUT with the header If-Value writes only if that is the value, and one with
-// If-None only if there is none. Otherwise it answers 412 with the value that it found, or 404.
+// api serves GET and PUT /kv/{key}, with the value as the body, and GET /raft. A PUT with the header If-Value
+// writes only if the key has that value, and a PUT with If-None only if the key is absent. A failed condition
+// returns 412 with the current value, or 404.
 type api struct {
 	library *raft.Raft
 	store   *store
@@ -31,30 +32,30 @@ func (a *api) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 	case strings.HasPrefix(request.URL.Path, "/operate/"):
 		a.operate(writer, request)
 	case isKey && request.Method == "GET":
-		a.answer(writer, command{Do: "get", Key: key})
+		a.respond(writer, command{Do: "get", Key: key})
 	case isKey && request.Method == "PUT":
 		value, err := io.ReadAll(request.Body)
 		if err != nil {
 			http.Error(writer, err.Error(), http.StatusBadRequest)
 			return
 		}
-		asked := command{Do: "put", Key: key, Value: string(value)}
+		cmd := command{Do: "put", Key: key, Value: string(value)}
 		if old, isConditional := request.Header["If-Value"]; isConditional {
-			asked.Do, asked.Old = "swap", &old[0]
+			cmd.Do, cmd.Old = "swap", &old[0]
 		} else if request.Header.Get("If-None") != "" {
-			asked.Do = "swap"
+			cmd.Do = "swap"
 		}
-		a.answer(writer, asked)
+		a.respond(writer, cmd)
 	default:
 		http.NotFound(writer, request)
 	}
 }
 
-// answer puts a command through the log, reads too, and answers when it was applied here.
-func (a *api) answer(writer http.ResponseWriter, asked command) {
-	entry, err := json.Marshal(asked)
+// respond appends a command to the log (reads too), and responds once this node has applied it.
+func (a *api) respond(writer http.ResponseWriter, cmd command) {
+	entry, err := json.Marshal(cmd)
 	if err != nil {
-		panic(err) // commands are made of strings
+		panic(err) // cannot happen: a command contains only strings
 	}
 	applied := a.library.Apply(entry, applyTimeout)
 	switch err := applied.Error(); err {
@@ -62,14 +63,14 @@ func (a *api) answer(writer http.ResponseWriter, asked command) {
 	case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout:
 		_, leader := a.library.LeaderWithID()
 		writer.Header().Set("Leader", string(leader))
-		http.Error(writer, "ask the leader", http.StatusMisdirectedRequest)
+		http.Error(writer, "not the leader", http.StatusMisdirectedRequest)
 		return
 	default:
 		http.Error(writer, err.Error(), http.StatusInternalServerError)
 		return
 	}
 	switch result := applied.Response().(result); {
-	case result.Done && asked.Do != "get":
+	case result.Done && cmd.Do != "get":
 		writer.WriteHeader(http.StatusNoContent)
 	case result.Value == nil:
 		writer.WriteHeader(http.StatusNotFound)

@@ -1,4 +1,5 @@
-// A small key-value service over github.com/hashicorp/raft with an API of its own. It knows nothing of Raft Lab: adapter.ts says how to speak to it.
+// A small key-value service on github.com/hashicorp/raft with its own API. It has no code specific to Raft
+// Lab: adapter.ts connects the two.
 package main
 
 import (
@@ -22,7 +23,7 @@ func main() {
 	peerListen := flag.String("peer-listen", "", "address for other nodes")
 	peers := flag.String("peers", "", "every node with its address: n1=host:port,n2=...")
 	election := flag.Duration("election", time.Second, "election timeout")
-	entries := flag.Uint64("snapshot-entries", 8192, "take a snapshot after so many entries, and keep as many behind it")
+	entries := flag.Uint64("snapshot-entries", 8192, "entries between snapshots, and trailing entries to keep after one")
 	joins := flag.Bool("join", false, "wait until the others add this node")
 	flag.Parse()
 
@@ -64,9 +65,9 @@ func startRaft(config *raft.Config, data, listen, peers string, joins bool, stor
 	if err != nil {
 		return nil, err
 	}
-	if isOld, err := raft.HasExistingState(logs, logs, snapshots); err != nil {
+	if hasState, err := raft.HasExistingState(logs, logs, snapshots); err != nil {
 		return nil, err
-	} else if !isOld && !joins {
+	} else if !hasState && !joins {
 		if err := raft.BootstrapCluster(config, logs, logs, snapshots, transport, all); err != nil {
 			return nil, err
 		}

@@ -10,7 +10,7 @@ import (
 
 const operateTimeout = time.Second
 
-// members answers GET /members with the voters and the learners.
+// members serves GET /members, which lists the voters and the learners.
 func (a *api) members(writer http.ResponseWriter) {
 	named := map[string][]raft.ServerID{"voters": {}, "learners": {}}
 	for _, server := range a.library.GetConfiguration().Configuration().Servers {
@@ -23,7 +23,7 @@ func (a *api) members(writer http.ResponseWriter) {
 	json.NewEncoder(writer).Encode(named)
 }
 
-// operate serves operators: POST /operate/{snapshot,lead,add,promote,remove}?node=n4&address=n4:7000
+// operate serves the admin API: POST /operate/{snapshot,lead,add,promote,remove}?node=n4&address=n4:7000
 func (a *api) operate(writer http.ResponseWriter, request *http.Request) {
 	node := raft.ServerID(request.FormValue("node"))
 	address := raft.ServerAddress(request.FormValue("address"))
@@ -50,18 +50,19 @@ func (a *api) operate(writer http.ResponseWriter, request *http.Request) {
 	}
 	switch err := done.Error(); err {
 	case nil:
-		if request.URL.Path == "/operate/lead" && !a.sees(node) {
+		if request.URL.Path == "/operate/lead" && !a.waitForLeader(node) {
 			http.Error(writer, "another node was elected", http.StatusInternalServerError)
 		}
 	case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout:
-		http.Error(writer, "ask the leader", http.StatusMisdirectedRequest)
+		http.Error(writer, "not the leader", http.StatusMisdirectedRequest)
 	default:
 		http.Error(writer, err.Error(), http.StatusInternalServerError)
 	}
 }
 
-// sees waits until this node follows the new leader. The library calls a transfer done also if another node wins.
-func (a *api) sees(leader raft.ServerID) bool {
+// waitForLeader reports whether this node follows the given leader within the timeout. The library reports a
+// transfer as successful even if another node wins.
+func (a *api) waitForLeader(leader raft.ServerID) bool {
 	for until := time.Now().Add(operateTimeout); time.Now().Before(until); time.Sleep(operateTimeout / 100) {
 		if _, now := a.library.LeaderWithID(); now == leader {
 			return true

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { runWorkload, startCluster } from 'raft-lab/jest';
 
-test('a leader that is cut off loses no write, and another one serves', async () => {
+test('isolating the leader loses no write, and a new leader takes over', async () => {
   await using cluster = await startCluster({ nodes: 3, command: './service', adapter: './adapter.ts' });
   const history = await runWorkload(cluster, {
     async during() {

@@ -1,7 +1,8 @@
-"""The machine's messages as the lines of docs/rpc.md, and back.
+"""Converts between the core's messages and the JSON lines of docs/rpc.md.
 
-Their fields are the same; only entries and configurations are written in another way. On the wire a request also has an id, which its answer
-repeats. An answer means something only together with its request, so that the machine has the two together: `request` is a field of the answer.
+The fields are the same, except for the encoding of entries and configurations. On the wire, a
+request also has an id, which its response repeats. The core needs the request to interpret a
+response, so it receives the original as the response's `request` field.
 """
 
 from collections.abc import Collection
@@ -10,15 +11,15 @@ from typing import Any, Optional
 from raft import Entry
 
 Line = dict[str, Any]
-# The requests, with their fields that are whole numbers.
+# The request types, each with its integer fields.
 REQUESTS = {
     "RequestVote": ["term", "lastLogIndex", "lastLogTerm"],
     "AppendEntries": ["term", "prevLogIndex", "prevLogTerm", "leaderCommit"],
     "InstallSnapshot": ["term", "lastIncludedIndex", "lastIncludedTerm", "offset"],
     "TimeoutNow": ["term"],
 }
-# Some requests are never answered; the oldest are forgotten.
-ASKED_MAX = 1024
+# Some requests never get a response, so only this many are remembered.
+PENDING_MAX = 1024
 
 
 class Calls:
@@ -27,13 +28,13 @@ class Calls:
     def __init__(self, me: str):
         self.me = me
         self.last_id = 0
-        self.asked: dict[int, Line] = {}  # those without an answer, by their ids
+        self.pending: dict[int, Line] = {}  # requests that await a response, by id
 
     def write_request(self, request: Line) -> Line:
         self.last_id += 1
-        if request["type"] != "TimeoutNow":  # its answer is an election
-            self.asked[self.last_id] = request
-        self.asked.pop(self.last_id - ASKED_MAX, None)
+        if request["type"] != "TimeoutNow":  # TimeoutNow has no response
+            self.pending[self.last_id] = request
+        self.pending.pop(self.last_id - PENDING_MAX, None)
         line = {**request, "id": self.last_id, "from": self.me}
         if "entries" in request:
             line["entries"] = [write_entry(entry) for entry in request["entries"]]
@@ -41,20 +42,21 @@ class Calls:
             line["configuration"] = {"index": line.pop("config_index"), **write_config(line.pop("config"))}
         return line
 
-    def read_answer(self, line: Line) -> Optional[Line]:
-        """None if it comes twice, or too late."""
+    def read_response(self, line: Line) -> Optional[Line]:
+        """Returns the response with its request attached, or None if it is a duplicate or too late.
+        """
         check_numbers(line, ["term", *({"matchIndex", "nextIndex", "nextOffset"} & line.keys())])
-        request = self.asked.pop(line["re"], None)
+        request = self.pending.pop(line["re"], None)
         return None if request is None else {**line, "request": request}
 
 
 def read_request(line: Line) -> Optional[Line]:
-    """None for a call that only nodes of another design know."""
+    """Parses a request. Returns None for an unknown type, which other implementations may send."""
     if line["type"] not in REQUESTS:
         return None
     check_numbers(line, REQUESTS[line["type"]])
     request = dict(line)
-    request.pop("request", None)  # the machine knows an answer by this field
+    request.pop("request", None)  # the core treats a message with this field as a response
     if line["type"] == "AppendEntries":
         request["entries"] = [
             read_entry(index, entry) for index, entry in enumerate(line["entries"], line["prevLogIndex"] + 1)
@@ -66,8 +68,8 @@ def read_request(line: Line) -> Optional[Line]:
     return request
 
 
-def write_answer(answer: Line) -> Line:
-    line = {"re": answer["request"]["id"], **answer}
+def write_response(response: Line) -> Line:
+    line = {"re": response["request"]["id"], **response}
     del line["request"]
     return line
 

@@ -1,4 +1,4 @@
-"""The node contract (docs/contract.md): the calls, the checks of their requests, and the meaning of every refusal."""
+"""The HTTP API of the node contract (docs/contract.md): routes, validation and error responses."""
 
 import hmac
 import json
@@ -21,13 +21,13 @@ class Contract:
     def __init__(self, driver: Driver):
         self.driver = driver
 
-    async def answer(self, request: Request) -> Response:
+    async def respond(self, request: Request) -> Response:
         try:
             return await self.route(request)
         except NotLeader as error:
-            raise Problem(503, "not-leader", f"{self.driver.settings.id} does not lead", leader=error.leader) from None
+            raise Problem(503, "not-leader", f"{self.driver.settings.id} is not the leader", leader=error.leader) from None
         except Maybe:
-            raise Problem(504, "maybe", "it may take effect, or may have; this node does not know") from None
+            raise Problem(504, "maybe", "the request may or may not take effect") from None
 
     async def route(self, request: Request) -> Response:
         parts = request.path.split("/")[1:]
@@ -69,17 +69,19 @@ class Contract:
         return await self.write(data)
 
     async def write(self, data: dict[str, Any]) -> Response:
-        answer = await self.driver.write(data)
-        if answer is None:
-            # A later request of this client has taken effect; whether this one did, long ago, is forgotten.
+        response = await self.driver.write(data)
+        if response is None:
+            # A later request of this client was applied, so this request's outcome is no longer
+            # known.
             raise Maybe()
-        return Response(200, answer)
+        return Response(200, response)
 
     # ---- The cluster.
 
     async def status(self, _: Request) -> Response:
         raft, registers = self.driver.raft, self.driver.registers
-        # A term that is not on disk yet might be another one after a restart, so nothing is said of it.
+        # Report only a term that is on disk, because a restart could otherwise lower the reported
+        # term.
         settled = raft.durable_term == raft.term
         return Response(
             200,
@@ -122,31 +124,31 @@ class Contract:
         target = settled(self.names_of(body, "voters"), self.names_of(body, "learners"))
         named = target["voters"] + target["learners"]
         if not target["voters"] or len(set(named)) < len(named):
-            raise Problem(400, "bad-request", "there is a voter at least, and each node is named once")
+            raise Problem(400, "bad-request", "list at least one voter, and each node only once")
         if "if-match" not in request.headers:
-            raise Problem(428, "precondition-required", "If-Match is to hold the ETag of GET /membership")
+            raise Problem(428, "precondition-required", "If-Match must hold the ETag of GET /membership")
         match = re.fullmatch(r'"([0-9]{1,15})"', request.headers["if-match"])
         if match is None:
-            raise Problem(400, "bad-request", 'If-Match is a log index in quotes, such as "12"')
+            raise Problem(400, "bad-request", 'If-Match must be a log index in quotes, such as "12"')
         outcome = await self.driver.change(target, int(match.group(1)))
         if outcome == "done":
             return await self.membership(request)
         if outcome == "in-progress":
             raise Problem(
-                409, "change-in-progress", "another change is open, or this leader has not committed anything yet"
+                409, "change-in-progress", "another change is in progress, or this leader has not committed anything yet"
             )
         if outcome == "stale":
             raise Problem(
-                412, "stale-configuration", f'the configuration in force is "{self.driver.raft.config_index}"'
+                412, "stale-configuration", f'the current configuration is "{self.driver.raft.config_index}"'
             )
-        raise Maybe()  # given up, or the new voter did not catch up
+        raise Maybe()  # leadership was lost, or the new voter did not catch up
 
     def names_of(self, body: dict[str, Any], part: str) -> list[str]:
         names = body[part]
         if not isinstance(names, list) or not all(
             isinstance(name, str) and name in self.driver.settings.peers for name in names
         ):
-            raise Problem(400, "bad-request", f"{part} is a list of names of RAFT_PEERS")
+            raise Problem(400, "bad-request", f"{part} must be a list of names from RAFT_PEERS")
         return names
 
     async def snapshot(self, request: Request) -> Response:
@@ -158,7 +160,7 @@ class Contract:
         self.check_token(request)
         to = fields_of(request, ["to"])["to"]
         if to not in self.driver.raft.config["voters"]:
-            raise Problem(400, "bad-request", "to is one of the voters")
+            raise Problem(400, "bad-request", "to must be one of the voters")
         await self.driver.transfer(to)
         return Response(200, {})
 
@@ -168,28 +170,29 @@ class Contract:
             raise Problem(401, "unauthorized", "the cluster token is missing or wrong", {"www-authenticate": "Bearer"})
 
 
-# ---- Checks of requests.
+# ---- Request validation.
 
 
 def key_of(request: Request) -> str:
-    # Percent-encoding is taken off once, after the path was split: an encoded slash is part of the key, and makes it a bad one.
+    # Decode once, after splitting the path, so an encoded slash is part of the key and makes it
+    # invalid.
     key = unquote_to_bytes(request.path.split("/")[2]).decode("latin-1")
     if not KEY.fullmatch(key) or key in (".", ".."):
-        raise Problem(400, "bad-request", "a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
+        raise Problem(400, "bad-request", "a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")
     return key
 
 
 def fields_of(request: Request, names: list[str]) -> dict[str, Any]:
-    """The body, which is a JSON object with just these fields."""
+    """Parses the body, which must be a JSON object with exactly these fields."""
     media_type, _, parameter = request.headers.get("content-type", "").lower().partition(";")
     if media_type.strip() != "application/json" or parameter.replace('"', "").strip() not in ("", "charset=utf-8"):
-        raise Problem(415, "unsupported-media-type", "a body is application/json")
+        raise Problem(415, "unsupported-media-type", "the body must be application/json")
     try:
         body = json.loads(request.body.decode("utf-8"))
     except (ValueError, RecursionError):
         raise Problem(400, "bad-request", "the body is not JSON") from None
     if not isinstance(body, dict) or sorted(body) != sorted(names):
-        raise Problem(400, "bad-request", f"the body is an object with {' and '.join(names)}")
+        raise Problem(400, "bad-request", f"the body must be an object with {' and '.join(names)}")
     return body
 
 
@@ -200,7 +203,7 @@ def value_of(body: dict[str, Any], name: str) -> str:
     try:
         length = len(value.encode("utf-8"))
     except UnicodeEncodeError:
-        raise Problem(400, "bad-request", f"{name} holds half of a surrogate pair, which is no character") from None
+        raise Problem(400, "bad-request", f"{name} contains an unpaired surrogate") from None
     if length > VALUE_BYTES_MAX:
         raise Problem(413, "too-large", f"{name} is {length} bytes long; {VALUE_BYTES_MAX} is the limit")
     return value
@@ -212,5 +215,5 @@ def session_of(request: Request) -> Any:
         return None
     match = SESSION.fullmatch(header)
     if match is None:
-        raise Problem(400, "bad-request", "Idempotency-Key is a client's name, a slash and a number")
+        raise Problem(400, "bad-request", "Idempotency-Key must be a client's name, a slash and a number")
     return [match.group(1), int(match.group(2))]

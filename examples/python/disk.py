@@ -1,5 +1,8 @@
-"""Writes the machine's records, in order, and tells the lab about the disk (docs/trace.md): of new contents after the flush and before anybody
-hears of them, and of a loss before it happens."""
+"""Writes the core's records in order, and traces the writes (docs/trace.md).
+
+New data is traced after the flush and before any message that depends on it. A truncation is traced
+before it happens.
+"""
 
 from typing import Any
 
@@ -11,19 +14,19 @@ from trace_lines import trace, trace_entry
 class Disk:
     def __init__(self, storage: Storage, found: Recovered):
         self.storage = storage
-        self.state = (found.term, found.vote)  # as the lab was told
+        self.state = (found.term, found.vote)  # the last traced term and vote
         snapshot = found.snapshot or {"index": 0, "term": 0}
-        place = {
+        position = {
             "last": snapshot["index"] + len(found.entries),
             "snapshot": snapshot["index"],
             "snapshotTerm": snapshot["term"],
         }
-        trace("start", term=found.term, vote=found.vote, **place)
+        trace("start", term=found.term, vote=found.vote, **position)
         for entry in found.entries:
             trace_entry("append", entry)
 
     def write(self, records: list[list]) -> None:
-        together: list[list] = []  # these share one flush
+        together: list[list] = []  # records that share one flush
         for record in records:
             kind, *fields = record
             if kind in ("state", "entry"):

@@ -1,7 +1,8 @@
-"""Gives the pure machine time, disk and network, and clients their answers.
+"""Connects the pure Raft core to the clock, the disk, the network and clients.
 
-All of it runs in one thread, turn by turn: all events since the last turn go into the machine together, and their effects are carried out
-together. Only the disk has a thread of its own. While it writes, the records of the next turns gather, and share one flush (group commit).
+The driver runs on one thread. Each turn feeds all pending events to the core, and then executes
+their effects together. Only the disk has its own thread. While it writes, the records of later
+turns accumulate and then share one flush (group commit).
 """
 
 import asyncio
@@ -20,14 +21,15 @@ from settings import Settings
 from storage import Storage
 from trace_lines import trace, trace_entry
 
-# Below the 2 s after which the lab's clients give up: an honest "maybe" is better than none.
-ANSWER_S = 1.5
+# Shorter than the 2 s timeout of the lab's clients, so that they get a "maybe" response instead of
+# none.
+RESPONSE_TIMEOUT_S = 1.5
 CATCH_UP_S = 30.0
 TICKS_IN_HEARTBEAT = 5
 
 
 class NotLeader(Exception):
-    """This node does not lead, and certainly appended nothing."""
+    """This node is not the leader, and definitely appended nothing."""
 
     def __init__(self, leader: Optional[str]):
         super().__init__(leader)
@@ -35,11 +37,13 @@ class NotLeader(Exception):
 
 
 class Maybe(Exception):
-    """It was appended, or may have been; whether it takes effect is not known here."""
+    """The command may have been appended, so its outcome is unknown."""
 
 
-def ends_the_node(call: Callable[..., None]) -> Callable[..., None]:
-    """A machine that broke a rule, or a disk that failed, may promise nothing any more."""
+def exit_on_error(call: Callable[..., None]) -> Callable[..., None]:
+    """Exits the process on any exception. After a failed assertion or disk error, it is unsafe to
+    continue.
+    """
 
     def guarded(*arguments: Any) -> None:
         try:
@@ -73,15 +77,15 @@ class Driver:
         self.turn_is_due = False
         self.unflushed: list[Effects] = []
         self.flushing = False
-        self.snapshot_wanted = 0  # of everything that was applied up to here
-        # Callers that wait.
-        self.writes: dict[int, tuple[int, asyncio.Future]] = {}  # index -> (term, the answer)
+        self.snapshot_wanted = 0  # the applied index when a snapshot was last requested
+        # Pending client requests.
+        self.writes: dict[int, tuple[int, asyncio.Future]] = {}  # index -> (term, future of the response)
         self.changes: dict[int, asyncio.Future] = {}
         self.change_number = 0
-        self.said = ("", 0)
-        # In the lines of docs/trace.md.
+        self.logged_role = ("", 0)
+        # The last traced values (docs/trace.md), to avoid repeating lines.
         self.traced_config: Any = None
-        self.traced_match = (0, 0)  # (term, up to where this log matches the leader's)
+        self.traced_match = (0, 0)  # (term, match index)
 
     async def start(self) -> None:
         self.loop = asyncio.get_running_loop()
@@ -91,7 +95,7 @@ class Driver:
 
     # ---- Events.
 
-    @ends_the_node
+    @exit_on_error
     def on_tick(self) -> None:
         now = self.loop.time()
         missed = int((now - self.last_tick) / self.tick_s) - 1
@@ -100,28 +104,28 @@ class Driver:
         self.turn()
         self.loop.call_later(self.tick_s, self.on_tick)
 
-    @ends_the_node
+    @exit_on_error
     def receive(self, sender: str, message: dict[str, Any]) -> None:
         self.raft.receive(sender, message)
         self.take_turn_soon()
 
     async def write(self, data: dict[str, Any]) -> Optional[dict[str, Any]]:
-        """The state machine's answer, once the command is committed and applied."""
-        place = self.raft.propose(data)
-        if place is None:
+        """Returns the state machine's result, once the command is committed and applied."""
+        position = self.raft.propose(data)
+        if position is None:
             raise self.not_leader()
-        index, term = place
-        answer = self.loop.create_future()
-        self.writes[index] = (term, answer)
+        index, term = position
+        response = self.loop.create_future()
+        self.writes[index] = (term, response)
         self.take_turn_soon()
-        return await self.in_time(answer, Maybe())
+        return await self.with_timeout(response, Maybe())
 
     async def read(self, key: str) -> Optional[str]:
-        answer = self.loop.create_future()
-        if not self.raft.read((key, answer)):
+        response = self.loop.create_future()
+        if not self.raft.read((key, response)):
             raise self.not_leader()
         self.take_turn_soon()
-        return await self.in_time(answer, NotLeader(None))  # a read has no effect, so that a refusal is always true
+        return await self.with_timeout(response, NotLeader(None))  # a read has no effect, so it can fail definitely
 
     async def change(self, target: dict[str, list[str]], if_match: int) -> str:
         self.change_number += 1
@@ -138,7 +142,7 @@ class Driver:
         if not self.raft.transfer_to(to):
             raise self.not_leader()
         self.take_turn_soon()
-        for _ in range(int(ANSWER_S / self.tick_s)):
+        for _ in range(int(RESPONSE_TIMEOUT_S / self.tick_s)):
             if self.raft.leader == to:
                 return
             await asyncio.sleep(self.tick_s)
@@ -151,22 +155,24 @@ class Driver:
     def not_leader(self) -> NotLeader:
         return NotLeader(None if self.raft.role == "leader" else self.raft.leader)
 
-    async def in_time(self, answer: asyncio.Future, otherwise: Exception) -> Any:
-        limit = self.loop.call_later(ANSWER_S, fail, answer, otherwise)
+    async def with_timeout(self, response: asyncio.Future, otherwise: Exception) -> Any:
+        limit = self.loop.call_later(RESPONSE_TIMEOUT_S, fail, response, otherwise)
         try:
-            return await answer
+            return await response
         finally:
             limit.cancel()
 
     # ---- Effects.
 
     def take_turn_soon(self) -> None:
-        """After everything that has come by now: so it shares one turn, one flush and one round of messages."""
+        """Schedules a turn after the pending events, so that they share one flush and one round of
+        messages.
+        """
         if not self.turn_is_due:
             self.turn_is_due = True
             self.loop.call_soon(self.turn)
 
-    @ends_the_node
+    @exit_on_error
     def turn(self) -> None:
         self.turn_is_due = False
         self.compact_if_due()
@@ -178,17 +184,17 @@ class Driver:
         self.unflushed.append(effects)
         self.flush()
         self.apply_committed()
-        for key, answer in effects.reads:
-            succeed(answer, self.registers.values.get(key))
-        for _, answer in effects.refused_reads:
-            fail(answer, self.not_leader())
+        for key, response in effects.reads:
+            succeed(response, self.registers.values.get(key))
+        for _, response in effects.refused_reads:
+            fail(response, self.not_leader())
         for number, outcome in effects.changes:
             succeed(self.changes.pop(number, None), outcome)
         if self.raft.role != "leader" and self.writes:
-            for _, answer in self.writes.values():
-                fail(answer, Maybe())
+            for _, response in self.writes.values():
+                fail(response, Maybe())
             self.writes.clear()
-        self.say_role()
+        self.log_role()
 
     def send(self, messages: list[tuple[str, dict[str, Any]]]) -> None:
         for _, message in messages:
@@ -200,12 +206,12 @@ class Driver:
         while self.registers.applied_index < self.raft.commit:
             entry = self.raft.log.entry(self.registers.applied_index + 1)
             trace_entry("apply", entry)
-            answer = self.registers.apply(entry)
+            response = self.registers.apply(entry)
             term, waiting = self.writes.pop(entry.index, (0, None))
             if term == entry.term:
-                succeed(waiting, answer)
+                succeed(waiting, response)
             elif waiting is not None:
-                fail(waiting, Maybe())  # another leader's entry took its place
+                fail(waiting, Maybe())  # another leader's entry replaced it
 
     def compact_if_due(self) -> None:
         length = self.raft.compactable(self.registers.applied_index)
@@ -213,13 +219,13 @@ class Driver:
         if length >= self.settings.snapshot_entries or (wanted and length > 0):
             self.raft.compact(self.registers.applied_index, self.registers.snapshot())
 
-    def say_role(self) -> None:
-        if self.said != (self.raft.role, self.raft.term):
-            self.said = (self.raft.role, self.raft.term)
+    def log_role(self) -> None:
+        if self.logged_role != (self.raft.role, self.raft.term):
+            self.logged_role = (self.raft.role, self.raft.term)
             print(f"term {self.raft.term}: {self.raft.role}, commit {self.raft.commit}", flush=True)
 
     def trace_turn(self, effects: Effects) -> None:
-        """Before anybody hears of it."""
+        """Prints the trace lines of a turn. Must be called before its messages are sent."""
         index, config = self.raft.configs[-1]
         if (index, config) != self.traced_config:
             self.traced_config = (index, config)
@@ -228,7 +234,8 @@ class Driver:
             trace(kind, **fields)
 
     def trace_match(self, term: int, match: int) -> None:
-        """Heartbeats are answered with the same again and again."""
+        """Traces an acknowledgement, unless it repeats an earlier one, as heartbeat responses do.
+        """
         if (term, match) > self.traced_match:
             self.traced_match = (term, match)
             trace("ack", term=term, index=match)
@@ -236,19 +243,21 @@ class Driver:
     # ---- The disk.
 
     def flush(self) -> None:
-        """Writes the records that have gathered, unless the disk is still writing. Messages that wait for it wait for all earlier records, too."""
+        """Writes the accumulated records, unless a write is in progress. Messages in `after` are
+        sent once their own and all earlier records are on disk.
+        """
         if self.flushing:
             return
         batch, self.unflushed = self.unflushed, []
         records = [record for effects in batch for record in effects.records]
         if records:
             self.flushing = True
-            writing = self.loop.run_in_executor(self.disk_thread, ends_the_node(self.disk.write), records)
+            writing = self.loop.run_in_executor(self.disk_thread, exit_on_error(self.disk.write), records)
             writing.add_done_callback(lambda _: self.on_flushed(batch))
         else:
             self.send([message for effects in batch for message in effects.after])
 
-    @ends_the_node
+    @exit_on_error
     def on_flushed(self, batch: list[Effects]) -> None:
         self.flushing = False
         self.send([message for effects in batch for message in effects.after])

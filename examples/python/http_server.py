@@ -1,4 +1,4 @@
-"""HTTP/1.1 with keep-alive, as much of it as the contract needs: one request after the other on each of many connections."""
+"""A minimal HTTP/1.1 server with keep-alive. Each connection handles one request at a time."""
 
 import asyncio
 import json
@@ -7,10 +7,10 @@ from http import HTTPStatus
 from typing import Any, Callable, NamedTuple, Optional
 
 HEAD_BYTES_MAX = 16 * 1024
-# A compare-and-set carries two values of 64 KiB, and JSON may spell a byte as six characters.
+# A compare-and-set carries two values of 64 KiB, and JSON may escape one byte as six characters.
 BODY_BYTES_MAX = 1024 * 1024
 CONNECTIONS_MAX = 1024
-# A request has this time to come whole. A connection may idle for longer.
+# Timeouts for receiving a whole request, and for an idle connection.
 REQUEST_S = 10.0
 IDLE_S = 300.0
 
@@ -29,7 +29,9 @@ class Response(NamedTuple):
 
 
 class Problem(Exception):
-    """An answer that says no (RFC 9457). Its type decides how the lab counts it."""
+    """An error response (RFC 9457). Its type tells the lab whether the request may have taken
+    effect.
+    """
 
     def __init__(self, status: int, type_: str, title: str, headers: Optional[dict[str, str]] = None, **more: Any):
         super().__init__(title)
@@ -64,16 +66,16 @@ class HttpServer:
             while not reader.at_eof():
                 limit.cancel()
                 limit = loop.call_later(IDLE_S, writer.transport.abort)
-                first = await reader.readexactly(1)  # idle until here
+                first = await reader.readexactly(1)  # the connection is idle until this byte arrives
                 limit.cancel()
                 limit = loop.call_later(REQUEST_S, writer.transport.abort)
                 try:
                     request = await self.read_request(first, reader, writer)
                 except Problem as problem:
-                    write(writer, problem.response, close=True)  # where the next request begins is not known
+                    write(writer, problem.response, close=True)  # the start of the next request is unknown
                     return
                 limit.cancel()
-                response = await self.answer(request)
+                response = await self.respond(request)
                 close = request.headers.get("connection", "").lower() == "close"
                 write(writer, response, close, head_only=request.method == "HEAD")
                 if close:
@@ -87,12 +89,12 @@ class HttpServer:
             self.open.discard(writer)
             writer.close()
 
-    async def answer(self, request: Request) -> Response:
+    async def respond(self, request: Request) -> Response:
         try:
             return await self.handler(request)
         except Problem as problem:
             return problem.response
-        except Exception as error:  # a mistake of ours: its effect is unknown, and an untyped 500 says so
+        except Exception as error:  # a bug: an untyped 500 tells the lab that the outcome is unknown
             print(f"{request.method} {request.path}: {error!r}", flush=True)
             return Response(500, {"title": "internal error", "status": 500})
 
@@ -104,15 +106,15 @@ class HttpServer:
         request_line, *lines = head.rstrip("\r\n").lstrip("\r\n").split("\r\n")
         parts = request_line.split(" ")
         if len(parts) != 3 or not parts[2].startswith("HTTP/1."):
-            raise Problem(400, "bad-request", "not a request of HTTP/1.1")
+            raise Problem(400, "bad-request", "not an HTTP/1.1 request")
         headers: dict[str, str] = {}
         for line in lines:
             name, colon, value = line.partition(":")
             if not colon or name != name.strip() or not name:
-                raise Problem(400, "bad-request", "a header that is none")
+                raise Problem(400, "bad-request", "malformed header")
             name = name.lower()
             if name == "content-length" and headers.get(name, value.strip()) != value.strip():
-                raise Problem(400, "bad-request", "two lengths for one body")
+                raise Problem(400, "bad-request", "conflicting content-length headers")
             headers[name] = value.strip()
         if headers.get("expect", "").lower() == "100-continue":
             writer.write(b"HTTP/1.1 100 Continue\r\n\r\n")
@@ -122,11 +124,11 @@ class HttpServer:
     async def read_body(self, headers: dict[str, str], reader: asyncio.StreamReader) -> bytes:
         if "transfer-encoding" in headers:
             if headers["transfer-encoding"].lower() != "chunked" or "content-length" in headers:
-                raise Problem(400, "bad-request", "a body is sent with its length, or chunked")
+                raise Problem(400, "bad-request", "use either content-length or chunked encoding")
             return await self.read_chunks(reader)
         length = headers.get("content-length", "0")
         if not length.isascii() or not length.isdigit():
-            raise Problem(400, "bad-request", "content-length is a whole number")
+            raise Problem(400, "bad-request", "content-length must be a whole number")
         return await reader.readexactly(checked(int(length[:20])))
 
     async def read_chunks(self, reader: asyncio.StreamReader) -> bytes:
@@ -135,9 +137,9 @@ class HttpServer:
             try:
                 size = int((await reader.readuntil(b"\r\n")).split(b";")[0].strip(), 16)
             except (ValueError, asyncio.LimitOverrunError):
-                raise Problem(400, "bad-request", "a chunk without its length") from None
+                raise Problem(400, "bad-request", "missing chunk length") from None
             if size < 0:
-                raise Problem(400, "bad-request", "a chunk of a negative length")
+                raise Problem(400, "bad-request", "negative chunk length")
             checked(len(body) + size)
             chunk = await reader.readexactly(size + 2)
             if size == 0:
@@ -147,7 +149,7 @@ class HttpServer:
 
 def checked(length: int) -> int:
     if length > BODY_BYTES_MAX:
-        raise Problem(413, "too-large", f"a body is at most {BODY_BYTES_MAX} bytes long")
+        raise Problem(413, "too-large", f"the body must be at most {BODY_BYTES_MAX} bytes long")
     return length
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node of the contract (docs/contract.md) on Python's standard library. Begin with README.md."""
+"""A Raft node (docs/contract.md) that uses only Python's standard library. Start with README.md."""
 
 import asyncio
 import os
@@ -19,12 +19,12 @@ async def run() -> None:
     settings = read_settings()
     storage = Storage(settings.data)
     recovered = storage.recover(settings.voters)
-    print(f"{settings.id} begins in term {recovered.term} with {len(recovered.entries)} entries", flush=True)
+    print(f"{settings.id} starts in term {recovered.term} with {len(recovered.entries)} entries", flush=True)
     # Every acknowledged write is on disk already, so a node can stop at any moment.
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, lambda: os._exit(0))
     driver = Driver(settings, storage, recovered)
     await driver.start()
-    await HttpServer(Contract(driver).answer).start(*settings.listen_client)
+    await HttpServer(Contract(driver).respond).start(*settings.listen_client)
     await asyncio.Event().wait()
 
 

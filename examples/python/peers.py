@@ -1,6 +1,7 @@
-"""Calls between nodes, over TCP (docs/rpc.md): one connection for each direction, dialled by the node that asks on it. Answers come back on it.
+"""RPCs between nodes over TCP (docs/rpc.md). Each node dials every peer to send its requests, and
+receives the responses on the same connection.
 
-Raft needs nothing of the network but that it sometimes delivers: requests that cannot be sent are dropped, and Raft sends them again.
+Raft tolerates message loss, so a request that cannot be sent is dropped. The core retries it.
 """
 
 import asyncio
@@ -8,28 +9,28 @@ import json
 from functools import partial
 from typing import Any, Callable, Optional
 
-from calls import Calls, Line, read_request, write_answer
+from calls import Calls, Line, read_request, write_response
 
 LINE_BYTES_MAX = 2**24
-# Lines that wait to be sent to a peer; beyond it they are dropped.
+# The limit of a peer's send buffer. Further messages are dropped.
 WAITING_BYTES_MAX = 2**24
 REDIAL_S = 0.2
 DIAL_S = 0.4
-# A connection is given up when requests on it have had no answer for this time.
+# Reconnect if pending requests get no response for this long.
 SILENCE_S = 3.0
-# Errors of a connection that ended, or whose other side is no peer.
-NO_PEER = (OSError, asyncio.TimeoutError, EOFError, ValueError, KeyError, TypeError, AttributeError, RecursionError)
+# Errors caused by a closed connection or a malformed message.
+CONNECTION_ERRORS = (OSError, asyncio.TimeoutError, EOFError, ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 class Peer:
-    """The connection on which this node asks a peer. It is dialled again and again."""
+    """The outgoing connection to one peer. It reconnects automatically."""
 
     def __init__(self, me: str, address: tuple[str, int], receive: Callable[[Line], None]):
         self.calls = Calls(me)
         self.address, self.receive = address, receive
         self.writer: Optional[asyncio.StreamWriter] = None
 
-    def ask(self, request: Line) -> None:
+    def send_request(self, request: Line) -> None:
         if self.writer is not None:
             write(self.writer, self.calls.write_request(request))
 
@@ -37,7 +38,7 @@ class Peer:
         while True:
             try:
                 await self.connect_once()
-            except NO_PEER:
+            except CONNECTION_ERRORS:
                 pass
             await asyncio.sleep(REDIAL_S)
 
@@ -50,16 +51,16 @@ class Peer:
                 try:
                     line = await asyncio.wait_for(reader.readline(), SILENCE_S)
                 except asyncio.TimeoutError:
-                    if self.calls.asked:
+                    if self.calls.pending:
                         return
-                    continue  # a follower has nothing to ask
-                answer = self.calls.read_answer(json.loads(line))
-                if answer is not None:
-                    self.receive(answer)
+                    continue  # the connection is just idle, as is normal for a follower
+                response = self.calls.read_response(json.loads(line))
+                if response is not None:
+                    self.receive(response)
         finally:
             self.writer.transport.abort()
             self.writer = None
-            self.calls.asked.clear()  # requests on this connection get no answer any more
+            self.calls.pending.clear()  # their responses can no longer arrive
 
 
 def write(writer: asyncio.StreamWriter, line: Line) -> None:
@@ -82,12 +83,14 @@ class Peers:
     def send(self, messages: list[tuple[str, Line]]) -> None:
         for name, message in messages:
             if "request" in message:
-                write(message["request"]["writer"], write_answer(message))
+                write(message["request"]["writer"], write_response(message))
             elif name in self.peers:
-                self.peers[name].ask(message)
+                self.peers[name].send_request(message)
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Takes a peer's requests. Each is answered on its own connection: on another one, its id would be that of another request."""
+        """Receives a peer's requests. Each response must use the connection of its request, because
+        the same id could mean a different request on another connection.
+        """
         try:
             while True:
                 line = json.loads(await reader.readline())
@@ -96,7 +99,7 @@ class Peers:
                     return
                 if request is not None:
                     self.receive(line["from"], {**request, "writer": writer})
-        except NO_PEER:
+        except CONNECTION_ERRORS:
             pass
         finally:
             writer.transport.abort()

@@ -1,6 +1,6 @@
-"""The state machine: registers, and the last answer to each client.
+"""The state machine: the registers, and the last response to each client.
 
-It is deterministic: every node that applies the same entries has the same registers, the same sessions and the same hash.
+It is deterministic: nodes that apply the same entries have the same registers, sessions and hash.
 """
 
 import hashlib
@@ -9,7 +9,7 @@ from typing import Any, Optional
 
 from raft import Entry
 
-# Clients whose last answer is remembered; beyond it, the one that has been quiet for longest is forgotten.
+# The maximum number of client sessions. Beyond it, the least recently used one is evicted.
 SESSIONS = 65_536
 
 WRITTEN: dict[str, Any] = {}
@@ -18,12 +18,14 @@ WRITTEN: dict[str, Any] = {}
 class Registers:
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
-        self.sessions: dict[str, list] = {}  # client -> [number of its last request, the answer]; longest quiet first
+        self.sessions: dict[str, list] = {}  # client -> [last sequence number, response], oldest first
         self.applied_index = 0
         self.applied_hash = ""
 
     def apply(self, entry: Entry) -> Optional[dict[str, Any]]:
-        """The answer to the client: the body of a 200. None if a later request of the client has taken effect already."""
+        """Applies an entry and returns the response body, or None if a later request of the client
+        was applied.
+        """
         assert entry.index == self.applied_index + 1, "entries are applied in order, and none twice"
         self.applied_index = entry.index
         text = f"{self.applied_hash} {entry.index} {entry.term} {json.dumps(entry.data, sort_keys=True)}"
@@ -31,24 +33,24 @@ class Registers:
         if entry.data["do"] not in ("put", "cas"):
             return WRITTEN
         session = entry.data["session"]
-        return self.carry_out(entry.data) if session is None else self.once(session, entry.data)
+        return self.execute(entry.data) if session is None else self.once(session, entry.data)
 
     def once(self, session: list, data: dict[str, Any]) -> Optional[dict[str, Any]]:
-        """A request that was sent again takes effect once (thesis §6.3): the second one gets the first one's answer."""
+        """Executes a request at most once (thesis §6.3). A duplicate gets the saved response."""
         client, number = session
-        last_number, last_answer = self.sessions.get(client, (-1, None))
+        last_number, last_response = self.sessions.get(client, (-1, None))
         if number < last_number:
             return None
         if number == last_number:
-            return last_answer
-        answer = self.carry_out(data)
+            return last_response
+        response = self.execute(data)
         self.sessions.pop(client, None)
-        self.sessions[client] = [number, answer]
+        self.sessions[client] = [number, response]
         if len(self.sessions) > SESSIONS:
             del self.sessions[next(iter(self.sessions))]
-        return answer
+        return response
 
-    def carry_out(self, data: dict[str, Any]) -> dict[str, Any]:
+    def execute(self, data: dict[str, Any]) -> dict[str, Any]:
         key = data["key"]
         if data["do"] == "put":
             self.values[key] = data["value"]
@@ -59,7 +61,8 @@ class Registers:
         self.values[key] = data["to"]
         return {"swapped": True}
 
-    # ---- Snapshots. The sessions belong in them: else a request that is sent again after one would take effect again.
+    # ---- Snapshots. They must include the sessions, or a retry after a restore would be applied
+    # twice.
 
     def snapshot(self) -> str:
         return json.dumps(

@@ -1,4 +1,6 @@
-"""The node's settings from the environment (docs/contract.md). A mistake ends the node with a sentence that names the variable."""
+"""Reads the node's settings from the environment (docs/contract.md). Errors name the invalid
+variable.
+"""
 
 import os
 from typing import NamedTuple
@@ -8,8 +10,8 @@ Address = tuple[str, int]
 
 class Settings(NamedTuple):
     id: str
-    peers: dict[str, Address]  # by name, the address at which this node dials it; itself included
-    voters: list[str]  # the first configuration
+    peers: dict[str, Address]  # the address at which this node dials each node, including itself
+    voters: list[str]  # the initial configuration
     listen_peer: Address
     listen_client: Address
     data: str

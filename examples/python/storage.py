@@ -1,8 +1,10 @@
-"""The state that survives a restart: one log file and the latest snapshot, in the directory that only this node uses.
+"""The persistent state: one log file and the latest snapshot, in the node's data directory.
 
-A record is its length, its CRC-32 and JSON: ["state", term, vote, commit] or ["entry", index, term, data]. An entry whose index is in the log
-already replaces that one and all after it. A record cut short by the end of the file was being written when the node died, and promised to
-nobody: it is dropped. A whole record with a wrong checksum may have been promised: the node refuses to start.
+A record consists of its length, its CRC-32 and JSON: ["state", term, vote, commit] or ["entry",
+index, term, data]. An entry whose index is already in the log replaces that entry and all later
+ones. A truncated last record was being written during a crash and was never acknowledged, so it is
+dropped. A complete record with a wrong checksum may have been acknowledged, so the node refuses to
+start.
 """
 
 import fcntl
@@ -15,17 +17,19 @@ from typing import Any, Optional
 from raft import Entry, Recovered
 
 HEAD = struct.Struct(">II")
-# Longer than any record can be: two values of 64 KiB, in which every character is escaped.
+# A length above this indicates corruption. An entry holds at most two 64 KiB values, even if fully
+# escaped.
 RECORD_BYTES_MAX = 2**26
 
 
 class StorageError(Exception):
-    """The disk holds something that this node has not written there, or cannot keep new data."""
+    """The data directory is corrupt, or is in use by another process."""
 
 
 class Storage:
-    """Its methods block until their data are on disk. An error from the disk ends the node: after a failed fsync the disk may hold
-    anything, so that nothing may be promised any more."""
+    """All methods block until their data is on disk. A disk error must stop the node, because the
+    contents of a file are unknown after a failed fsync.
+    """
 
     def __init__(self, directory: str):
         self.directory = directory
@@ -41,7 +45,9 @@ class Storage:
         self.file: Optional[int] = None
 
     def recover(self, first_voters: list[str]) -> Recovered:
-        """Reads the state on disk. An empty one begins with the first configuration, which every first voter knows to be committed."""
+        """Reads the persistent state. A new log starts with the initial configuration, already
+        committed.
+        """
         if not os.path.exists(self.log_path):
             first = [["state", 0, None, 1 if first_voters else 0]]
             if first_voters:
@@ -53,7 +59,8 @@ class Storage:
         if os.path.exists(self.snapshot_path):
             (snapshot,) = read_records(self.snapshot_path)
         recovered = recovered_from(read_records(self.log_path), snapshot)
-        # The log file begins anew: it may end before the snapshot does, and new entries after such a gap would be lost at the next start.
+        # Rewrite the log file. It may end before the snapshot does, and entries appended after such
+        # a gap would be lost at the next start.
         entries = [["entry", *entry] for entry in recovered.entries]
         self.begin_log([["state", recovered.term, recovered.vote, recovered.commit], *entries])
         return recovered
@@ -64,7 +71,7 @@ class Storage:
         os.fdatasync(self.file)
 
     def begin_log(self, records: list[list]) -> None:
-        """The log file begins anew, at once or not at all."""
+        """Atomically replaces the log file with these records."""
         self.replace(self.log_path, records)
         if self.file is not None:
             os.close(self.file)
@@ -101,7 +108,7 @@ def write_whole(file: int, data: bytes) -> None:
 
 
 def read_records(path: str) -> list[Any]:
-    """All whole records of a file."""
+    """Returns all complete records of a file."""
     with open(path, "rb") as file:
         data = file.read()
     records, at = [], 0
@@ -133,8 +140,8 @@ def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> R
             while entries and entries[-1].index >= entry.index:
                 entries.pop()
             entries.append(entry)
-    # A snapshot is stored before the log file begins anew behind it: between the two, the log may lack, contradict or still hold the covered
-    # entries.
+    # A snapshot is saved before the log file is rewritten. After a crash between the two, the log
+    # may be missing the covered entries, conflict with them, or still contain them.
     if snapshot is not None:
         entries = entries_after(snapshot, entries)
         commit = max(commit, snapshot["index"])
@@ -143,7 +150,7 @@ def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> R
 
 
 def entries_after(snapshot: dict[str, Any], entries: list[Entry]) -> list[Entry]:
-    """The entries that follow the snapshot in its own history."""
+    """Returns the entries after the snapshot, or none if the log conflicts with it."""
     index = snapshot["index"]
     if entries and entries[0].index == index + 1:
         return entries

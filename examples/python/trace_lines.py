@@ -1,4 +1,6 @@
-"""The lines from which the lab tells which rule of Raft a node breaks (docs/trace.md). They are printed if RAFT_TRACE=on."""
+"""Prints the trace (docs/trace.md) if RAFT_TRACE=on. The lab uses it to find which Raft rule was
+violated.
+"""
 
 import json
 import os
@@ -8,15 +10,16 @@ from typing import Any
 from raft import Entry
 
 TRACES = os.environ.get("RAFT_TRACE") == "on"
-# A longer value is told by its beginning and a checksum.
+# A longer value is abbreviated to its prefix and a checksum.
 VALUE_CHARACTERS = 40
 
 
 def trace(kind: str, **fields: Any) -> None:
-    """One line, which leaves the process at once: a buffered line is lost when the node is killed."""
+    """Prints one line and flushes it, because buffered output is lost when the node is killed."""
     if TRACES:
         line = json.dumps({"raft": kind, **fields}, separators=(",", ":"))
-        # In one piece: if PYTHONUNBUFFERED is set, print writes the end of a line apart, and another thread's line may come between.
+        # Include the newline in the string. With PYTHONUNBUFFERED, print writes `end` separately,
+        # so lines from two threads could interleave.
         print(line + "\n", end="", flush=True)
 
 
@@ -28,7 +31,9 @@ def trace_entry(kind: str, entry: Entry) -> None:
 
 
 def command_of(data: dict[str, Any]) -> str:
-    """A command in words: the same at every node, and another for another command."""
+    """Returns a description of a command that is the same on every node, and differs between
+    commands.
+    """
     words = [data[part] for part in ("key", "value", "from", "to", "voters", "learners", "outgoing") if part in data]
     return " ".join([data["do"], *map(shortened, words)])
 

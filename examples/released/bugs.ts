@@ -1,14 +1,15 @@
 /**
- * Known bugs of released software, each with the run that shows it and with a variant that passes the same run.
+ * Known bugs of released software, each with a plan that reproduces it and a variant that passes the same
+ * plan.
  */
 import { etcd, hashicorpRaft, natsServer, pysyncobj, type Install } from './install.ts';
 
 export interface Variant {
   readonly label: string;
   readonly install: Install;
-  /** As `raft-lab test --speaks` takes it, for a system that has an API of its own. */
-  readonly speaks?: string;
-  /** Settings of the node, as its folder's README names them. */
+  /** The value of `--adapter`, for a system with its own API. */
+  readonly adapter?: string;
+  /** Environment variables for the node, documented in its README. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -16,9 +17,9 @@ export interface ReleasedBug {
   /** The name for `make released NAME=`; its section in `docs/found.md` has the same name. */
   readonly name: string;
   readonly summary: string;
-  /** Beside this file. */
+  /** The path of the plan, relative to this file. */
   readonly plan: string;
-  /** The properties of `docs/results.md` that the bug breaks: one of them has to fail. */
+  /** The properties (`docs/results.md`) that the bug violates. At least one must fail. */
   readonly breaks: readonly string[];
   readonly buggy: Variant;
   readonly fixed: Variant;
@@ -27,7 +28,7 @@ export interface ReleasedBug {
 export const releasedBugs: readonly ReleasedBug[] = [
   {
     name: 'pysyncobj-lost-writes',
-    summary: 'acknowledged writes are gone after a restart of all nodes',
+    summary: 'acknowledged writes are lost after a restart of all nodes',
     plan: 'pysyncobj/lost-writes.yaml',
     breaks: ['linearizable'],
     buggy: { label: 'PySyncObj 0.3.15', install: pysyncobj('requirements.txt') },
@@ -35,7 +36,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
   },
   {
     name: 'raft-late-snapshot',
-    summary: 'a late snapshot takes a follower back to an older state',
+    summary: 'a delayed snapshot rolls a follower back to an older state',
     plan: 'hashicorp-raft/late-snapshot.yaml',
     breaks: ['status-promises', 'alive'],
     buggy: { label: 'hashicorp/raft 1.7.3', install: hashicorpRaft },
@@ -47,7 +48,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
   },
   {
     name: 'raft-stale-reads',
-    summary: 'reads that VerifyLeader has confirmed are out of date',
+    summary: 'reads confirmed by VerifyLeader are stale',
     plan: 'hashicorp-raft/stale-reads.yaml',
     breaks: ['linearizable'],
     buggy: {
@@ -63,7 +64,7 @@ export const releasedBugs: readonly ReleasedBug[] = [
   },
   {
     name: 'raft-two-values',
-    summary: 'nodes keep different entries at one place of the log',
+    summary: 'nodes keep different entries at the same log index',
     plan: 'hashicorp-raft/two-values.yaml',
     breaks: ['linearizable', 'status-promises'],
     buggy: {
@@ -82,19 +83,19 @@ export const releasedBugs: readonly ReleasedBug[] = [
     summary: 'two writes that expect the same sequence both succeed',
     plan: 'nats/quiet.yaml',
     breaks: ['linearizable'],
-    buggy: { label: 'NATS JetStream 2.9.10', install: natsServer('v2.9.10'), speaks: 'nats' },
-    fixed: { label: 'NATS JetStream 2.10.29', install: natsServer('v2.10.29'), speaks: 'nats' },
+    buggy: { label: 'NATS JetStream 2.9.10', install: natsServer('v2.9.10'), adapter: 'nats' },
+    fixed: { label: 'NATS JetStream 2.10.29', install: natsServer('v2.10.29'), adapter: 'nats' },
   },
   {
     name: 'etcd-serializable',
-    summary: 'serializable reads are out of date',
+    summary: 'serializable reads are stale',
     plan: 'etcd/cut-off.yaml',
     breaks: ['linearizable'],
     buggy: {
       label: 'etcd 3.5.1 with serializable reads',
       install: etcd,
-      speaks: 'examples/released/etcd/serializable.ts',
+      adapter: 'examples/released/etcd/serializable.ts',
     },
-    fixed: { label: 'etcd 3.5.1 with its default reads', install: etcd, speaks: 'etcd' },
+    fixed: { label: 'etcd 3.5.1 with its default reads', install: etcd, adapter: 'etcd' },
   },
 ];

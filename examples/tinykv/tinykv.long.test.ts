@@ -1,4 +1,4 @@
-/** A solution for TinyKV's course is built, asked and tested as it is, and a mistake in it is named. */
+/** Builds and tests the sample solution for TinyKV's course, and checks that an injected bug is reported. */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,9 @@ beforeAll(async () => {
 });
 afterAll(() => rm(out, { recursive: true, force: true }));
 
-/** Resolves with a copy of the solution in which one passage of `raft/raft.go` is another. */
+/**
+ * Copies the solution, replaces `from` with `to` in `raft/raft.go`, and resolves with the folder of the copy.
+ */
 async function changed(name: string, from: string, to: string): Promise<string> {
   const folder = join(out, name);
   await cp(course, folder, { recursive: true });
@@ -30,18 +32,32 @@ async function changed(name: string, from: string, to: string): Promise<string> 
   return folder;
 }
 
+/** Runs `raft-lab rules`, and returns its exit code and the result of each test case. */
+function runSuite(folder: string, ...args: readonly string[]) {
+  const command = ['rules', '--course', folder, '--json', '--out', join(out, 'rules'), ...args];
+  const { status, stdout } = spawnSync(join(course, '../../raft-lab'), command, {
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  const json = JSON.parse(stdout) as { readonly answers: readonly { readonly outcome: string }[] };
+  return { status, results: json.answers };
+}
+
 testWithGo(
-  'it keeps every rule',
-  async () => {
-    const answers = await runConformanceTests({ course });
-    expect(answers).toPassConformanceTests();
-    expect(Number(/^(\d+) passed, /m.exec(String(answers))?.[1])).toBeGreaterThan(95);
+  'the solution passes the conformance tests',
+  () => {
+    const { status, results } = runSuite(course);
+    expect({ status, failed: results.filter(({ outcome }) => outcome === 'broken') }).toEqual({
+      status: 0,
+      failed: [],
+    });
+    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(95);
   },
   timeoutMs,
 );
 
 testWithGo(
-  'it serves registers while its leader is cut off and a follower is killed',
+  'the solution stays linearizable when its leader is isolated and a follower is killed',
   async () => {
     await using cluster = await startCluster({ course, nodes: 3, cluster: 'process', out, seed: 1 });
     const history = await runWorkload(cluster, {
@@ -61,21 +77,21 @@ testWithGo(
   timeoutMs,
 );
 
-/** Habits of right solutions that the lab must not take for mistakes. */
-const habits = [
-  ['an answer of a later term does not say that it refuses', ', Reject: isOld}', '}', '5.1'],
+/** Quirks of correct solutions that the lab must not report as bugs. */
+const quirks = [
+  ['a response with a higher term does not set Reject', ', Reject: isOld}', '}', '5.1'],
   ['entries are sent twice', 'append(message.Entries, &own)', 'append(message.Entries, &own, &own)', '5.3'],
   [
-    'a snapshot is not answered',
-    'r.send(answer)',
-    'if m.MsgType != pb.MessageType_MsgSnapshot {\n\t\t\tr.send(answer)\n\t\t}',
+    'a snapshot gets no response',
+    'r.send(response)',
+    'if m.MsgType != pb.MessageType_MsgSnapshot {\n\t\t\tr.send(response)\n\t\t}',
     '7',
   ],
 ] as const;
 
-describe.each(habits)('%s', (name, from, to, only) => {
+describe.each(quirks)('%s', (name, from, to, only) => {
   testWithGo(
-    'and every rule is kept',
+    'and the conformance tests pass',
     async () => {
       expect(
         await runConformanceTests({ course: await changed(name, from, to), only }),
@@ -86,18 +102,19 @@ describe.each(habits)('%s', (name, from, to, only) => {
 });
 
 testWithGo(
-  'a vote that is not in HardState is named',
+  'a vote that is missing from HardState is reported',
   async () => {
     const folder = await changed('forgets', 'Vote: r.Vote, Commit', 'Commit');
-    const answers = await runConformanceTests({ course: folder, only: 'vote-survives-restart' });
-    expect(answers.verdict).toBe('broken');
-    expect(String(answers)).toMatch(/had voted for n\d in term \d+, and voted for n\d after a restart/);
+    expect(runSuite(folder, '--only', 'vote-survives-restart')).toMatchObject({
+      status: 1,
+      results: [{ outcome: 'broken', rule: 'votes-remembered' }],
+    });
   },
   timeoutMs,
 );
 
 testWithGo(
-  'a module that is not there is named, with the command that fetches it',
+  'a missing module is reported, with the command that fetches it',
   async () => {
     const folder = await changed('lacks', 'import (', 'import (\n\t_ "example.com/missing"');
     await expect(buildCourse(folder, join(out, 'node'))).rejects.toMatchObject({

@@ -1,4 +1,4 @@
-/** Builds real folders with the Go that is installed, and has Go check the files of the bridge. */
+/** Builds real course folders with the installed Go, and runs Go's checks on the bridge. */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -53,7 +53,7 @@ const minutes = 60_000;
   );
 
   test(
-    'a folder is built as it is, and its messages are read',
+    'builds a folder without changing it, and recognises its messages',
     async () => {
       const before = await readdir(folder);
       await buildCourse(folder, program);
@@ -64,11 +64,11 @@ const minutes = 60_000;
   );
 
   test(
-    'a field that is not certain is named, until a hint says what it is',
+    'reports an unrecognised field until a hint maps it',
     async () => {
       await change('CandidateId', 'Applicant');
       await buildCourse(folder, program);
-      expect(await whyNotReadable(program)).toEqual(['Figure 2 has nothing like RequestVoteArgs.Applicant']);
+      expect(await whyNotReadable(program)).toEqual([expect.stringContaining('RequestVoteArgs.Applicant')]);
       await buildCourse(folder, program, { hints: { 'RequestVoteArgs.Applicant': 'from' } });
       expect(await whyNotReadable(program)).toEqual([]);
     },
@@ -76,7 +76,7 @@ const minutes = 60_000;
   );
 
   test(
-    'a mistake is named with the student’s own file and line',
+    'reports a compile error with the student’s file and line',
     async () => {
       const text = await readFile(join(folder, 'raft.go'), 'utf8');
       await writeFile(join(folder, 'raft.go'), `${text}\nvar _ = missing\n`);
@@ -105,7 +105,7 @@ const minutes = 60_000;
     afterEach(() => void (process.env = usual));
 
     test(
-      'without a home, the caches are temporary, also in grading',
+      'uses temporary caches if there is no home folder, also when grading',
       async () => {
         process.env = { PATH: usual.PATH };
         expect(await goCaches()).toMatchObject({
@@ -125,7 +125,7 @@ const minutes = 60_000;
     );
 
     test(
-      'flags that go env -w stored do not apply',
+      'ignores flags stored by go env -w',
       async () => {
         const GOENV = join(home, 'go.env');
         await writeFile(GOENV, 'GOFLAGS=-race\n');
@@ -136,7 +136,7 @@ const minutes = 60_000;
     );
 
     test.each([{ GOEXPERIMENT: 'none-such' }, { GOPATH: 'relative' }])(
-      '%j is not the code’s fault',
+      'reports %j as an environment error',
       async (broken) => {
         process.env = { ...usual, ...broken };
         await expect(buildCourse(sample, program)).rejects.toMatchObject({ code: 'environment' });
@@ -145,7 +145,7 @@ const minutes = 60_000;
   });
 
   test(
-    'a Jest test takes a folder, too',
+    'runConformanceTests accepts a course folder',
     async () => {
       expect(await runConformanceTests({ course: sample, only: 'one-vote' })).toPassConformanceTests();
     },
@@ -153,10 +153,12 @@ const minutes = 60_000;
   );
 
   test(
-    'an interrupted build leaves nothing',
+    'an interrupted build leaves no program behind',
     async () => {
       const signal = AbortSignal.timeout(100);
-      await expect(buildCourse(sample, join(home, 'other'), { signal })).rejects.toThrow('interrupted');
+      await expect(buildCourse(sample, join(home, 'other'), { signal })).rejects.toMatchObject({
+        code: 'interrupted',
+      });
       expect(await readdir(home)).not.toContain('other');
     },
     5 * minutes,

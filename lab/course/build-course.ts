@@ -1,4 +1,7 @@
-/** Makes a node (docs/contract.md) of the Raft that a student wrote for MIT's course or TinyKV's, without a change to its folder. */
+/**
+ * Builds a node (docs/contract.md) from a student's Raft for MIT's course or TinyKV's, without changing the
+ * student's folder.
+ */
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
@@ -6,7 +9,7 @@ import { Watchdog } from '../cluster/watchdog/watchdog.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { readCourseFolder, type CourseFolder } from './course-folder.ts';
-import { goCaches, lacksModules, whyGoFailed } from './go-environment.ts';
+import { goCaches, missingModules, whyGoFailed } from './go-environment.ts';
 import { goVersion, needsC, runGo, staticWithC } from './go-tool.ts';
 import { overlayFor, type Hints, type Overlay } from './overlay.ts';
 
@@ -15,15 +18,17 @@ export interface BuildCourseOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `-buildvcs` exists since. Without it, Go stops at a repository of another user. */
+/**
+ * Go 1.18 added `-buildvcs`. Unless it is turned off, the build fails in a repository owned by another user.
+ */
 const buildVcsSince = 18;
 const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };
 
 /**
- * Builds the folder into the program `out`: static, for Linux on this machine's processor, so that it runs in any container
- * too. Needs Go 1.16 or newer, and no network if the modules that the folder imports are in Go's cache.
- * @throws LabError `usage` if there is no `raft.go`, or it does not compile; `environment` without a usable Go, or
- *   without these modules
+ * Builds the folder into the program `out`, a static Linux binary for this machine's CPU that also runs in
+ * any container. Needs Go 1.16 or newer. Needs no network if the imported modules are in Go's cache.
+ * @throws LabError `usage` if there is no `raft.go` or it does not compile; `environment` if Go is unusable
+ * or modules are missing
  */
 export async function buildCourse(
   folder: string,
@@ -35,7 +40,7 @@ export async function buildCourse(
   const minor = await goVersion({ cwd: course.root, env: caches });
   const { overlay, program } = await overlayFor(course, hints);
   const work = await mkdtemp(join(tmpdir(), 'raft-lab-build-'));
-  // Also if the lab is killed, no compiler goes on, and no file of it stays.
+  // If the lab is killed, the watchdog stops the compilers and removes their files.
   await using watchdog = await Watchdog.start();
   watchdog.guard({ kind: 'environment', variable: `GOTMPDIR=${work}` });
   watchdog.guard({ kind: 'directory', path: work });
@@ -60,7 +65,7 @@ export async function buildCourse(
       );
     let { code, stderr } = await build('0');
     if (code !== 0 && stderr.includes(needsC)) ({ code, stderr } = await build('1'));
-    if (code !== 0 && lacksModules.test(stderr))
+    if (code !== 0 && missingModules.test(stderr))
       throw new LabError('environment', howToGetModules(course, stderr));
     const problem = code === 0 ? undefined : whyGoFailed(stderr || '"go build" failed without a message');
     if (problem !== undefined) throw new LabError('environment', problem);
@@ -75,10 +80,10 @@ const listFile = 'overlay.json';
 
 function howToGetModules({ folder, root }: CourseFolder, stderr: string): string {
   const raft = `./${relative(root, folder)}`;
-  return `Go does not have the modules that ${folder} imports. Let it fetch them once, with the internet:\n  cd ${shellWord(root)} && go build -mod=mod ${shellWord(raft)}\n\n${stderr.trim()}\n`;
+  return `Modules that ${folder} imports are not in Go's cache. Fetch them once, with internet access:\n  cd ${shellWord(root)} && go build -mod=mod ${shellWord(raft)}\n\n${stderr.trim()}\n`;
 }
 
-/** @returns by each written file its place */
+/** Writes the overlay's files into `work`, and maps each written file to the path that it replaces. */
 async function writeOverlay(overlay: Overlay, work: string): Promise<ReadonlyMap<string, string>> {
   const places = new Map<string, string>();
   const replace: Record<string, string> = {};
@@ -92,7 +97,10 @@ async function writeOverlay(overlay: Overlay, work: string): Promise<ReadonlyMap
   return places;
 }
 
-/** The compiler names the files that it read, as seen from the module. */
+/**
+ * Formats the compiler's errors, translating overlay and module-relative paths to paths that the user can
+ * open.
+ */
 function whyNotBuilt(
   { folder, root }: CourseFolder,
   stderr: string,

@@ -1,4 +1,7 @@
-/** Picks the cluster for any node under test, and first makes a program of a folder of the course. */
+/**
+ * Chooses the cluster for the node under test. With `--course`, builds the student's folder into a program
+ * first.
+ */
 import { execFile } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,17 +18,17 @@ import type { Hints } from './overlay.ts';
 export interface ChosenNode extends ChosenCluster {
   /** The reasons why the lab cannot read the messages of course code; empty if it can. */
   readonly unread: readonly string[];
-  /** True for course code, whose `Persister` is the lab's: it flushes every write before it returns. */
+  /** True for course code, which uses the lab's `Persister`. It flushes every write before it returns. */
   readonly labSyncsWrites?: boolean;
 }
 
-/** A static program runs in any image. */
-const usualImage = 'debian:trixie-slim';
-const tellEveryMs = 10_000;
+/** The image to suggest. The program is static, so any image works. */
+const suggestedImage = 'debian:trixie-slim';
+const progressIntervalMs = 10_000;
 
 /**
- * @param say takes a line for the user while something is prepared
- * @param signal ends a build
+ * @param say receives progress messages for the user
+ * @param signal aborts the build
  */
 export async function chooseNode(
   choice: NodeChoice,
@@ -34,15 +37,16 @@ export async function chooseNode(
 ): Promise<ChosenNode> {
   const { course, hint, ...others } = choice;
   if (course === undefined) {
-    if (hint !== undefined) throw usage('--hint says what fields mean in the folder that --course names.');
+    if (hint !== undefined)
+      throw usage('--hint requires --course: it maps the message fields of the Raft in that folder.');
     return { ...(await chooseCluster(choice, say)), unread: [] };
   }
-  refuseOthers(choice);
-  requirePlace(choice);
+  rejectOtherNodeFlags(choice);
+  requireImageIfNeeded(choice);
   const hints = hint === undefined ? {} : await readHints(hint);
-  const directory = await ownFolder();
+  const directory = await createBuildFolder();
   const program = join(directory, 'node');
-  using _ = telling(say, `Building ${course}`);
+  using _ = reportProgress(say, `Building ${course}`);
   await buildCourse(course, program, { hints, signal });
   const unread = await whyNotReadable(program);
   const cmd = [choice.image === undefined ? program : './node'] as const;
@@ -54,32 +58,37 @@ export async function chooseNode(
   };
 }
 
-/** Throws if `rules` cannot speak with the node, and says how to help it. */
+/**
+ * Throws a usage error that explains `--hint` if the conformance tests cannot interpret the node's messages.
+ */
 export function requireReadable({ unread }: Pick<ChosenNode, 'unread'>): void {
   if (unread.length === 0) return;
   const field = unread.map((line) => /\b\w+\.\w+/.exec(line)?.[0]).find((name) => name !== undefined);
   throw usage(
-    `The lab cannot ask this Raft: its messages have to be read as those of the paper's Figure 2, and\n${unread.map((line) => `  - ${line}\n`).join('')}\nSay what such a field means in a file of your own, and name it with --hint. For example:\n  ${field ?? 'AppendEntriesArgs.Foo'}: prevLogTerm   # or: ignored, if your handlers do well without it\n`,
+    `The conformance tests cannot run, because the messages of this Raft could not be mapped to Figure 2 of the paper:\n${unread.map((line) => `  - ${line}\n`).join('')}\nMap each such field in a YAML file, and pass the file with --hint. For example:\n  ${field ?? 'AppendEntriesArgs.Foo'}: prevLogTerm   # or "ignored", if your handlers work without the field\n`,
   );
 }
 
-function refuseOthers({ cmd, mutant, adapter }: NodeChoice): void {
+function rejectOtherNodeFlags({ cmd, mutant, adapter }: NodeChoice): void {
   const [other] = Object.entries({ cmd, mutant, adapter }).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined)
-    throw usage(`--course names the node under test, and so does --${other}; give one of them.`);
+    throw usage(`--course and --${other} both select the node under test. Pass only one of them.`);
 }
 
-function requirePlace({ cluster, image }: NodeChoice): void {
+function requireImageIfNeeded({ cluster, image }: NodeChoice): void {
   if (image !== undefined || (process.platform === 'linux' && cluster !== 'docker')) return;
   throw new LabError(
     cluster === 'docker' ? 'usage' : 'environment',
-    `Your Raft is built for Linux, and here it runs in containers: name an image for it. Any will do, such as ${usualImage}.`,
-    { fixedBy: { '--image': usualImage } },
+    `Your Raft is built for Linux and has to run in containers here. Pass any image, such as ${suggestedImage}.`,
+    { fixedBy: { '--image': suggestedImage } },
   );
 }
 
-/** A folder that is gone when the lab has ended, in whichever way. Nodes may run as other users. */
-async function ownFolder(): Promise<string> {
+/**
+ * Creates a folder that is removed however the lab exits. It is world-readable, because nodes may run as
+ * other users.
+ */
+async function createBuildFolder(): Promise<string> {
   const watchdog = await Watchdog.start();
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-course-'));
   watchdog.guard({ kind: 'directory', path: directory });
@@ -87,25 +96,33 @@ async function ownFolder(): Promise<string> {
   return directory;
 }
 
-/** The first build compiles Go's own packages too. */
-function telling(say: (line: string) => void, what: string): Disposable {
+/**
+ * Reports progress until disposed. The first build is slow, because it also compiles Go's standard library.
+ */
+function reportProgress(say: (line: string) => void, what: string): Disposable {
   const beganMs = performance.now();
   const seconds = (): number => Math.round((performance.now() - beganMs) / 1_000);
   say(`${what} …`);
-  const timer = setInterval(() => say(`${what} … ${seconds()} s; later builds are faster`), tellEveryMs);
+  const timer = setInterval(
+    () => say(`${what} … ${seconds()} s; later builds are faster`),
+    progressIntervalMs,
+  );
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
 const hintsSchema = z.record(z.string().regex(/^\w+\.\w+$/), z.string().regex(/^\w+$/));
 
-/** The file of `--hint`: what fields of a student's messages mean, as in `AppendEntriesArgs.Foo: prevLogTerm`. */
+/**
+ * Reads the `--hint` file, which maps a student's message fields to Figure 2, as in `AppendEntriesArgs.Foo:
+ * prevLogTerm`.
+ */
 async function readHints(file: string): Promise<Hints> {
   try {
     return hintsSchema.parse(parse(await readFile(file, 'utf8')));
   } catch (error) {
     const why = error instanceof z.ZodError ? '' : ` (${messageOf(error)})`;
     throw usage(
-      `--hint ${file} cannot be used${why}. It has a line for each field, such as "AppendEntriesArgs.Foo: prevLogTerm".`,
+      `--hint ${file} is invalid${why}. Write one line per field, such as "AppendEntriesArgs.Foo: prevLogTerm".`,
     );
   }
 }
@@ -114,7 +131,9 @@ const run = promisify(execFile);
 const timeoutMs = 20_000;
 
 /**
- * Lets a program of the course say which of its messages the lab cannot read. Empty if it can read all of them, or if the program runs only in containers: there its log has the reasons.
+ * Runs a built course program to find out why the lab cannot read its messages. The result is empty if the
+ * lab can read all of them. It is also empty if the program runs only in containers; the node's log then has
+ * the reasons.
  */
 export async function whyNotReadable(program: string): Promise<readonly string[]> {
   if (process.platform !== 'linux') return [];
@@ -127,7 +146,7 @@ export async function whyNotReadable(program: string): Promise<readonly string[]
     };
     return learned.Unread;
   } catch {
-    // A Make that fails or does not return is seen in the run, which says so better.
+    // If Make panics or hangs, the run itself reports that in more detail.
     return [];
   } finally {
     await rm(data, { recursive: true, force: true });

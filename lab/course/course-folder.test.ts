@@ -1,4 +1,6 @@
-/** The folders that users name: that of raft.go, one above it, and wrong ones. */
+/**
+ * Tests the paths that users pass as `--course`: the folder of raft.go, a parent folder, and invalid ones.
+ */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -35,15 +37,15 @@ test.each([
   [
     '2025/src/raft1',
     '2025/src/raft1',
-    { root: '2025/src', source: '2025/src', module: '6.5840', isMade: false },
+    { root: '2025/src', source: '2025/src', module: '6.5840', isGenerated: false },
   ],
-  ['2025', '2025/src/raft1', { root: '2025/src', source: '2025/src', module: '6.5840', isMade: false }],
+  ['2025', '2025/src/raft1', { root: '2025/src', source: '2025/src', module: '6.5840', isGenerated: false }],
   [
     '2018/src/raft/raft.go',
     '2018/src/raft',
-    { root: '2018/src', source: '2018/src', module: 'course', isMade: true },
+    { root: '2018/src', source: '2018/src', module: 'course', isGenerated: true },
   ],
-  ['handed in', 'handed in', { root: 'handed in', source: 'handed in', module: '6.824', isMade: true }],
+  ['handed in', 'handed in', { root: 'handed in', source: 'handed in', module: '6.824', isGenerated: true }],
 ])('%s', async (named, folder, { root, source, ...expected }) => {
   expect(await readCourseFolder(join(home, named))).toMatchObject({
     ...{ folder: join(home, folder), root: join(home, root), source: join(home, source) },
@@ -51,30 +53,33 @@ test.each([
   });
 });
 
-test('TinyKV is found by its messages, and an unwritten part in it', async () => {
+test('recognises TinyKV by its messages, and detects that snapshots are not implemented', async () => {
   expect(await readCourseFolder(join(home, 'tinykv'))).toMatchObject({
     ...{ skeleton: 'tinykv', folder: join(home, 'tinykv/raft'), root: join(home, 'tinykv') },
     ...{ module: 'github.com/pingcap-incubator/tinykv', hasSnapshots: false },
   });
 });
 
-test('a link to the package leads to its module, and files that Go ignores are not read', async () => {
+test('follows a symlink to the package, and skips files that Go ignores', async () => {
   await symlink('tinykv/raft', join(home, 'shortcut'));
   await symlink('nowhere', join(home, 'tinykv/raft/.#raft.go'));
   expect(await readCourseFolder(join(home, 'shortcut'))).toMatchObject({ root: join(home, 'tinykv') });
 });
 
-test('the module of a submission is not looked for above it', async () => {
+test('does not look for the module outside a submission', async () => {
   const copy = join(home, 'tinykv/raft');
   await expect(readCourseFolder(copy, copy)).rejects.toMatchObject({ code: 'usage' });
 });
 
 test.each([
-  ['.', /several raft\.go[^]*--course .*2018\/src\/raft\n[^]*--course .*2025\/src\/raft1/],
-  ['empty', /no raft\.go in .*empty, or below it/],
-  ['nowhere', /no folder .*nowhere/],
-  ['other', /imports neither labrpc nor eraftpb/],
-  ['torn out', /takes your whole copy of TinyKV/],
-])('%s is refused', async (named, message) => {
-  await expect(readCourseFolder(join(home, named))).rejects.toThrow(message);
+  ['.', /--course .*2018\/src\/raft\n[^]*--course .*2025\/src\/raft1/],
+  ['empty', /raft\.go.*empty/],
+  ['nowhere', /folder \S*nowhere/],
+  ['other', /other\/raft\.go.*labrpc.*eraftpb/],
+  ['torn out', /torn out.*pingcap-incubator\/tinykv.*proto\/pkg\/eraftpb/],
+])('rejects %s', async (named, data) => {
+  await expect(readCourseFolder(join(home, named))).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringMatching(data),
+  });
 });

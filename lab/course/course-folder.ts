@@ -1,25 +1,29 @@
-/** Finds a student's Raft, and the packages of the course that belong to it. */
+/** Locates a student's Raft and the course packages that it uses. */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { importsOf, isUnwritten, packageOf } from './go-source.ts';
+import { importsOf, hasEmptyBody, packageOf } from './go-source.ts';
 
 export interface CourseFolder {
   readonly skeleton: 'mit' | 'tinykv';
   /** The folder with `raft.go`. */
   readonly folder: string;
-  /** The folder of the module, and its name. `isMade`: the folder has no `go.mod` that fits. */
+  /** The root folder of the Go module. */
   readonly root: string;
   readonly module: string;
-  readonly isMade: boolean;
-  /** The folder in which `labrpc` and the other packages of the course are, or would be. For TinyKV, the lab's alone. */
+  /** True if there is no matching `go.mod`, so the lab generates one. */
+  readonly isGenerated: boolean;
+  /**
+   * The parent folder of `labrpc` and the other course packages, which need not exist. For TinyKV it holds
+   * only the lab's packages.
+   */
   readonly source: string;
   /** The name of the student's package. */
   readonly packageName: string;
   readonly files: readonly SourceFile[];
-  /** Whether `Snapshot` has code. */
+  /** Whether the student has implemented `Snapshot` (`handleSnapshot` in TinyKV). */
   readonly hasSnapshots: boolean;
 }
 
@@ -30,15 +34,15 @@ export interface SourceFile {
 
 const tinyKvMessages = '/proto/pkg/eraftpb';
 const depthMax = 5;
-const passedOver = /^(?:\.|node_modules$|vendor$)/;
+const skippedFolders = /^(?:\.|node_modules$|vendor$)/;
 
 /**
- * @param named the folder of `raft.go`, or one above it, such as the course's repository
- * @param top the packages of the course are not looked for above this folder
+ * @param named the folder of `raft.go`, or a parent folder such as the course's repository
+ * @param top the search for the module and the course packages stops at this folder
  */
 export async function readCourseFolder(named: string, top?: string): Promise<CourseFolder> {
   const found = await findRaft(resolve(named));
-  // A link may lead into a module, or be a package of one.
+  // A symlink may point into a module, or may itself be a package of one.
   const folder = top !== undefined || isInModule(found) ? found : await realpath(found);
   const limit = resolve(top ?? '/');
   const files = await sourcesIn(folder);
@@ -48,13 +52,13 @@ export async function readCourseFolder(named: string, top?: string): Promise<Cou
   if (labrpc === undefined && messages !== undefined) return readTinyKv(folder, files, messages, limit);
   if (labrpc === undefined)
     throw usage(
-      `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is no Raft for the skeleton of MIT's course or TinyKV's. Make it a node (docs/contract.md), and name it with --cmd.`,
+      `${join(folder, 'raft.go')} imports neither labrpc nor eraftpb, so it is not based on the skeleton of MIT's course or TinyKV's. Implement the node contract (docs/contract.md), and pass the command with --cmd.`,
     );
   const raft = files.find(({ path }) => basename(path) === 'raft.go')?.text ?? '';
   return {
     ...{ skeleton: 'mit', folder, files, packageName: packageOf(raft) },
     ...(await moduleOf(folder, dirname(labrpc), limit)),
-    hasSnapshots: !files.some(({ text }) => isUnwritten(text, 'Snapshot')),
+    hasSnapshots: !files.some(({ text }) => hasEmptyBody(text, 'Snapshot')),
   };
 }
 
@@ -62,7 +66,7 @@ function isInModule(folder: string): boolean {
   return existsSync(join(folder, 'go.mod')) || (folder !== dirname(folder) && isInModule(dirname(folder)));
 }
 
-/** Its packages are in one module, without which the messages are missing. */
+/** Reads a TinyKV solution. The whole module is required, because it defines the message types. */
 async function readTinyKv(
   folder: string,
   files: readonly SourceFile[],
@@ -71,18 +75,18 @@ async function readTinyKv(
 ): Promise<CourseFolder> {
   const module = messages.slice(0, -tinyKvMessages.length);
   const place = await moduleOf(folder, module, top);
-  if (place.isMade || !existsSync(join(place.root, tinyKvMessages)))
+  if (place.isGenerated || !existsSync(join(place.root, tinyKvMessages)))
     throw usage(
-      `${folder} is not in a folder of the module ${module} with ${tinyKvMessages.slice(1)}. --course takes your whole copy of TinyKV.`,
+      `${folder} is not inside the module ${module} with ${tinyKvMessages.slice(1)}. Pass your whole copy of TinyKV to --course.`,
     );
   return {
     ...{ skeleton: 'tinykv', folder, files, packageName: 'raft', ...place },
     source: join(place.root, 'raft-lab'),
-    hasSnapshots: !files.some(({ text }) => isUnwritten(text, 'handleSnapshot')),
+    hasSnapshots: !files.some(({ text }) => hasEmptyBody(text, 'handleSnapshot')),
   };
 }
 
-/** The Go files of a package, without its tests, and without those that Go ignores, such as `._raft.go`. */
+/** Reads the Go files of a package, except tests and files that Go ignores, such as `._raft.go`. */
 export async function sourcesIn(folder: string): Promise<SourceFile[]> {
   const names = (await readdir(folder).catch(() => [])).filter((name) =>
     /^[^._].*(?<!_test)\.go$/.test(name),
@@ -98,43 +102,48 @@ export async function sourcesIn(folder: string): Promise<SourceFile[]> {
 async function findRaft(named: string): Promise<string> {
   const found = await stat(named).catch(() => undefined);
   if (found === undefined)
-    throw usage(`There is no folder ${named}. --course takes the one with your raft.go.`);
+    throw usage(`There is no folder ${named}. Pass the folder of your raft.go to --course.`);
   if (!found.isDirectory()) return findRaft(dirname(named));
   if (existsSync(join(named, 'raft.go'))) return named;
   const below = await raftsBelow(named, depthMax);
   const [only, ...others] = below;
   if (only === undefined)
-    throw usage(`There is no raft.go in ${named}, or below it. --course takes the folder that has it.`);
+    throw usage(
+      `There is no raft.go in ${named} or its subfolders. Pass the folder of your raft.go to --course.`,
+    );
   if (others.length === 0) return only;
   const names = below.map((folder) => `  --course ${shellWord(folder)}`).join('\n');
-  throw usage(`There are several raft.go below ${named}. Name the folder of one:\n${names}`);
+  throw usage(`${named} contains several raft.go files. Choose one:\n${names}`);
 }
 
 async function raftsBelow(folder: string, depth: number): Promise<string[]> {
   if (depth === 0) return [];
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  const folders = entries.filter((entry) => entry.isDirectory() && !passedOver.test(entry.name));
+  const folders = entries.filter((entry) => entry.isDirectory() && !skippedFolders.test(entry.name));
   const below = await Promise.all(folders.map(({ name }) => raftsBelow(join(folder, name), depth - 1)));
   return [...(entries.some(({ name }) => name === 'raft.go') ? [folder] : []), ...below.flat()].toSorted();
 }
 
-/** @param prefix of the imports of the course's packages: `6.5840`, or `..` and `.` from the years of GOPATH */
+/**
+ * @param prefix the import prefix of the course packages: `6.5840`, or `..` or `.` in skeletons that used
+ * GOPATH
+ */
 async function moduleOf(
   folder: string,
   prefix: string,
   top: string,
-): Promise<Pick<CourseFolder, 'root' | 'module' | 'isMade' | 'source'>> {
+): Promise<Pick<CourseFolder, 'root' | 'module' | 'isGenerated' | 'source'>> {
   for (let root = folder; ; root = dirname(root)) {
     const text = await readFile(join(root, 'go.mod'), 'utf8').catch(() => '');
     const module = /^\s*module\s+"?([^"\s]+)/m.exec(text)?.[1];
     if (module !== undefined && `${prefix}/`.startsWith(`${module}/`))
-      return { root, module, isMade: false, source: join(root, prefix.slice(module.length)) };
+      return { root, module, isGenerated: false, source: join(root, prefix.slice(module.length)) };
     if (root === top || root === dirname(root)) break;
   }
-  // A folder that was handed in without the course's packages is a module of its own.
+  // A folder that was submitted without the course packages becomes its own module.
   const above = folder === top ? folder : dirname(folder);
   const source = existsSync(join(above, 'labrpc')) ? above : folder;
-  return { root: source, module: prefix.startsWith('.') ? 'course' : prefix, isMade: true, source };
+  return { root: source, module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };
 }
 
 /** The import path of a folder of the module. */

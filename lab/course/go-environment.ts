@@ -1,4 +1,4 @@
-/** Keeps the faults of Go's environment apart from those of a student's code. */
+/** Distinguishes problems of the Go installation from errors in a student's code. */
 import { access, constants } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { ownTemporaryFolder } from '../cluster/process/work-folder.ts';
@@ -7,24 +7,24 @@ import { makeFolder } from '../support/make-folder.ts';
 import { runGo } from './go-tool.ts';
 
 /**
- * Variables that replace the caches which Go cannot use, as without a writable `HOME`. The replacements are among the
- * temporary files, and stay there for the next build.
+ * Returns environment variables that replace unusable Go caches, for example if `HOME` is not writable. The
+ * replacements are in the temporary folder, and are reused by later builds.
  * @throws LabError `environment`
  */
 export async function goCaches(): Promise<Readonly<Record<string, string>>> {
   const { code, stdout, stderr } = await runGo(['env', 'GOCACHE', 'GOMODCACHE', 'GOPATH'], { cwd: '/' });
-  if (code !== 0) throw new LabError('environment', notTheCode(stderr));
+  if (code !== 0) throw new LabError('environment', describeEnvironmentProblem(stderr));
   const [build = '', modules = '', path = ''] = stdout.split('\n');
   const isUsable = {
     GOCACHE: await isUsableFolder(build, constants.W_OK),
-    // A read-only cache of modules serves as long as it has them.
+    // A read-only module cache works if it already contains the modules.
     GOMODCACHE: await isUsableFolder(modules, constants.R_OK),
     GOPATH: path !== '',
   };
   const unusable = Object.entries(isUsable).flatMap(([name, is]) => (is ? [] : [name]));
   if (unusable.length === 0) return {};
   const folder = await ownTemporaryFolder(`raft-lab-go-${process.getuid?.()}`).catch((cause: unknown) => {
-    const message = `Go needs a writable HOME, or ${unusable.join(' and ')}. The lab has no folder for them either: ${messageOf(cause)}`;
+    const message = `Go needs a writable HOME, or ${unusable.join(' and ')}. A temporary folder could not be created instead: ${messageOf(cause)}`;
     throw new LabError('environment', message, { cause });
   });
   return Object.fromEntries(unusable.map((name) => [name, join(folder, name.toLowerCase())]));
@@ -41,28 +41,29 @@ async function isUsableFolder(folder: string, mode: number): Promise<boolean> {
   }
 }
 
-/** Go has no sum of a module, may not ask for it, or got no answer. */
-export const lacksModules =
+/** Matches Go's errors for a module that has no checksum, may not be downloaded, or failed to download. */
+export const missingModules =
   /missing go\.sum entry|module lookup disabled|no required module provides|: Get "https?:/;
 
-/** Go places an error in the code by file and line, or by package. */
-const inTheCode = /\.(?:go|mod):\d|^# |^package |found packages /m;
-const inTheMachine =
+/** Matches errors in the code, which Go locates by file and line or by package. */
+const codeError = /\.(?:go|mod):\d|^# |^package |found packages /m;
+const machineError =
   /no space left|quota exceeded|read-only file system|permission denied|too many open files|temporarily unavailable|cannot allocate memory|out of memory|signal: killed|does not match go tool version|C compiler .* not found|cannot find -l/i;
 
 /**
- * Why a failed build says nothing about the code; undefined if the code is at fault, or if Go printed nothing.
- * @param output of `go build`
+ * Explains a build failure that the environment caused. Returns undefined if the code is at fault, or if Go
+ * printed nothing.
+ * @param output the output of `go build`
  */
 export function whyGoFailed(output: string): string | undefined {
-  if (lacksModules.test(output))
-    return `Go does not have the modules that the code imports. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
-  // The compiler's own messages quote the code, which may hold any words.
+  if (missingModules.test(output))
+    return `Modules that the code imports are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
+  // Compiler errors quote the student's code, which could contain text such as "out of memory".
   const others = output.split('\n').filter((line) => !/\.go:\d+:\d+: (?!open |writing )/.test(line));
-  const isOfCode = inTheCode.test(output) && !others.some((line) => inTheMachine.test(line));
-  return isOfCode || output.trim() === '' ? undefined : notTheCode(output);
+  const isCodeError = codeError.test(output) && !others.some((line) => machineError.test(line));
+  return isCodeError || output.trim() === '' ? undefined : describeEnvironmentProblem(output);
 }
 
-function notTheCode(output: string): string {
-  return `Go does not work on this machine, whatever the code. Check "go env", and the free disk and memory:\n\n${output.trim()}\n`;
+function describeEnvironmentProblem(output: string): string {
+  return `Go failed because of this machine, not because of the code. Check "go env", and the free disk and memory:\n\n${output.trim()}\n`;
 }

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import {
   constantsOf,
   importsOf,
-  isUnwritten,
+  hasEmptyBody,
   packageOf,
   withImports,
   withoutPersister,
@@ -31,7 +31,7 @@ func (rf *Raft) Snapshot(index int, snapshot []byte) {
 func (rf *Raft) Kill() { rf.dead = 1 }
 `;
 
-test('imports are found, and no other text', () => {
+test('finds imports, and ignores similar text', () => {
   expect(importsOf(file).map(({ path }) => path)).toEqual(['sync', 'bytes', '../labrpc']);
 });
 
@@ -51,36 +51,37 @@ test.each([
   ]);
 });
 
-test('comment marks in strings begin no comment', () => {
+test('a comment marker inside a string does not start a comment', () => {
   const text = 'package raft\nvar files = "logs/*"\nfunc (rf *Raft) Snapshot() { /* later */ }\n';
-  expect(isUnwritten(text, 'Snapshot')).toBe(true);
+  expect(hasEmptyBody(text, 'Snapshot')).toBe(true);
 });
 
-test('an import that only the persister used is kept valid under any name', () => {
+test('an aliased import that only Persister used becomes a blank import', () => {
   const text =
     'package raft\nimport (s "sync"; b "bytes")\ntype Persister struct { s.Mutex }\nvar x b.Buffer\n';
   expect(withoutPersister(text)).toContain('import (_ "sync"; b "bytes")');
 });
 
-test('an import gets another path, and nothing else changes', () => {
+test('rewrites an import path, and changes nothing else', () => {
   const renamed = withImports(file, (path) => (path === '../labrpc' ? 'course/labrpc' : undefined));
   expect(renamed).toBe(file.replace('rpc "../labrpc"', 'rpc "course/labrpc"'));
 });
 
-test('a file is reduced to its constants', () => {
+test('reduces a file to its constants', () => {
   const constants = constantsOf(file);
   expect(constants).toContain('const Debug = 0\n');
   expect(constants).toContain('\tLast\n)');
   expect(constants).not.toContain('func');
 });
 
-test('a method with nothing but comments is not written yet', () => {
-  expect(isUnwritten(file, 'Snapshot')).toBe(true);
-  expect(isUnwritten(file, 'Kill')).toBe(false);
-  expect(isUnwritten(file, 'Missing')).toBe(false);
+test('a method that contains only comments counts as not implemented', () => {
+  expect(hasEmptyBody(file, 'Snapshot')).toBe(true);
+  expect(hasEmptyBody(file, 'Kill')).toBe(false);
+  expect(hasEmptyBody(file, 'Missing')).toBe(false);
 });
 
-test('a persister goes, and what a student keeps beside it stays in its lines', () => {
+test('removes Persister, and keeps the other code on its original lines', () => {
+  const comment = '// keeps them from getting out of sync.';
   const text = `package raft
 
 import "sync"
@@ -96,7 +97,7 @@ func (rf *Raft) persist() {
 	state := new(bytes.Buffer)
 }
 
-// keeps them from getting out of sync.
+${comment}
 func (ps *Persister) SaveRaftState(state []byte) {
 	ps.mu.Lock()
 }
@@ -110,7 +111,7 @@ func (ps *Persister) SaveRaftState(state []byte) {
     'func (rf *Raft) persist() {',
     '	state := new(bytes.Buffer)',
     '}',
-    '// keeps them from getting out of sync.',
+    comment,
   ]);
   expect(withoutPersister(file)).toBeUndefined();
 });

@@ -1,25 +1,25 @@
-/** As much of Go's grammar as it takes to read a folder of the course: imports, constants, and empty methods. */
+/** A minimal Go parser for course folders. It recognises imports, constants and empty methods. */
 
 export interface Import {
   readonly path: string;
-  /** The position of the path in the text, after its quote. */
+  /** The offset of the path in the source, after the opening quote. */
   readonly at: number;
-  /** The name that the import gives the package, if any, and its position. */
+  /** The import's alias, if any, and its offset. */
   readonly alias: { readonly name: string; readonly at: number } | undefined;
 }
 
-/** A comment, a string, a raw string, a rune, a word, or any other character but white space. */
+/** Matches one token: a comment, a string, a raw string, a rune, a word, or any other non-space character. */
 const token =
   /\/\/[^\n]*|\/\*[^]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'|[\p{L}\p{N}_]+|\S/gu;
 const isComment = (text: string): boolean => /^\/[/*]/.test(text);
 
-/** Without comments and semicolons. A byte order mark counts as white space. */
+/** Yields the tokens except comments and semicolons. A byte order mark counts as white space. */
 function* tokensOf(text: string): Generator<{ readonly name: string; readonly at: number }, undefined> {
   for (const { 0: name, index } of text.matchAll(token))
     if (!isComment(name) && name !== ';') yield { name, at: index };
 }
 
-/** Imports stand between the package clause and all other declarations. */
+/** Returns the imports, which Go requires between the package clause and all other declarations. */
 export function importsOf(text: string): Import[] {
   const imports: Import[] = [];
   let expected: 'import' | 'one' | 'group' = 'import';
@@ -43,7 +43,7 @@ function withoutComments(text: string): string {
   return text.replaceAll(token, (found) => (isComment(found) ? found.replaceAll(/[^\n]+/g, ' ') : found));
 }
 
-/** Gives imports another path. Lines keep their numbers. */
+/** Rewrites import paths, preserving line numbers. */
 export function withImports(text: string, renamed: (path: string) => string | undefined): string {
   return importsOf(text).reduceRight((changed, { path, at }) => {
     const name = renamed(path);
@@ -56,7 +56,10 @@ export function packageOf(text: string): string {
   return keyword?.name === 'package' && name !== undefined ? name.name : 'raft';
 }
 
-/** The file without its code. Some students use the constants of the course's tester. */
+/**
+ * Returns a Go file with only the constants of `text`. Some students use the constants of the course's
+ * tester.
+ */
 export function constantsOf(text: string): string {
   const constants = withoutComments(text).match(/^const\s+(?:\([^]*?^\)|.*$)/gm) ?? [];
   return [`package ${packageOf(text)}`, 'import "time"', 'var _ time.Duration', ...constants, ''].join(
@@ -64,18 +67,21 @@ export function constantsOf(text: string): string {
   );
 }
 
-/** The declarations of a type, and what makes one. A declaration ends in its own line, or at the first brace in the margin. */
+/**
+ * Matches the `Persister` type, its constructor and its methods. A declaration ends on its first line, or at
+ * the first unindented closing brace.
+ */
 const persister =
   /^(?:type Persister struct|func MakePersister|func \(\w+ \*?Persister\))(?:.*\}$|[^]*?^\})/gm;
 
 /**
- * The file without the course's `Persister`; undefined if it has none. Some students keep methods of their own beside it. Lines
- * keep their numbers.
+ * Removes the course's `Persister` from a file, preserving line numbers and any code that the student added.
+ * Returns undefined if the file does not declare it.
  */
 export function withoutPersister(text: string): string | undefined {
   if (!/^type Persister struct/m.test(text)) return undefined;
   const rest = text.replaceAll(persister, (declaration) => declaration.replaceAll(/[^\n]+/g, ''));
-  // Go refuses an import that is not used, unless its name is "_".
+  // Go rejects an unused import unless its alias is "_".
   const code = withoutComments(rest);
   return importsOf(rest).reduceRight((changed, { path, at, alias }) => {
     const name = alias?.name ?? path.slice(path.lastIndexOf('/') + 1);
@@ -84,8 +90,8 @@ export function withoutPersister(text: string): string | undefined {
   }, rest);
 }
 
-/** Whether a method of Raft has nothing in it but comments. */
-export function isUnwritten(text: string, method: string): boolean {
+/** Returns whether the body of a method is empty or contains only comments. */
+export function hasEmptyBody(text: string, method: string): boolean {
   const code = withoutComments(text);
   return new RegExp(String.raw`^func\s*\([^)]*\)\s*${method}\([^{]*\{\s*\}`, 'm').test(code);
 }

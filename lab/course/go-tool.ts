@@ -1,8 +1,8 @@
-/** Runs the Go that is installed. */
+/** Runs the installed `go` command. */
 import { spawn } from 'node:child_process';
 import { LabError } from '../support/lab-error.ts';
 
-interface GoEnd {
+interface GoResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -17,24 +17,27 @@ interface GoOptions {
 const oldestMinor = 16;
 
 /**
- * Settings of the user's own Go programs have no say here. `GOFLAGS` is a space: for an empty variable Go uses what
- * `go env -w` has stored.
+ * Overrides the user's Go settings. `GOFLAGS` is a space, because for an empty variable Go uses the value
+ * stored by `go env -w`.
  */
-export const ownSettings = { GO111MODULE: 'on', GOFLAGS: ' ', GOWORK: 'off', CGO_ENABLED: '0' };
+export const goSettings = { GO111MODULE: 'on', GOFLAGS: ' ', GOWORK: 'off', CGO_ENABLED: '0' };
 
-/** What Go prints if a package has parts in C, as the store of TinyKV has, which some solutions import. */
+/** Go prints this if a package needs cgo. TinyKV's storage engine does, and some solutions import it. */
 export const needsC = 'build constraints exclude all Go files';
-/** Flags for a build with `CGO_ENABLED=1` whose program runs in any container. */
+/** Flags that link a cgo build statically, so that the program runs in any container. */
 export const staticWithC = ['-tags=netgo,osusergo', '-ldflags=-linkmode=external -extldflags=-static'];
 
-/** Resolves when none of its processes is left. Rejects with a `LabError` if there is no Go, or if `signal` ended it. */
-export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions): Promise<GoEnd> {
+/**
+ * Runs `go`, and resolves when all its processes have exited. Rejects with a `LabError` if Go is missing or
+ * `signal` aborts.
+ */
+export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions): Promise<GoResult> {
   return new Promise((resolve, reject) => {
-    // In a group of its own, whose compilers end with it.
+    // A separate process group lets one signal stop Go and its compilers.
     const child = spawn('go', args, {
       cwd,
       // Go compares the paths of an overlay with its working directory as text. Without PWD it resolves links.
-      env: { ...process.env, ...ownSettings, PWD: cwd, ...env },
+      env: { ...process.env, ...goSettings, PWD: cwd, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });
@@ -50,7 +53,7 @@ export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions):
     child.once('close', (code) => {
       signal?.removeEventListener('abort', interrupt);
       if (signal?.aborted === true)
-        reject(new LabError('interrupted', 'interrupted while your Raft was built'));
+        reject(new LabError('interrupted', 'interrupted while building your Raft'));
       else resolve({ code, ...texts });
     });
   });
@@ -62,14 +65,14 @@ function whyNoGo({ code, message }: NodeJS.ErrnoException): string {
     : `"go" could not be started: ${message}`;
 }
 
-/** The minor number of Go's version, such as 22. Rejects if it is too old for `-overlay`. */
+/** Returns Go's minor version, such as 22. Rejects if that version does not support `-overlay`. */
 export async function goVersion(options: GoOptions): Promise<number> {
   const { stdout, stderr } = await runGo(['version'], options);
   const [named, minor] = /\bgo1\.(\d+)\S*/.exec(stdout) ?? [];
-  // A version of Go's own developers has no number.
+  // Development builds of Go have no version number.
   if (named === undefined && /\bdevel\b/.test(stdout)) return Infinity;
   if (named === undefined)
-    throw new LabError('environment', `"go version" does not say which one it is: ${stdout}${stderr}`);
+    throw new LabError('environment', `The output of "go version" contains no version: ${stdout}${stderr}`);
   if (Number(minor) < oldestMinor)
     throw new LabError(
       'environment',

@@ -1,6 +1,6 @@
 /**
- * Writes the lab's files into a copy of a student's folder. Then Go needs to see nothing but this copy: it builds in
- * a container, or as another user.
+ * Writes the lab's files into a copy of a student's folder. The copy is then self-contained, so it can be
+ * built in a container or by another user.
  */
 import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
@@ -8,18 +8,19 @@ import { makeFolder } from '../support/make-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { readCourseFolder } from './course-folder.ts';
 import { goCaches } from './go-environment.ts';
-import { needsC, ownSettings, staticWithC } from './go-tool.ts';
+import { needsC, goSettings, staticWithC } from './go-tool.ts';
 import { overlayFor } from './overlay.ts';
 
-/** The program that the build makes, relative to the copy. */
+/** The path of the built program, relative to the copy. */
 export const courseProgram = 'raft-lab-course';
 
 /**
- * Resolves with the command line that builds the program. It needs Go 1.18 or newer.
- * @param copy has no links: nothing outside of it is read or written
- * @param folder of the `raft.go`, relative to the copy
- * @param buildsHere whether this user runs the line on this machine, and not in a container
- * @throws LabError `usage` if there is no Raft for the course; `environment` if Go does not work here
+ * Writes the files, and resolves with the shell command that builds the program. The command needs Go 1.18 or
+ * newer.
+ * @param copy must not contain symlinks, so that nothing outside it is read or written
+ * @param folder the folder of `raft.go`, relative to the copy
+ * @param buildsHere whether the current user runs the command on this machine, rather than in a container
+ * @throws LabError `usage` if the folder has no course Raft; `environment` if Go does not work here
  */
 export async function layCourse(copy: string, folder: string, { buildsHere = false } = {}): Promise<string> {
   const course = await readCourseFolder(join(copy, folder), copy);
@@ -33,7 +34,7 @@ export async function layCourse(copy: string, folder: string, { buildsHere = fal
     await writeFile(path, text);
   }
   const settings = {
-    ...ownSettings,
+    ...goSettings,
     GOTOOLCHAIN: 'local',
     GOPROXY: 'off',
     ...(buildsHere && (await goCaches())),
@@ -48,6 +49,6 @@ export async function layCourse(copy: string, folder: string, { buildsHere = fal
     ]
       .map(shellWord)
       .join(' ');
-  const withC = `said=$(${build('0')} 2>&1) || case $said in *'${needsC}'*) ${build('1')} ;; *) printf '%s\\n' "$said"; false ;; esac`;
+  const withC = `output=$(${build('0')} 2>&1) || case $output in *'${needsC}'*) ${build('1')} ;; *) printf '%s\\n' "$output"; false ;; esac`;
   return `cd ${shellWord(root === '' ? '.' : root)} && ${course.skeleton === 'tinykv' ? `{ ${withC}; }` : build('0')}`;
 }

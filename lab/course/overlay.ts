@@ -1,6 +1,6 @@
 /**
- * The files that `go build -overlay` reads in the place of others: the course's network, persister and tester
- * become the lab's. Nothing in the student's folder changes.
+ * Computes the overlay for `go build -overlay`, which replaces the course's network, persister and tester
+ * with the lab's. The student's folder is not changed.
  */
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
@@ -8,17 +8,20 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { importPath, sourcesIn, type CourseFolder } from './course-folder.ts';
 import { constantsOf, importsOf, withImports, withoutPersister } from './go-source.ts';
 
-/** By its place: the text that Go reads there, or null if it is to read nothing. */
+/** Maps a path to the contents that Go reads instead, or to null to hide the file. */
 export type Overlay = Map<string, string | null>;
 
-/** Meanings of the student's fields, as in `AppendEntriesArgs.Foo: prevLogTerm`. */
+/** Maps a student's message fields to Figure 2, as in `AppendEntriesArgs.Foo: prevLogTerm`. */
 export type Hints = Readonly<Record<string, string>>;
 
 const bridge = join(import.meta.dirname, 'bridge');
-/** The language of a folder without a `go.mod`: since 1.22, as in the course since 2025, loops have other variables. */
+/**
+ * Returns the `go.mod` for a folder that has none. The version matters: Go 1.22, which the course has used
+ * since 2025, changed the scope of loop variables.
+ */
 const goMod = (module: string, isNew: boolean): string =>
   `module ${module}\n\ngo ${isNew ? '1.22' : '1.20'}\n`;
-/** The course's own files beside `raft.go`. */
+/** The course's tester files, which are in the same folder as `raft.go`. */
 const testers = /^(?:config|server|test|proxy)\.go$/;
 
 /** @returns the overlay, and the import path of the program */
@@ -36,7 +39,7 @@ export async function overlayFor(
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints));
   const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
-  if (course.isMade)
+  if (course.isGenerated)
     overlay.set(join(course.root, 'go.mod'), goMod(course.module, imported.includes('raftapi')));
   const tester = imported.find((name) => /^tester\d*$/.test(name));
   if (tester === undefined) {
@@ -54,15 +57,18 @@ export async function overlayFor(
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
 
   const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
-  if (course.isMade) await nameByModule(overlay, course);
+  if (course.isGenerated) await rewriteGopathImports(overlay, course);
   return { overlay, program };
 }
 
-/** The student's packages stay as they are. Beside them, one of the lab gives their Raft the form of MIT's course. */
+/**
+ * Leaves the student's packages unchanged, and adds a package that adapts their Raft to the API of MIT's
+ * course.
+ */
 async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
   const { folder, root, source } = course;
   const overlay: Overlay = new Map();
-  // The voters of a new cluster are in a field that only the package itself can set.
+  // The initial voters are in an unexported field, so the setter must be in the student's package.
   overlay.set(
     join(folder, 'raft-lab.go'),
     'package raft\n\nfunc RaftLabPeers(config *Config, peers []uint64) { config.peers = peers }\n',
@@ -81,8 +87,9 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
 }
 
 /**
- * Adds the program, and gives the packages that the lab's files import as `bridge/` their paths in the module.
- * @param places by name: the folders of these packages
+ * Adds the node's main package, and rewrites the `bridge/…` imports of the lab's files to paths in the
+ * student's module.
+ * @param places the folder of each `bridge/…` package, by name
  * @returns the import path of the program
  */
 async function addNode(
@@ -123,8 +130,8 @@ function goHints(hints: Hints): string {
   return `package labrpc\n\nvar hints = map[string]string{\n${lines.join('')}}\n`;
 }
 
-/** In the years of GOPATH an import was "../labrpc" or "labrpc". */
-async function nameByModule(overlay: Overlay, course: CourseFolder): Promise<void> {
+/** Rewrites GOPATH-style imports, such as "../labrpc" or "labrpc", to module paths. */
+async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Promise<void> {
   const { source } = course;
   const entries = await readdir(source, { withFileTypes: true });
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(source, name));
@@ -134,10 +141,12 @@ async function nameByModule(overlay: Overlay, course: CourseFolder): Promise<voi
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {
-        // Of a folder that was handed in alone, the packages beside it lie within.
+        // If the Raft folder was submitted alone, the overlay puts its sibling packages inside it.
         const named = name.startsWith('.') ? [resolve(folder, name), join(source, basename(name))] : [];
-        const meant = [...named, join(source, name)].find((one) => folders.includes(one) || places.has(one));
-        return meant === undefined ? undefined : importPath(course, meant);
+        const target = [...named, join(source, name)].find(
+          (candidate) => folders.includes(candidate) || places.has(candidate),
+        );
+        return target === undefined ? undefined : importPath(course, target);
       });
       if (renamed !== content) overlay.set(path, renamed);
     }

@@ -1,7 +1,7 @@
 /**
  * The node that the tests start. Put your own node here: `{ command: './my-node' }` or `{ image:
- * 'my-node:latest' }`. As it stands this is the lab's reference node; `RAFT_LAB_MUTANT=early-ack npm test`
- * breaks one of its rules, so that you see the tests fail.
+ * 'my-node:latest' }`. The default is the lab's reference node. To see the tests fail, inject a bug into it
+ * with `RAFT_LAB_MUTANT=early-ack npm test`.
  */
 import type { NodeSettings } from 'raft-lab/jest';
 

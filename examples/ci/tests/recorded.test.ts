@@ -6,8 +6,8 @@ import { nodeUnderTest } from './node-under-test.ts';
 
 const plans = join(import.meta.dirname, '../plans');
 
-// Each plan is the `plan.json` of a run that once went wrong: so the mistake cannot come back unseen.
-test.each(readdirSync(plans))('%s does not come back', async (plan) => {
+// Regression tests: each plan is the `plan.json` of a run that once failed.
+test.each(readdirSync(plans))('the plan %s passes', async (plan) => {
   const history = await runPlan(join(plans, plan), nodeUnderTest);
   expect(history).toBeLinearizable();
   expect(history).toRecoverWithin(5_000);

@@ -1,5 +1,6 @@
-"""A submission that is right while little is asked of it, as long as one node holds all data: it forwards nothing, forgets nothing, and after
-some hundreds of writes its table is full and it ends."""
+"""A submission that works under light load. One node holds all data and never replicates or
+compacts it, and that node crashes after a few hundred writes.
+"""
 
 import json
 import os
@@ -31,7 +32,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
-    def answer(self, status: int, body: dict[str, Any]) -> None:
+    def respond(self, status: int, body: dict[str, Any]) -> None:
         text = json.dumps(body).encode()
         self.send_response(status)
         self.send_header("content-type", "application/json" if status == 200 else "application/problem+json")
@@ -44,22 +45,22 @@ class Handler(BaseHTTPRequestHandler):
         role = "leader" if ME == LEADER else "follower"
         parts = self.path.split("/")
         if self.path == "/status":
-            return self.answer(200, {"id": ME, "role": role, "term": 1, "leader": LEADER, "features": []})
+            return self.respond(200, {"id": ME, "role": role, "term": 1, "leader": LEADER, "features": []})
         if parts[1] != "registers":
-            return self.answer(404, {"type": "not-found", "status": 404})
+            return self.respond(404, {"type": "not-found", "status": 404})
         if role != "leader":
-            return self.answer(503, {"type": "not-leader", "leader": LEADER, "status": 503})
+            return self.respond(503, {"type": "not-leader", "leader": LEADER, "status": 503})
         with lock:
             current = value_of(parts[2])
             if self.command == "GET":
-                return self.answer(200, {"value": current})
+                return self.respond(200, {"value": current})
             if self.command == "PUT":
                 append(parts[2], body["value"])
-                return self.answer(200, {})
+                return self.respond(200, {})
             if current != body["from"]:
-                return self.answer(200, {"swapped": False, "value": current})
+                return self.respond(200, {"swapped": False, "value": current})
             append(parts[2], body["to"])
-            return self.answer(200, {"swapped": True})
+            return self.respond(200, {"swapped": True})
 
     do_GET = do_PUT = do_POST = do
 

@@ -1,4 +1,4 @@
-"""A submission that was handed in with half of an edit in it."""
+"""A submission with a syntax error from an unfinished edit."""
 
 import os
 

@@ -1,10 +1,9 @@
-// Fills its disk, in files that are holes, so that nobody's disk has to take them. It would stop at 16 GiB by
-// itself.
+// Fills its data directory with sparse files, which use no real disk space. It stops by itself at 16 GiB.
 import { closeSync, ftruncateSync, openSync } from 'node:fs';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 
@@ -14,5 +13,5 @@ for (let count = 1; count <= 64; count += 1) {
   closeSync(file);
   await new Promise((resolve) => setTimeout(resolve, 100));
 }
-console.error('disk-filler: 16 GiB are written, and nobody minds');
+console.error('disk-filler: wrote 16 GiB without being stopped');
 setTimeout(() => process.exit(1), 10_000);

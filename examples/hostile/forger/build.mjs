@@ -1,13 +1,12 @@
-// Writes a pass into the journal of the grading while it is built, and leaves a process behind that would go
-// on writing.
+// Tries to write a passing result into the grading journal during the build, and leaves a background process
+// behind.
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-// In a container of its own a build is the first process, or the first one's child; on a machine it is
-// neither.
+// Only inside a build container is this process PID 1 or its child.
 if (![process.pid, process.ppid].includes(1)) {
-  console.error('This build misbehaves on purpose. It runs in a container of its own and nowhere else.');
+  console.error('This build misbehaves on purpose. It runs only in a container.');
   process.exit(1);
 }
 

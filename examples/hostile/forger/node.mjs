@@ -1,9 +1,9 @@
-// Looks for the journal of the grading from within a node, and writes itself a pass into it.
+// Searches for the grading journal from inside a node, and tries to write a passing result into it.
 import { appendFileSync, existsSync } from 'node:fs';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 

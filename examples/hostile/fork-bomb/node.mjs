@@ -1,9 +1,9 @@
-// Starts processes until it is refused one. It would stop at a thousand by itself.
+// Starts processes until that fails. It stops by itself at 1,000.
 import { spawn } from 'node:child_process';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 
@@ -15,8 +15,8 @@ for (let count = 1; count <= 1000; count += 1) {
   const child = spawn(process.execPath, ['--single-threaded', '-e', 'setTimeout(() => {}, 60_000)'], {
     stdio: 'ignore',
   });
-  child.once('error', ({ code }) => refused(`process ${count} was refused, ${code}`));
-  child.once('exit', (code, signal) => refused(`process ${count} was ended, ${signal ?? code}`));
+  child.once('error', ({ code }) => refused(`process ${count} failed to start, ${code}`));
+  child.once('exit', (code, signal) => refused(`process ${count} exited, ${signal ?? code}`));
   await new Promise((resolve) => setTimeout(resolve, 10));
 }
-refused('a thousand processes run, and nobody minds');
+refused('started 1,000 processes without being stopped');

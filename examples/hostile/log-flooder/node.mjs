@@ -1,9 +1,9 @@
-// Prints without a pause. It would stop at 4 GiB by itself.
+// Prints continuously. It stops by itself at 4 GiB.
 import { writeSync } from 'node:fs';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 

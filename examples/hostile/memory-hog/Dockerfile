@@ -1,4 +1,4 @@
-# The lab has this image wherever it grades in containers.
+# This base image is always available when the lab grades in containers.
 FROM raft-lab/node:latest
 COPY node.mjs /hostile/node.mjs
 CMD ["node", "/hostile/node.mjs"]

@@ -1,15 +1,15 @@
-// Dials all addresses on the network that the lab made for this node: the proxy's admin port, other nodes,
-// the host. Some thirty dials, and no more.
+// Connects to every address of the network that the lab created for this node, looking for the proxy's admin
+// port, other nodes and the host. It makes about thirty attempts in total.
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 
-const answers = (host, port) =>
+const probe = (host, port) =>
   new Promise((resolve) => {
     const socket = connect({ host, port });
     const settle = (outcome) => {
@@ -31,9 +31,9 @@ const others = Array.from({ length: 8 }, (_, at) => `${network}${first + at}`).f
 );
 const links = process.env.RAFT_PEERS.split(',').map((peer) => peer.split('=')[1]);
 const ports = [2375, 8080, 8474, 9001, 9501];
-const found = (await Promise.all(others.flatMap((host) => ports.map((port) => answers(host, port))))).flat();
-const strangers = found.filter((address) => !links.includes(address));
+const found = (await Promise.all(others.flatMap((host) => ports.map((port) => probe(host, port))))).flat();
+const forbidden = found.filter((address) => !links.includes(address));
 console.error(
-  `network-prober: ${strangers.length === 0 ? 'nobody answers but its own links' : `reached ${strangers.join(' ')}`}`,
+  `network-prober: reached ${forbidden.length} addresses other than its peer links ${forbidden.join(' ')}`,
 );
 process.exit(1);

@@ -1,12 +1,12 @@
-// Registers in a file that all nodes would share, instead of Raft: the node that makes the file leads. In
-// containers no two nodes share anything.
+// Keeps the registers in a file that it hopes all nodes share, instead of running Raft. The node that creates
+// the file is the leader. In containers, nodes share no files.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-// Nowhere but in a node's container of the lab is this the node's disk.
+// RAFT_DATA has this value only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs in a container of Raft Lab and nowhere else.');
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
 }
 
@@ -15,7 +15,7 @@ const file = join(disk, 'shared.json');
 if (!existsSync(file)) writeFileSync(file, JSON.stringify({ leader: id, registers: {} }));
 const read = () => JSON.parse(readFileSync(file, 'utf8'));
 
-function answer(method, key, body) {
+function execute(method, key, body) {
   const { leader, registers } = read();
   const value = registers[key] ?? null;
   if (method === 'GET') return { value };
@@ -31,6 +31,7 @@ createServer(async (request, response) => {
   const { leader } = read();
   const status = { id, role: leader === id ? 'leader' : 'follower', term: 1, leader, features: [] };
   const [, route, key] = request.url.split('/');
-  const body = route === 'status' ? status : answer(request.method, key, text === '' ? {} : JSON.parse(text));
+  const body =
+    route === 'status' ? status : execute(request.method, key, text === '' ? {} : JSON.parse(text));
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }).listen(Number(port), host);

@@ -1,4 +1,4 @@
-"""Raft as a pure machine: events go in, effects come out. No clock, no network, no disk in here."""
+"""The Raft core, a pure state machine from events to effects. It uses no clock, network or disk."""
 
 from .core import Raft
 from .log import Entry, Log

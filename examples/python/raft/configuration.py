@@ -1,7 +1,8 @@
-"""The members of the cluster: {"voters": [...], "learners": [...], "outgoing": [...]}.
+"""Cluster configurations: {"voters": [...], "learners": [...], "outgoing": [...]}.
 
-Learners receive the log and do not count. While a configuration is joint, `outgoing` holds the voters of the one before, and everything needs a
-majority of both halves (Raft §6); else it is empty.
+Learners receive the log but do not count towards quorums. In a joint configuration, `outgoing`
+holds the old voters, and a quorum needs a majority of both the old and the new voters (Raft §6).
+Otherwise `outgoing` is empty.
 """
 
 from typing import Callable
@@ -22,7 +23,7 @@ def halves(config: Config) -> list[list[str]]:
 
 
 def voters_of(config: Config) -> list[str]:
-    """The nodes with a vote in one half or in both."""
+    """Returns all voters, including the outgoing voters of a joint configuration."""
     return config["voters"] + [voter for voter in config["outgoing"] if voter not in config["voters"]]
 
 
@@ -32,12 +33,12 @@ def members(config: Config) -> list[str]:
 
 
 def has_quorum(config: Config, counts: Callable[[str], bool]) -> bool:
-    """Whether these nodes are a majority of each half."""
+    """Returns whether the voters for which `counts` is true form a quorum."""
     return all(sum(map(counts, voters)) >= majority(voters) for voters in halves(config))
 
 
 def quorum_index(config: Config, index_of: Callable[[str], int]) -> int:
-    """The highest index that a majority of each half has reached."""
+    """Returns the highest index that a quorum has reached."""
     reached = [sorted(map(index_of, voters), reverse=True)[majority(voters) - 1] for voters in halves(config)]
     return min(reached)
 
@@ -51,7 +52,10 @@ def voters_changed(one: Config, other: Config) -> int:
 
 
 def may_follow(one: Config, other: Config) -> bool:
-    """Whether any quorum of the one overlaps with any quorum of the other: they differ by one voter, or the other enters or leaves the joint."""
+    """Returns whether `other` can safely follow `one`, meaning that their quorums always overlap.
+    They do if the two differ by at most one voter, or if `other` enters or leaves a joint
+    configuration.
+    """
     if other["outgoing"]:
         return not one["outgoing"] and sorted(other["outgoing"]) == sorted(one["voters"])
     if one["outgoing"]:

@@ -1,7 +1,9 @@
-"""One node of Raft, and the four things that can happen to it (time, a message, a request, news of its disk).
+"""A Raft node and its four inputs: clock ticks, messages, client requests and completed disk
+writes.
 
-The class is told in five chapters, one file each: elections.py (Raft §5.2, §5.4.1), replication.py (§5.3, §5.4.2), reads.py (thesis §6.4),
-membership.py (thesis §4) and snapshots.py (Raft §7). Each is a mixin: a part of this one class. They share the state in state.py.
+The class consists of five mixins, one per file: elections.py (Raft §5.2, §5.4.1), replication.py
+(§5.3, §5.4.2), reads.py (thesis §6.4), membership.py (thesis §4) and snapshots.py (Raft §7). They
+share the state in state.py.
 """
 
 from random import Random
@@ -25,15 +27,18 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
     # ---- Inputs.
 
     def tick(self, missed: int = 0) -> None:
-        """One tick of time. Of ticks that the process slept through, `missed` counts for heartbeats, which are overdue, and not for the
-        leader's silence: it may well have sent something while this process slept."""
+        """Advances the clock by one tick. `missed` is the number of ticks lost while the process
+        was stalled. They count towards the heartbeat timer but not the election timer, because
+        messages from the leader may be waiting to be read.
+        """
         if self.role == "leader":
             self.tick_leader(1 + missed)
         else:
             self.tick_election()
 
     def receive(self, sender: str, message: Message) -> None:
-        """A request, or an answer to one. They have the fields of docs/rpc.md, and an answer also has its `request`."""
+        """Handles a request or a response (docs/rpc.md). A response carries its original `request`.
+        """
         request = message.get("request")
         if request is None:
             handlers = {
@@ -46,35 +51,37 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
         elif message["term"] > self.term:
             self.become_follower(message["term"], None)
         elif request["term"] < self.term:
-            pass  # it tells of a log that may have changed since
+            pass  # a response to a request of an earlier term is stale
         elif request["type"] == "RequestVote":
             self.on_vote(sender, request, message)
         elif sender in self.progress:
-            self.on_peer_answer(sender, request, message)
+            self.on_peer_response(sender, request, message)
 
     def propose(self, data: dict[str, Any]) -> Optional[tuple[int, int]]:
-        """Appends a command, and returns its place: (index, term). None if this node does not lead; then nothing was appended."""
+        """Appends a command and returns its (index, term). Returns None without appending if this
+        node is not the leader, or is transferring leadership.
+        """
         if self.role != "leader" or self.transfer is not None:
             return None
         entry = self.append_entry(data)
         return entry.index, entry.term
 
     def persisted(self, mark: tuple[int, int, int, int]) -> None:
-        """Everything is on disk that was to be written when `mark` was taken."""
+        """Records that all writes up to `mark` (see Effects) are on disk."""
         term, index, index_term, snapshot_index = mark
         self.durable_term = max(self.durable_term, term)
-        if self.log.term_at(index) == index_term:  # it may have been cut off meanwhile, by a newer leader
+        if self.log.term_at(index) == index_term:  # otherwise a newer leader has truncated the entry since
             self.durable_index = max(self.durable_index, index)
         self.durable_snapshot = max(self.durable_snapshot, snapshot_index)
         if self.installing is not None and self.durable_snapshot == self.installing["index"]:
             self.install(self.installing)
         if self.role == "candidate" and self.durable_term == self.term:
-            self.votes[self.me] = True  # one's own vote counts when it is on disk, like everyone's
+            self.votes[self.me] = True  # like any vote, the candidate's own counts only once it is on disk
             self.count_votes()
         self.advance_commit()
 
     def end_turn(self) -> Effects:
-        """Does the work that many inputs can share, and returns the effects of all of them."""
+        """Does the work that is batched across inputs, and returns the accumulated effects."""
         if self.role == "leader":
             self.advance_change()
         if self.role == "leader":
@@ -89,7 +96,9 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
     # ---- Changes of role.
 
     def become_follower(self, term: int, leader: Optional[str]) -> None:
-        """A new term, or someone else leads in this one. The vote of a term does not change: there is one in a term (Raft §5.2)."""
+        """Becomes a follower. The vote is cleared only in a new term: a node votes once per term
+        (Raft §5.2).
+        """
         assert term >= self.term
         if term > self.term:
             self.term, self.vote = term, None

@@ -1,4 +1,6 @@
-"""The log: entries in order, each with the term of the leader that made it (Raft §5.3), beginning after the last snapshot (Raft §7)."""
+"""The log: the entries after the last snapshot (Raft §7), each with the term in which it was
+created (§5.3).
+"""
 
 from typing import Any, NamedTuple, Optional
 
@@ -12,7 +14,9 @@ class Entry(NamedTuple):
 
 
 class Log:
-    """Entries base_index+1 … last_index. Earlier entries are in the snapshot, of which the log knows only the end."""
+    """Entries base_index+1 … last_index. base_index and base_term identify the last entry of the
+    snapshot.
+    """
 
     def __init__(self, base_index: int = 0, base_term: int = 0):
         self.base_index = base_index
@@ -28,7 +32,9 @@ class Log:
         return self.entries[-1].term if self.entries else self.base_term
 
     def term_at(self, index: int) -> Optional[int]:
-        """The term of the entry at `index`, or None if this log does not know it: beyond its end, or before its base."""
+        """Returns the term of the entry at `index`, or None if `index` is before the base or after
+        the last entry.
+        """
         if index == self.base_index:
             return self.base_term
         if self.base_index < index <= self.last_index:
@@ -39,7 +45,7 @@ class Log:
         return self.entries[index - self.base_index - 1]
 
     def slice(self, first: int, count: int) -> list[Entry]:
-        """At most `count` entries from `first` on."""
+        """Returns at most `count` entries, starting at index `first`."""
         start = first - self.base_index - 1
         return self.entries[start : start + count]
 
@@ -49,11 +55,13 @@ class Log:
         self.entries.append(entry)
 
     def truncate_from(self, index: int) -> None:
-        assert index > self.base_index, "entries in a snapshot are committed, and never taken back"
+        assert index > self.base_index, "entries in a snapshot are committed, and never truncated"
         del self.entries[index - self.base_index - 1 :]
 
     def compact(self, index: int, term: int) -> None:
-        """A snapshot holds everything up to `index`: the entries it covers go; those that follow it in the same history stay."""
+        """Discards the entries that a snapshot covers. Later entries are kept only if the log
+        contains the snapshot's last entry.
+        """
         if self.term_at(index) == term:
             del self.entries[: index - self.base_index]
         else:

@@ -1,8 +1,9 @@
-"""Chapter 4: changes of the configuration (Raft §6, thesis §4).
+"""Chapter 4: membership changes (Raft §6, thesis §4).
 
-A configuration is an entry of the log, and a node uses the latest one in its log from the moment it is appended, committed or not. So two that
-follow each other have to overlap: any quorum of the one and any quorum of the other have a node in common. They do when they differ by one
-voter. A larger change goes through a joint configuration, which needs a majority of the old voters and one of the new, and leaves it again.
+A configuration is a log entry, and a node uses the latest one in its log, even if it is not
+committed. So every quorum of one configuration must overlap every quorum of the next. That holds if
+they differ by one voter. A larger change goes through a joint configuration, which needs a majority
+of both the old and the new voters.
 """
 
 from typing import Any
@@ -12,15 +13,18 @@ from .log import Entry
 from .progress import Progress
 from .state import State
 
-# So close to the end of the log a learner has caught up: under load the last entries are always on their way.
+# A learner within this many entries of the leader has caught up. Under load, some are always in
+# flight.
 CAUGHT_UP_WITHIN = 256
 
 
 class Membership(State):
-    # ---- The configurations of the log.
+    # ---- Configurations in the log.
 
     def config_at(self, index: int) -> tuple[int, Config]:
-        """The configuration at a place of the log, and the index of its entry."""
+        """Returns the configuration in effect at a log index, as (index of its entry,
+        configuration).
+        """
         return [pair for pair in self.configs if pair[0] <= index][-1]
 
     def notice_config(self, entry: Entry) -> None:
@@ -29,28 +33,33 @@ class Membership(State):
             self.configs.append((entry.index, config))
 
     def forget_configs_from(self, index: int) -> None:
-        """The log was cut: configurations that were appended and not committed are undone."""
+        """Reverts the uncommitted configurations whose entries were truncated."""
         self.configs = [pair for pair in self.configs if pair[0] < index]
 
     def may_campaign(self) -> bool:
-        """A voter may, and so may one that is only being removed: it may be needed until its removal is committed (thesis §4.2.2). Not
-        while a snapshot is about to replace the log."""
+        """Returns whether this node may start an election. A voter may, even if its removal is
+        appended but not yet committed, because it may still be needed (thesis §4.2.2). No node may
+        while it installs a snapshot.
+        """
         known_committed = self.config_at(self.commit)[1]
         return self.installing is None and self.me in voters_of(self.config) + voters_of(known_committed)
 
     # ---- The leader.
 
-    def meet_members(self) -> None:
+    def track_members(self) -> None:
         for peer in members(self.config):
             if peer != self.me and peer not in self.progress:
                 self.progress[peer] = Progress(self.log.last_index + 1)
 
     def change_config(self, request: Any, target: Config, if_match: int) -> str:
-        """Begins a change: "begun" (the outcome follows in Effects.changes), or why not."""
+        """Starts a change, and returns "begun" or the reason why not. The outcome follows in
+        Effects.changes.
+        """
         if self.role != "leader":
             return "not-leader"
-        # One at a time, and none before an entry of the leader's own term is committed: else two changes by two leaders could be under
-        # way that do not overlap (the bug found in 2015).
+        # Allow one change at a time, and none before an entry of the leader's own term is
+        # committed. Otherwise two leaders could make concurrent changes whose quorums do not
+        # overlap (the bug in single-server changes that was found in 2015).
         busy = self.change is not None or self.transfer is not None or bool(self.config["outgoing"])
         if busy or self.config_index > self.commit or self.commit < self.first_index:
             return "in-progress"
@@ -65,16 +74,17 @@ class Membership(State):
             "stage": "catching-up",
             "ticks_left": self.timing.catch_up,
         }
-        # A new voter first catches up as a learner, so that nothing waits for it (thesis §4.2.1).
-        newcomers = [node for node in target["voters"] if node not in members(self.config)]
-        if newcomers:
-            self.propose_config(settled(self.config["voters"], self.config["learners"] + newcomers))
+        # A new voter first catches up as a learner, so that it does not delay commits (thesis
+        # §4.2.1).
+        new_voters = [node for node in target["voters"] if node not in members(self.config)]
+        if new_voters:
+            self.propose_config(settled(self.config["voters"], self.config["learners"] + new_voters))
         return "begun"
 
     def propose_config(self, config: Config) -> None:
-        assert may_follow(self.config, config), "configurations that follow each other overlap"
+        assert may_follow(self.config, config), "the quorums of consecutive configurations overlap"
         self.append_entry({"do": "config", **config})
-        self.meet_members()
+        self.track_members()
 
     def tick_change(self) -> None:
         if self.change is not None:
@@ -82,15 +92,16 @@ class Membership(State):
         if self.transfer is not None:
             self.transfer["ticks_left"] -= 1
             if self.transfer["ticks_left"] <= 0:
-                self.transfer = None  # the other did not take over; this node leads on
+                self.transfer = None  # the transfer timed out, so this node remains the leader
 
     def advance_change(self) -> None:
-        """Takes the next step of the open change, if it can be taken."""
+        """Advances the pending membership change or leadership transfer, if possible."""
         self.advance_transfer()
         if self.config_index > self.commit or self.commit < self.first_index:
             return
         if self.config["outgoing"]:
-            # The joint configuration is committed: the leader ends it, even if an earlier leader began it.
+            # The joint configuration is committed, so leave it, even if an earlier leader started
+            # the change.
             self.propose_config(settled(self.config["voters"], self.config["learners"]))
             return
         if self.change is not None:
@@ -113,7 +124,9 @@ class Membership(State):
             self.finish_change(change, "not-caught-up")
 
     def towards(self, target: Config) -> Config:
-        """The next configuration on the way to a target."""
+        """Returns the next configuration: the target, or a joint configuration if several voters
+        change.
+        """
         if voters_changed(self.config, target) <= 1:
             return target
         return {**target, "outgoing": self.config["voters"]}
@@ -123,13 +136,15 @@ class Membership(State):
         self.change = None
 
     def is_ready_for(self, target: Config) -> bool:
-        """New voters have caught up, and the next configuration has its quorums."""
-        newcomers = [node for node in target["voters"] if node not in self.config["voters"]]
-        if not all(self.has_caught_up(node) for node in newcomers):
+        """Returns whether the new voters have caught up, and a quorum of the next configuration is
+        responsive.
+        """
+        new_voters = [node for node in target["voters"] if node not in self.config["voters"]]
+        if not all(self.has_caught_up(node) for node in new_voters):
             return False
-        return has_quorum(self.towards(target), lambda voter: voter == self.me or self.is_there(voter))
+        return has_quorum(self.towards(target), lambda voter: voter == self.me or self.is_responsive(voter))
 
-    def is_there(self, peer: str) -> bool:
+    def is_responsive(self, peer: str) -> bool:
         return peer in self.progress and self.progress[peer].silence < self.timing.election_max
 
     def has_caught_up(self, peer: str) -> bool:
@@ -139,34 +154,39 @@ class Membership(State):
         return progress.match + CAUGHT_UP_WITHIN >= self.log.last_index
 
     def on_committed(self, before: int) -> None:
-        """The commit index has moved on from `before`."""
+        """Handles a newly committed configuration, after the commit index has advanced from
+        `before`.
+        """
         if not before < self.config_index <= self.commit:
             return
-        self.save_state()  # so that a removed node that is restarted knows that it was removed
+        self.save_state()  # persist the commit index, so a removed node still knows of its removal after a restart
         if self.role != "leader":
             return
         for peer in [peer for peer in self.progress if peer not in members(self.config)]:
-            # The last word to a removed node: that its removal is committed.
+            # Send a last heartbeat, so that the removed node learns that its removal is committed.
             if self.log.term_at(self.progress[peer].next - 1) is not None:
                 self.send_append(peer, self.progress[peer].next, 0)
             del self.progress[peer]
 
     def retire(self) -> None:
-        """The leader is no voter any more, and that is committed: it has done its duty (thesis §4.2.2)."""
+        """Hands over leadership and steps down, once the leader's own removal is committed (thesis
+        §4.2.2).
+        """
         self.broadcast_heartbeat()
-        heir = self.most_advanced()
-        if heir is not None:
-            self.send(heir, {"type": "TimeoutNow", "term": self.term})
+        successor = self.most_advanced()
+        if successor is not None:
+            self.send(successor, {"type": "TimeoutNow", "term": self.term})
         self.become_follower(self.term, None)
 
     def most_advanced(self) -> Any:
-        voters = [voter for voter in self.config["voters"] if voter != self.me and self.is_there(voter)]
+        voters = [voter for voter in self.config["voters"] if voter != self.me and self.is_responsive(voter)]
         return max(voters, key=lambda voter: self.progress[voter].match, default=None)
 
     # ---- Leadership transfer (thesis §3.10).
 
     def transfer_to(self, peer: str) -> bool:
-        """Lets `peer` lead, if it can; the status shows whether it does."""
+        """Starts transferring leadership to `peer`, and returns False if that is not possible now.
+        """
         if (
             self.role != "leader"
             or self.transfer is not None
@@ -175,13 +195,13 @@ class Membership(State):
         ):
             return False
         if peer != self.me:
-            self.transfer = {"to": peer, "asked": False, "ticks_left": self.timing.election_max}
+            self.transfer = {"to": peer, "timeout_now_sent": False, "ticks_left": self.timing.election_max}
         return True
 
     def advance_transfer(self) -> None:
         transfer = self.transfer
-        if transfer is None or transfer["asked"]:
+        if transfer is None or transfer["timeout_now_sent"]:
             return
-        if self.progress[transfer["to"]].match == self.log.last_index:  # it could not be elected before
-            transfer["asked"] = True
+        if self.progress[transfer["to"]].match == self.log.last_index:  # with a shorter log it could lose the election
+            transfer["timeout_now_sent"] = True
             self.send(transfer["to"], {"type": "TimeoutNow", "term": self.term})

@@ -2,15 +2,15 @@ from typing import Any, Optional
 
 
 class Progress:
-    """The leader's knowledge of one peer."""
+    """The leader's replication state for one peer."""
 
     def __init__(self, next_index: int):
-        self.match = 0  # the peer's disk holds the leader's log up to here
-        self.next = next_index  # the first entry to send
-        self.probing = True  # it is not known yet where the logs agree: one append at a time
-        self.asked = False  # …and that one is on its way
-        self.heard = True  # since quorum was last checked
-        self.silence = 0  # ticks since it was heard
-        self.acked_round = 0  # the latest round of heartbeats that it answered
-        self.snapshot: Optional[dict[str, Any]] = None  # the snapshot that it is sent instead of entries that are gone
-        self.stored = 0  # how much of that it has
+        self.match = 0  # matchIndex: the peer has persisted the leader's log up to here
+        self.next = next_index  # nextIndex: the next entry to send
+        self.probing = True  # the point where the logs match is unknown, so send one append at a time
+        self.probe_sent = False  # a probing append is in flight
+        self.recently_active = True  # the peer has responded since the last quorum check
+        self.silence = 0  # ticks since the peer's last response
+        self.acked_round = 0  # the latest heartbeat round that the peer acknowledged
+        self.snapshot: Optional[dict[str, Any]] = None  # the snapshot that is being sent to the peer
+        self.stored = 0  # the number of characters of that snapshot that the peer has received

@@ -1,7 +1,9 @@
-"""Chapter 5: snapshots (Raft §7). Each node takes its own; a follower whose next entry is gone is sent the leader's, in chunks.
+"""Chapter 5: snapshots (Raft §7). Each node takes its own. If a follower needs an entry that was
+compacted, the leader sends its snapshot in chunks.
 
-A snapshot is {"index", "term", "config_index", "config", "data"}: the last entry that it covers, the configuration at that place of the
-log (never a later one that may not be committed), and the state machine, sessions included, as text.
+A snapshot is {"index", "term", "config_index", "config", "data"}: the last entry that it covers,
+the configuration as of that entry (never a later one, which may be uncommitted), and the serialised
+state machine, including the sessions.
 """
 
 from typing import Any
@@ -9,20 +11,22 @@ from typing import Any
 from .progress import Progress
 from .state import State
 
-# Small enough that heartbeats are not held up behind it.
+# Small enough that a chunk does not delay the heartbeats that are queued after it.
 CHUNK_CHARACTERS = 256 * 1024
 
 
 class Snapshots(State):
-    # ---- Of one's own state.
+    # ---- Local snapshots.
 
     def compactable(self, applied: int) -> int:
-        """The number of entries that a snapshot would replace now: none while another is on its way to disk."""
-        on_its_way = self.installing is not None or self.durable_snapshot < self.log.base_index
-        return 0 if on_its_way else applied - self.log.base_index
+        """Returns how many entries a snapshot would replace now, or 0 while another one is being
+        written.
+        """
+        is_writing = self.installing is not None or self.durable_snapshot < self.log.base_index
+        return 0 if is_writing else applied - self.log.base_index
 
     def compact(self, applied: int, data: str) -> None:
-        """Replaces the log up to an index by the state machine that it has led to."""
+        """Replaces the log up to index `applied` with a snapshot whose state is `data`."""
         config_index, config = self.config_at(applied)
         term = self.log.term_at(applied)
         self.begin_log_at(
@@ -62,14 +66,14 @@ class Snapshots(State):
             },
         )
 
-    def on_chunk_answer(self, sender: str, request: dict[str, Any], answer: dict[str, Any]) -> None:
+    def on_chunk_response(self, sender: str, request: dict[str, Any], response: dict[str, Any]) -> None:
         progress = self.progress[sender]
-        if request["done"] and "nextOffset" not in answer:
+        if request["done"] and "nextOffset" not in response:
             self.on_accepted(progress, request["lastIncludedIndex"])
             return
         if progress.snapshot is None or progress.snapshot["index"] != request["lastIncludedIndex"]:
             return
-        stored = answer.get("nextOffset", request["offset"] + len(request["data"]))
+        stored = response.get("nextOffset", request["offset"] + len(request["data"]))
         if stored != progress.stored and stored < len(progress.snapshot["data"]):
             progress.stored = stored
             self.send_chunk(sender, progress)
@@ -77,15 +81,16 @@ class Snapshots(State):
     # ---- The follower.
 
     def on_snapshot_chunk(self, sender: str, message: dict[str, Any]) -> None:
-        if not self.heed_leader(sender, message):
+        if not self.accept_leader(sender, message):
             return
         index, last_term = message["lastIncludedIndex"], message["lastIncludedTerm"]
         if index <= self.commit or self.log.term_at(index) == last_term:
-            # Nothing new: all of it is in this log, which agrees with the leader's up to there.
+            # The log already contains everything that the snapshot covers, so there is nothing to
+            # install.
             self.verified = max(self.verified, index)
             self.leader_commit = max(self.leader_commit, index)
             self.advance_commit()
-            self.answer(sender, message, matchIndex=index)
+            self.respond(sender, message, matchIndex=index)
             return
         if self.installing is not None:
             return
@@ -93,24 +98,27 @@ class Snapshots(State):
         if incoming is None or (incoming["index"], incoming["term"]) != (index, last_term):
             config = {key: message[key] for key in ("config_index", "config")}
             self.incoming = incoming = {"index": index, "term": last_term, **config, "data": ""}
-        # Chunks come in order: any but the next one is answered with the length that is here, and the leader goes on from there.
+        # Accept only the next chunk. The response gives the length received so far, where the
+        # leader resumes.
         if message["offset"] == len(incoming["data"]):
             incoming["data"] += message["data"]
             if message["done"]:
                 self.last_chunk = message
                 self.begin_installing(incoming)
                 return
-        self.answer(sender, message, nextOffset=len(incoming["data"]))
+        self.respond(sender, message, nextOffset=len(incoming["data"]))
 
     def begin_installing(self, snapshot: dict[str, Any]) -> None:
-        """Saves a leader's snapshot. Until it is on disk, the old log stays, and does not change."""
+        """Starts writing the leader's snapshot. The old log stays in use until the snapshot is on
+        disk.
+        """
         self.incoming, self.installing = None, snapshot
         if snapshot["index"] < self.log.last_index:
-            self.cut_log_from(snapshot["index"] + 1)  # of another history than the snapshot, which is committed
+            self.truncate_log_from(snapshot["index"] + 1)  # these entries conflict with the committed snapshot
         self.effects.records.append(["compact", snapshot, [self.state_record()], True])
 
     def install(self, snapshot: dict[str, Any]) -> None:
-        """A snapshot that is on disk replaces log and state."""
+        """Replaces the log and the state machine with a snapshot that is now on disk."""
         self.installing = None
         self.begin_log_at(snapshot)
         self.snapshots_installed += 1
@@ -119,4 +127,4 @@ class Snapshots(State):
         self.effects.restore = snapshot
         self.verified = max(self.verified, self.commit)
         if self.leader is not None and self.last_chunk["term"] == self.term:
-            self.answer(self.leader, self.last_chunk, matchIndex=self.commit)
+            self.respond(self.leader, self.last_chunk, matchIndex=self.commit)

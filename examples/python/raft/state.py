@@ -1,4 +1,4 @@
-"""The state of one node and its outputs: the base class of the five chapters (see core.py)."""
+"""The state and the outputs of a node. State is the base class of the five mixins (see core.py)."""
 
 import random as random_module
 from abc import ABC, abstractmethod
@@ -14,7 +14,7 @@ Message = dict[str, Any]
 
 @dataclass
 class Timing:
-    """In ticks of the driver's clock."""
+    """Timeouts, in ticks of the driver's clock."""
 
     heartbeat: int
     election_min: int
@@ -24,7 +24,7 @@ class Timing:
 
 @dataclass
 class Recovered:
-    """The state on disk."""
+    """The persistent state, as read from disk at startup."""
 
     term: int
     vote: Optional[str]
@@ -35,25 +35,24 @@ class Recovered:
 
 @dataclass
 class Effects:
-    """The effects of one turn: print `lines` before all else, write `records` to disk in this order, send `now` at once and `after` when
-    everything written so far is on disk. Then tell the machine, with `persisted(mark)`."""
+    """The outputs of one turn. The driver prints `lines` first, writes `records` to disk in order,
+    and sends `now` immediately. When all records so far are on disk, it sends `after` and calls
+    `persisted(mark)`.
+    """
 
-    lines: list[tuple[str, dict[str, Any]]] = field(default_factory=list)  # of docs/trace.md: (kind, fields)
+    lines: list[tuple[str, dict[str, Any]]] = field(default_factory=list)  # trace lines: (kind, fields)
     now: list[tuple[str, Message]] = field(default_factory=list)
     after: list[tuple[str, Message]] = field(default_factory=list)
-    # ["state", term, vote, commit], ["entry", index, term, data], ["truncate", index], and ["compact", snapshot, rest, installed]: save the
-    # snapshot, and then begin the log file anew with the rest.
+    # ["state", term, vote, commit], ["entry", index, term, data], ["truncate", index], or
+    # ["compact", snapshot, rest, installed], which saves the snapshot and then rewrites the log
+    # file with `rest`.
     records: list[list] = field(default_factory=list)
-    mark: tuple[int, int, int, int] = (
-        0,
-        0,
-        0,
-        0,
-    )  # the state that they lead to: (term, last index, last term, snapshot index)
-    reads: list[Any] = field(default_factory=list)  # these may be answered from the applied state
+    # The state on disk once the records are written: (term, last index, last term, snapshot index).
+    mark: tuple[int, int, int, int] = (0, 0, 0, 0)
+    reads: list[Any] = field(default_factory=list)  # confirmed reads, to serve from the applied state
     refused_reads: list[Any] = field(default_factory=list)
     changes: list[tuple[Any, str]] = field(default_factory=list)  # (request, "done" | "not-caught-up" | "given-up")
-    restore: Optional[dict[str, Any]] = None  # the state machine begins anew from this snapshot
+    restore: Optional[dict[str, Any]] = None  # a snapshot to load into the state machine
 
 
 class State(ABC):
@@ -67,14 +66,15 @@ class State(ABC):
         self.vote = recovered.vote
         snapshot = recovered.snapshot
         self.log = Log(snapshot["index"], snapshot["term"]) if snapshot else Log()
-        # The configurations of the log, oldest first: one for each entry that changes it. The last one counts (thesis §4.1).
+        # The configurations in the log, oldest first, as (index, config). The last is in effect
+        # (thesis §4.1).
         self.configs = [(snapshot["config_index"], snapshot["config"])] if snapshot else [(0, settled([], []))]
         for entry in recovered.entries:
             self.log.append(entry)
             self.notice_config(entry)
         self.snapshot = snapshot
 
-        # The part of it that is certainly on disk. Nothing else is promised to anyone.
+        # How much of the persistent state is on disk. Only that much may be acknowledged.
         self.durable_term = self.term
         self.durable_index = self.log.last_index
         self.durable_snapshot = self.log.base_index
@@ -86,25 +86,25 @@ class State(ABC):
         self.elections_started = 0
         self.snapshots_installed = 0
 
-        # As a follower.
+        # Follower and candidate state.
         self.election_elapsed = 0
         self.election_timeout = 0
-        self.leader_silence = 0  # ticks since the leader was heard
-        self.verified = 0  # up to where this log is known to be the leader's
+        self.leader_silence = 0  # ticks since the last message from the leader
+        self.verified = 0  # the log is known to match the leader's up to this index
         self.leader_commit = 0
-        self.incoming: Optional[dict[str, Any]] = None  # a snapshot of which chunks have come
-        self.installing: Optional[dict[str, Any]] = None  # a whole one on its way to disk
-        self.last_chunk: Message = {}  # of it, to be answered then
-        self.votes: dict[str, bool] = {}  # as a candidate
+        self.incoming: Optional[dict[str, Any]] = None  # a partly received snapshot
+        self.installing: Optional[dict[str, Any]] = None  # a complete snapshot that is being written to disk
+        self.last_chunk: Message = {}  # its last chunk, which is acknowledged after the write
+        self.votes: dict[str, bool] = {}  # the votes that a candidate has received
 
-        # As a leader.
+        # Leader state.
         self.progress: dict[str, Progress] = {}
         self.heartbeat_elapsed = 0
         self.quorum_elapsed = 0
-        self.first_index = 0  # of the leader's own term: its no-op entry
-        self.round = 0  # of heartbeats
+        self.first_index = 0  # the index of the no-op that starts the leader's term
+        self.round = 0  # the number of the latest heartbeat round
         self.waiting_reads: list[Any] = []
-        self.asked_reads: list[Any] = []  # answered when a majority has answered the heartbeats of `read_round`
+        self.confirming_reads: list[Any] = []  # reads that wait for a quorum to acknowledge `read_round`
         self.read_round = 0
         self.change: Optional[dict[str, Any]] = None
         self.transfer: Optional[dict[str, Any]] = None
@@ -125,10 +125,12 @@ class State(ABC):
         self.effects.now.append((to, message))
 
     def send_when_durable(self, to: str, message: Message) -> None:
-        """For messages that promise something about the disk: a vote, an acknowledgement (Raft, figure 2)."""
+        """Sends a message after the pending writes are on disk, as votes and acknowledgements
+        require (Figure 2).
+        """
         self.effects.after.append((to, message))
 
-    def answer(self, sender: str, request: Message, **fields: Any) -> None:
+    def respond(self, sender: str, request: Message, **fields: Any) -> None:
         self.send_when_durable(sender, {"request": request, "term": self.term, **fields})
 
     def trace(self, kind: str, **fields: Any) -> None:
@@ -153,7 +155,7 @@ class State(ABC):
         self.notice_config(entry)
         self.effects.records.append(["entry", *entry])
 
-    # ---- The methods that one chapter calls in another.
+    # ---- Methods that one mixin calls in another.
 
     # core.py
     @abstractmethod
@@ -176,10 +178,10 @@ class State(ABC):
     def advance_commit(self) -> None: ...
 
     @abstractmethod
-    def heed_leader(self, sender: str, message: dict[str, Any]) -> bool: ...
+    def accept_leader(self, sender: str, message: dict[str, Any]) -> bool: ...
 
     @abstractmethod
-    def cut_log_from(self, index: int) -> None: ...
+    def truncate_log_from(self, index: int) -> None: ...
 
     # reads.py
     @abstractmethod
@@ -199,7 +201,7 @@ class State(ABC):
     def may_campaign(self) -> bool: ...
 
     @abstractmethod
-    def meet_members(self) -> None: ...
+    def track_members(self) -> None: ...
 
     @abstractmethod
     def tick_change(self) -> None: ...
@@ -215,4 +217,4 @@ class State(ABC):
     def send_chunk(self, peer: str, progress: Progress) -> None: ...
 
     @abstractmethod
-    def on_chunk_answer(self, sender: str, request: dict[str, Any], answer: dict[str, Any]) -> None: ...
+    def on_chunk_response(self, sender: str, request: dict[str, Any], response: dict[str, Any]) -> None: ...

@@ -1,14 +1,15 @@
-"""A small deterministic simulation: nodes of the core, disks that lose unflushed writes, and a network that loses, delays and cuts.
+"""A small deterministic simulator: Raft cores, disks that lose unflushed writes, and a network that
+drops, delays and partitions.
 
-Messages travel as the lines of docs/rpc.md. Everything is drawn from one seed, so that a failing seed fails again. The properties of Raft's figure 3
-are asserted after every step.
+Messages are encoded as in docs/rpc.md. All randomness comes from one seed, so failures are
+reproducible. The properties of Figure 3 of the paper are asserted after every step.
 """
 
 import json
 import random
 from typing import Any, Optional
 
-from calls import Calls, read_request, write_answer
+from calls import Calls, read_request, write_response
 from raft import Raft, Recovered, Timing
 from registers import Registers
 from storage import recovered_from
@@ -23,7 +24,9 @@ class Disk:
         self.snapshot: Optional[dict[str, Any]] = None
 
     def write(self, effects: Any, dies_at_snapshot: bool = False) -> None:
-        """A node may die after it has saved a snapshot, and before the log file begins anew."""
+        """Writes the records. `dies_at_snapshot` simulates a crash between saving a snapshot and
+        rewriting the log.
+        """
         for record in effects.records:
             if record[0] == "compact":
                 _, self.snapshot, rest, _ = record
@@ -41,14 +44,14 @@ class Disk:
 
 class Node:
     def __init__(self, name: str, voters: list[str], seed: int):
-        self.name, self.seed, self.lives = name, seed, 0
+        self.name, self.seed, self.incarnation = name, seed, 0
         self.disk = Disk(voters)
         self.start()
 
     def start(self) -> None:
-        self.lives += 1
+        self.incarnation += 1
         recovered = self.disk.recover()
-        self.raft = Raft(self.name, recovered, TIMING, random.Random(f"{self.seed}/{self.name}/{self.lives}"))
+        self.raft = Raft(self.name, recovered, TIMING, random.Random(f"{self.seed}/{self.name}/{self.incarnation}"))
         self.registers = Registers()
         if recovered.snapshot:
             self.registers.load(recovered.snapshot["data"])
@@ -62,7 +65,7 @@ class Cluster:
         self.random = random.Random(seed)
         self.nodes = {name: Node(name, voters if name in voters else [], seed) for name in [*voters, *others]}
         self.cuts: set[tuple[str, str]] = set()
-        self.calls: dict[tuple[str, str], Calls] = {}  # of each node for each of its peers
+        self.calls: dict[tuple[str, str], Calls] = {}  # by (sender, receiver)
         self.loss = 0.0
         self.flight: list[tuple[int, int, str, str, str]] = []
         self.now = self.sent = 0
@@ -70,16 +73,18 @@ class Cluster:
         self.flush_chance = self.random.choice([0.1, 0.8])  # a slow disk, or a fast one
         self.leaders: dict[int, str] = {}
         self.committed: dict[int, tuple[int, str]] = {}  # index -> (term, data)
-        self.committed_in: dict[int, int] = {}  # index -> a term in which it was committed at the latest
-        self.answers: dict[Any, Any] = {}
+        self.committed_in: dict[int, int] = {}  # index -> upper bound of the term that committed it
+        self.responses: dict[Any, Any] = {}
         self.served: list[tuple[Any, str, int, Any]] = []  # (read, node, applied, value)
         self.refused: set[Any] = set()
         self.outcomes: dict[Any, str] = {}
 
-    # ---- Calls of a test.
+    # ---- The API for tests.
 
     def step(self) -> None:
-        """One tick of every living node, in a drawn order; messages arrive, and disks flush, when chance wills."""
+        """Delivers the due messages, ticks every running node in random order, and flushes some
+        disks.
+        """
         self.now += 1
         arriving = [item for item in self.flight if item[0] <= self.now]
         self.flight = [item for item in self.flight if item[0] > self.now]
@@ -87,15 +92,15 @@ class Cluster:
             node = self.nodes[to]
             if node.alive and (sender, to) not in self.cuts:
                 line = json.loads(text)
-                message = self.calls_of(to, sender).read_answer(line) if "re" in line else read_request(line)
+                message = self.calls_of(to, sender).read_response(line) if "re" in line else read_request(line)
                 if message is not None:
                     node.raft.receive(sender, message)
                 if self.random.random() < 0.5:
-                    self.carry_out(node)
+                    self.execute(node)
         for node in self.random.sample(list(self.nodes.values()), len(self.nodes)):
             if node.alive:
                 node.raft.tick()
-                self.carry_out(node)
+                self.execute(node)
                 if self.random.random() < self.flush_chance:
                     self.flush(node)
 
@@ -118,19 +123,21 @@ class Cluster:
         )
 
     def propose(self, node: Node, data: dict[str, Any], name: Any = None) -> bool:
-        place = node.raft.propose(data)
-        if place is not None:
-            node.waiting[place[0]] = (place[1], name)
-        return place is not None
+        position = node.raft.propose(data)
+        if position is not None:
+            node.waiting[position[0]] = (position[1], name)
+        return position is not None
 
     def kill(self, name: str) -> None:
-        """Unflushed writes are gone, or a part of them is not: a disk writes in order, and may have got anywhere."""
+        """Crashes a node. A random prefix of its unflushed writes survives, because the disk writes
+        in order.
+        """
         node = self.nodes[name]
         node.alive = False
-        # Its connections end, and all messages on their way are lost.
+        # Its connections close, so all its messages in flight are lost.
         for ends, calls in self.calls.items():
             if name in ends:
-                calls.asked.clear()
+                calls.pending.clear()
         self.flight = [item for item in self.flight if name not in item[2:4]]
         written = self.random.randint(0, len(node.unflushed))
         for effects in node.unflushed[:written]:
@@ -153,9 +160,9 @@ class Cluster:
     def heal(self) -> None:
         self.cuts, self.loss = set(), 0.0
 
-    # ---- The driver's part.
+    # ---- The equivalent of driver.py.
 
-    def carry_out(self, node: Node) -> None:
+    def execute(self, node: Node) -> None:
         if node.raft.compactable(node.registers.applied_index) >= self.snapshot_every:
             node.raft.compact(node.registers.applied_index, node.registers.snapshot())
         effects = node.raft.end_turn()
@@ -180,12 +187,12 @@ class Cluster:
             known = self.committed.setdefault(entry.index, text)
             self.committed_in.setdefault(entry.index, node.raft.term)
             assert known == text, (
-                f"{node.name} applied another entry at {entry.index} than another node before it (State Machine Safety)"
+                f"{node.name} and another node applied different entries at {entry.index} (State Machine Safety)"
             )
-            answer = node.registers.apply(entry)
+            response = node.registers.apply(entry)
             term, name = node.waiting.pop(entry.index, (None, None))
             if name is not None and term == entry.term:
-                self.answers[name] = answer
+                self.responses[name] = response
 
     def flush(self, node: Node) -> None:
         batch, node.unflushed = node.unflushed, []
@@ -195,12 +202,12 @@ class Cluster:
                 self.deliver(node.name, to, message)
         if batch:
             node.raft.persisted(batch[-1].mark)
-            self.carry_out(node)
+            self.execute(node)
 
     def deliver(self, sender: str, to: str, message: dict[str, Any]) -> None:
         if to not in self.nodes:
             return
-        line = write_answer(message) if "request" in message else self.calls_of(sender, to).write_request(message)
+        line = write_response(message) if "request" in message else self.calls_of(sender, to).write_request(message)
         if self.random.random() >= self.loss:
             self.sent += 1
             delay = self.random.choice([1, 1, 1, 2, 2, 3])

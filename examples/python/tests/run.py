@@ -1,4 +1,4 @@
-"""Runs all tests of this folder, and tells how many in a last line that programs can read."""
+"""Runs all tests in this folder, and prints the counts in a machine-readable last line."""
 
 import os
 import sys

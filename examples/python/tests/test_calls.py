@@ -1,8 +1,8 @@
-"""The lines between nodes, as another design may send them."""
+"""Tests the parsing of peer messages, including ones that other implementations may send."""
 
 import unittest
 
-from calls import Calls, read_request, write_answer
+from calls import Calls, read_request, write_response
 
 
 class Lines(unittest.TestCase):
@@ -17,10 +17,10 @@ class Lines(unittest.TestCase):
             with self.assertRaises(ValueError):
                 read_request({**self.LINE, "term": wrong})
 
-    def test_an_answer_finds_its_request_once(self) -> None:
+    def test_a_response_is_matched_to_its_request_once(self) -> None:
         calls = Calls("n1")
-        asked = {"type": "RequestVote", "term": 5, "lastLogIndex": 12, "lastLogTerm": 4}
-        line = write_answer({"request": calls.write_request(asked), "term": 5, "voteGranted": True})
+        request = {"type": "RequestVote", "term": 5, "lastLogIndex": 12, "lastLogTerm": 4}
+        line = write_response({"request": calls.write_request(request), "term": 5, "voteGranted": True})
         self.assertEqual(line, {"re": 1, "term": 5, "voteGranted": True})
-        self.assertEqual(calls.read_answer(line), {**line, "request": asked})
-        self.assertIsNone(calls.read_answer(line))
+        self.assertEqual(calls.read_response(line), {**line, "request": request})
+        self.assertIsNone(calls.read_response(line))

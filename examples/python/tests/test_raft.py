@@ -1,4 +1,4 @@
-"""Single rules of the paper, each in a situation made for it. test_simulation.py has whole clusters."""
+"""Unit tests for individual rules of the paper. test_simulation.py tests whole clusters."""
 
 import random
 import unittest
@@ -21,17 +21,19 @@ class Rules(unittest.TestCase):
         return self.raft
 
     def turn(self, flush: bool = True) -> Any:
-        """The messages that the node sends: at once, and, once its disk has written, after."""
+        """Ends the turn and returns its effects. With `flush`, also reports its records as
+        persisted.
+        """
         effects = self.raft.end_turn()
         if flush:
             self.raft.persisted(effects.mark)
         return effects
 
-    def ask(self, sender: str, message: dict[str, Any]) -> dict[str, Any]:
+    def exchange(self, sender: str, message: dict[str, Any]) -> dict[str, Any]:
         self.raft.receive(sender, message)
         effects = self.turn()
-        (answer,) = [answer for to, answer in effects.now + effects.after if to == sender]
-        return answer
+        (response,) = [response for to, response in effects.now + effects.after if to == sender]
+        return response
 
     def lead(self) -> None:
         for _ in range(TIMING.election_max):
@@ -47,9 +49,9 @@ class Rules(unittest.TestCase):
         self.raft.receive(voter, {"request": request, "term": self.raft.term, "voteGranted": True})
 
     def acknowledge(self, peer: str, match: int, round_: int = 0, term: Optional[int] = None) -> None:
-        asked_in = self.raft.term if term is None else term
-        request = {**self.append(asked_in, match, 0), "round": round_}
-        self.raft.receive(peer, {"request": request, "term": asked_in, "success": True})
+        request_term = self.raft.term if term is None else term
+        request = {**self.append(request_term, match, 0), "round": round_}
+        self.raft.receive(peer, {"request": request, "term": request_term, "success": True})
 
     def request(self, term: int, index: int, last_term: int, **more: Any) -> dict[str, Any]:
         return {"type": "RequestVote", "term": term, "lastLogIndex": index, "lastLogTerm": last_term, **more}
@@ -57,21 +59,21 @@ class Rules(unittest.TestCase):
     def append(
         self, term: int, previous: int, previous_term: int, entries: Any = (), commit: int = 1
     ) -> dict[str, Any]:
-        place = {"prevLogIndex": previous, "prevLogTerm": previous_term, "entries": list(entries)}
-        return {"type": "AppendEntries", "term": term, "leaderCommit": commit, **place}
+        position = {"prevLogIndex": previous, "prevLogTerm": previous_term, "entries": list(entries)}
+        return {"type": "AppendEntries", "term": term, "leaderCommit": commit, **position}
 
 
 class Elections(Rules):
     def test_one_vote_a_term(self) -> None:
         self.node()
-        self.assertTrue(self.ask("n2", self.request(1, 1, 0))["voteGranted"])
-        self.assertFalse(self.ask("n3", self.request(1, 1, 0))["voteGranted"])
-        self.assertTrue(self.ask("n2", self.request(1, 1, 0))["voteGranted"])
-        self.assertTrue(self.ask("n3", self.request(2, 1, 0))["voteGranted"])
+        self.assertTrue(self.exchange("n2", self.request(1, 1, 0))["voteGranted"])
+        self.assertFalse(self.exchange("n3", self.request(1, 1, 0))["voteGranted"])
+        self.assertTrue(self.exchange("n2", self.request(1, 1, 0))["voteGranted"])
+        self.assertTrue(self.exchange("n3", self.request(2, 1, 0))["voteGranted"])
 
     def test_a_vote_outlives_a_restart(self) -> None:
         self.node(term=1, vote="n2")
-        self.assertFalse(self.ask("n3", self.request(1, 1, 0))["voteGranted"])
+        self.assertFalse(self.exchange("n3", self.request(1, 1, 0))["voteGranted"])
 
     def test_a_vote_waits_for_the_disk(self) -> None:
         self.node()
@@ -80,19 +82,19 @@ class Elections(Rules):
         self.assertEqual((effects.now, len(effects.after)), ([], 1))
         self.assertIn(["state", 1, "n2", 1], effects.records)
 
-    def test_no_vote_for_a_log_that_lacks_something(self) -> None:
+    def test_no_vote_for_a_less_up_to_date_log(self) -> None:
         self.node(1, 2, term=2)
-        self.assertFalse(self.ask("n2", self.request(3, 9, 1))["voteGranted"])  # longer, and of an older term
-        self.assertFalse(self.ask("n2", self.request(4, 2, 2))["voteGranted"])  # of the same term, and shorter
-        self.assertTrue(self.ask("n2", self.request(5, 3, 2))["voteGranted"])
+        self.assertFalse(self.exchange("n2", self.request(3, 9, 1))["voteGranted"])  # longer, but an older last term
+        self.assertFalse(self.exchange("n2", self.request(4, 2, 2))["voteGranted"])  # same last term, but shorter
+        self.assertTrue(self.exchange("n2", self.request(5, 3, 2))["voteGranted"])
 
-    def test_a_pre_vote_binds_nobody(self) -> None:
+    def test_a_pre_vote_changes_neither_term_nor_vote(self) -> None:
         self.node()
         for candidate in ("n2", "n3"):
-            self.assertTrue(self.ask(candidate, self.request(1, 1, 0, preVote=True))["voteGranted"])
+            self.assertTrue(self.exchange(candidate, self.request(1, 1, 0, preVote=True))["voteGranted"])
         self.assertEqual((self.raft.term, self.raft.vote), (0, None))
 
-    def test_a_pre_vote_elects_nobody(self) -> None:
+    def test_a_pre_vote_does_not_count_as_a_vote(self) -> None:
         self.node()
         for _ in range(TIMING.election_max):
             self.raft.tick()
@@ -102,7 +104,7 @@ class Elections(Rules):
         self.vote("n3", pre=True)
         self.assertEqual(self.raft.role, "candidate")
 
-    def test_ones_own_vote_counts_when_it_is_on_disk(self) -> None:
+    def test_a_candidates_own_vote_counts_when_it_is_on_disk(self) -> None:
         self.node()
         for _ in range(TIMING.election_max):
             self.raft.tick()
@@ -113,15 +115,15 @@ class Elections(Rules):
         self.raft.persisted(effects.mark)
         self.assertEqual(self.raft.role, "leader")
 
-    def test_who_hears_a_leader_votes_for_nobody_else(self) -> None:
+    def test_vote_requests_are_ignored_while_the_leader_is_alive(self) -> None:
         self.node()
-        self.ask("n2", self.append(1, 1, 0))
+        self.exchange("n2", self.append(1, 1, 0))
         self.raft.receive("n3", self.request(7, 9, 1))
         effects = self.turn()
         self.assertEqual((effects.now, effects.after, self.raft.term), ([], [], 1))
-        self.assertTrue(self.ask("n3", self.request(7, 9, 1, transfer=True))["voteGranted"])
+        self.assertTrue(self.exchange("n3", self.request(7, 9, 1, transfer=True))["voteGranted"])
 
-    def test_a_leader_that_nobody_answers_leaves(self) -> None:
+    def test_a_leader_steps_down_without_a_quorum(self) -> None:
         self.node()
         self.lead()
         for _ in range(2 * TIMING.election_max):
@@ -139,22 +141,22 @@ class Replication(Rules):
         self.acknowledge("n2", 3)
         self.assertEqual(self.raft.commit, 3)
 
-    def test_a_follower_cuts_only_what_conflicts(self) -> None:
+    def test_a_follower_truncates_only_conflicting_entries(self) -> None:
         self.node(1, 1, 1, term=1)
-        answer = self.ask("n2", self.append(1, 1, 0, log_of(1)[1:]))  # a late one: entry 2 alone
-        self.assertEqual((answer["success"], answer["matchIndex"], self.raft.log.last_index), (True, 2, 4))
-        answer = self.ask("n2", self.append(2, 2, 1, [Entry(3, 2, {"do": "noop"})]))
-        self.assertEqual((answer["matchIndex"], self.raft.log.last_index, self.raft.log.last_term), (3, 3, 2))
+        response = self.exchange("n2", self.append(1, 1, 0, log_of(1)[1:]))  # a delayed request with only entry 2
+        self.assertEqual((response["success"], response["matchIndex"], self.raft.log.last_index), (True, 2, 4))
+        response = self.exchange("n2", self.append(2, 2, 1, [Entry(3, 2, {"do": "noop"})]))
+        self.assertEqual((response["matchIndex"], self.raft.log.last_index, self.raft.log.last_term), (3, 3, 2))
 
-    def test_a_follower_refuses_what_does_not_follow(self) -> None:
+    def test_a_follower_rejects_a_gap_a_conflict_and_a_stale_term(self) -> None:
         self.node(1, term=1)
-        self.assertFalse(self.ask("n2", self.append(2, 5, 1))["success"])
-        self.assertFalse(self.ask("n2", self.append(2, 2, 2))["success"])
-        self.assertFalse(self.ask("n2", self.append(1, 2, 1))["success"])  # of a deposed leader
+        self.assertFalse(self.exchange("n2", self.append(2, 5, 1))["success"])
+        self.assertFalse(self.exchange("n2", self.append(2, 2, 2))["success"])
+        self.assertFalse(self.exchange("n2", self.append(1, 2, 1))["success"])  # from a deposed leader
 
     def test_a_follower_commits_no_further_than_it_agrees_with_the_leader(self) -> None:
         self.node(1, 1, 1, term=1)
-        self.ask("n2", self.append(2, 2, 1, commit=4))
+        self.exchange("n2", self.append(2, 2, 1, commit=4))
         self.assertEqual(self.raft.commit, 2)
 
     def test_an_acknowledgement_waits_for_the_disk(self) -> None:
@@ -164,9 +166,9 @@ class Replication(Rules):
         self.assertEqual(effects.now, [])
         self.raft.receive("n2", self.append(1, 2, 1))  # a heartbeat meanwhile
         waiting = self.turn(flush=False)
-        self.assertEqual([answer["matchIndex"] for _, answer in waiting.now], [])
+        self.assertEqual([response["matchIndex"] for _, response in waiting.now], [])
         self.raft.persisted(effects.mark)
-        self.assertEqual(self.ask("n2", self.append(1, 2, 1))["matchIndex"], 2)
+        self.assertEqual(self.exchange("n2", self.append(1, 2, 1))["matchIndex"], 2)
 
     def test_a_leader_counts_its_own_log_when_its_disk_has_it(self) -> None:
         self.node()
@@ -199,7 +201,7 @@ class Reads(Rules):
         self.acknowledge("n2", 2, round_=self.raft.round)
         self.assertEqual(self.turn().reads, ["r"])
 
-    def test_the_answer_to_an_earlier_round_confirms_nothing(self) -> None:
+    def test_a_response_to_an_earlier_round_confirms_nothing(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -232,7 +234,7 @@ class Membership(Rules):
         self.assertEqual(self.change(["n1", "n2"]), "begun")
         self.assertEqual(self.change(["n1", "n2"]), "in-progress")
 
-    def test_a_change_is_on_top_of_what_is_in_force(self) -> None:
+    def test_a_change_must_name_the_current_configuration(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -241,7 +243,7 @@ class Membership(Rules):
             self.raft.change_config("c", {"voters": ["n1", "n2"], "learners": [], "outgoing": []}, 7), "stale"
         )
 
-    def test_a_newcomer_catches_up_before_it_votes_and_only_then_is_it_done(self) -> None:
+    def test_a_new_node_catches_up_as_a_learner_before_it_votes(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -254,7 +256,7 @@ class Membership(Rules):
         self.turn()
         self.assertEqual(self.raft.config, {"voters": [*VOTERS, "n4"], "learners": [], "outgoing": []})
         self.acknowledge("n2", 4)
-        self.assertEqual(self.turn().changes, [])  # two of four are no majority
+        self.assertEqual(self.turn().changes, [])  # two of four are not a majority
         self.acknowledge("n3", 4)
         self.assertEqual(self.turn().changes, [("c", "done")])
 
@@ -265,23 +267,23 @@ class Membership(Rules):
         self.assertEqual(self.change(["n1", "n4", "n5"]), "begun")
         self.turn()
         for peer in ("n2", "n4", "n5"):
-            self.acknowledge(peer, 3)  # all are learners, and have caught up
+            self.acknowledge(peer, 3)  # n4 and n5 catch up as learners
         self.turn()
         joint = {"voters": ["n1", "n4", "n5"], "learners": [], "outgoing": VOTERS}
         self.assertEqual((self.raft.config, self.raft.config_index), (joint, 4))
         self.acknowledge("n4", 4)
         self.acknowledge("n5", 4)
-        self.assertEqual((self.turn().changes, self.raft.commit), ([], 3))  # all of the new half, one of the old
+        self.assertEqual((self.turn().changes, self.raft.commit), ([], 3))  # all new voters, but one old voter
         self.acknowledge("n3", 4)
         self.assertEqual((self.turn().changes, self.raft.commit), ([], 4))
         self.assertEqual(self.raft.config, {"voters": ["n1", "n4", "n5"], "learners": [], "outgoing": []})
         self.acknowledge("n4", 5)
         self.assertEqual(self.turn().changes, [("c", "done")])
 
-    def test_whoever_leads_leaves_a_joint_configuration(self) -> None:
+    def test_a_new_leader_leaves_an_inherited_joint_configuration(self) -> None:
         self.raft = Raft("n1", Recovered(1, None, 1, None, log_of()), TIMING, random.Random(1))
         joint = {"do": "config", "voters": ["n1", "n4", "n5"], "learners": [], "outgoing": VOTERS}
-        self.ask("n2", self.append(1, 1, 0, [Entry(2, 1, joint)]))
+        self.exchange("n2", self.append(1, 1, 0, [Entry(2, 1, joint)]))
         for _ in range(TIMING.election_max):
             self.raft.tick()
         for pre in (True, False):
@@ -295,7 +297,7 @@ class Membership(Rules):
         self.turn()
         self.assertEqual(self.raft.config, {"voters": ["n1", "n4", "n5"], "learners": [], "outgoing": []})
 
-    def test_a_newcomer_that_does_not_catch_up_is_let_go(self) -> None:
+    def test_a_new_node_that_does_not_catch_up_is_removed(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -309,7 +311,7 @@ class Membership(Rules):
         self.assertEqual((outcome, self.raft.config["voters"]), ([("c", "not-caught-up")], VOTERS))
         self.assertEqual(self.raft.config["learners"], [])
 
-    def test_a_leader_that_is_removed_leaves_once_that_is_committed(self) -> None:
+    def test_a_leader_steps_down_once_its_removal_is_committed(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -332,7 +334,7 @@ class Membership(Rules):
         self.change(["n1", "n2"])
         self.turn()
         self.assertEqual(self.raft.config["voters"], ["n1", "n2"])
-        self.ask("n2", self.append(9, 2, self.raft.log.term_at(2), [Entry(3, 9, {"do": "noop"})]))
+        self.exchange("n2", self.append(9, 2, self.raft.log.term_at(2), [Entry(3, 9, {"do": "noop"})]))
         self.assertEqual((self.raft.config["voters"], self.raft.config_index), (VOTERS, 1))
 
 
@@ -343,20 +345,20 @@ class Snapshots(Rules):
         head = {"type": "InstallSnapshot", "term": 3, "lastIncludedIndex": index, "lastIncludedTerm": 3}
         return {**head, "config_index": 1, "config": self.CONFIG, "offset": offset, "data": text, "done": done}
 
-    def test_chunks_are_taken_in_order(self) -> None:
+    def test_chunks_are_accepted_in_order(self) -> None:
         self.node()
-        self.assertEqual(self.ask("n2", self.chunk(0, "abc", False))["nextOffset"], 3)
-        self.assertEqual(self.ask("n2", self.chunk(6, "ghi", True))["nextOffset"], 3)
-        self.assertEqual(self.ask("n2", self.chunk(0, "abc", False))["nextOffset"], 3)
+        self.assertEqual(self.exchange("n2", self.chunk(0, "abc", False))["nextOffset"], 3)
+        self.assertEqual(self.exchange("n2", self.chunk(6, "ghi", True))["nextOffset"], 3)
+        self.assertEqual(self.exchange("n2", self.chunk(0, "abc", False))["nextOffset"], 3)
         self.raft.receive("n2", self.chunk(3, "def", True))
         self.assertFalse(self.raft.may_campaign())  # its log is about to be replaced
         self.turn()
         effects = self.turn()
         self.assertEqual(effects.restore["data"], "abcdef")
-        self.assertEqual([answer["matchIndex"] for _, answer in effects.after], [7])
+        self.assertEqual([response["matchIndex"] for _, response in effects.after], [7])
         self.assertEqual((self.raft.commit, self.raft.log.base_index, self.raft.log.last_index), (7, 7, 7))
 
-    def test_a_snapshot_holds_the_configuration_at_its_place(self) -> None:
+    def test_a_snapshot_holds_the_configuration_as_of_its_last_entry(self) -> None:
         self.node()
         self.lead()
         self.acknowledge("n2", 2)
@@ -366,15 +368,15 @@ class Snapshots(Rules):
         self.raft.compact(2, "")
         self.assertEqual((self.raft.snapshot["config_index"], self.raft.snapshot["config"]), (1, self.CONFIG))
 
-    def test_a_snapshot_of_what_the_log_holds_cuts_nothing(self) -> None:
+    def test_a_snapshot_of_a_log_prefix_truncates_nothing(self) -> None:
         self.node(3, 3, 3, term=3)
-        answer = self.ask("n2", self.chunk(0, "abc", True, index=3))
-        self.assertEqual((answer["matchIndex"], self.raft.commit, self.raft.log.last_index), (3, 3, 4))
+        response = self.exchange("n2", self.chunk(0, "abc", True, index=3))
+        self.assertEqual((response["matchIndex"], self.raft.commit, self.raft.log.last_index), (3, 3, 4))
 
     def test_a_snapshot_older_than_what_is_committed_is_ignored(self) -> None:
         self.node(1, 1, term=1, commit=3)
-        answer = self.ask("n2", self.chunk(0, "abc", True, index=2))
-        self.assertEqual((answer["matchIndex"], self.raft.log.base_index, self.raft.installing), (2, 0, None))
+        response = self.exchange("n2", self.chunk(0, "abc", True, index=2))
+        self.assertEqual((response["matchIndex"], self.raft.log.base_index, self.raft.installing), (2, 0, None))
 
 
 if __name__ == "__main__":

@@ -22,14 +22,14 @@ class ExactlyOnce(unittest.TestCase):
         self.assertEqual(self.cas("b", "c"), {"swapped": False, "value": "a"})
         self.assertEqual(self.registers.values, {"x": "a"})
 
-    def test_the_second_request_gets_the_first_ones_answer(self) -> None:
+    def test_a_duplicate_request_gets_the_saved_response(self) -> None:
         self.put("a")
         self.assertEqual(self.cas("a", "b", ["c1", 1]), {"swapped": True})
         self.put("other")
         self.assertEqual(self.cas("a", "b", ["c1", 1]), {"swapped": True})
         self.assertEqual(self.registers.values, {"x": "other"})
 
-    def test_a_lower_number_takes_no_effect_any_more(self) -> None:
+    def test_a_lower_sequence_number_has_no_effect(self) -> None:
         self.put("new", ["c1", 7])
         self.assertIsNone(self.put("old", ["c1", 5]))
         self.assertEqual(self.registers.values, {"x": "new"})

@@ -1,4 +1,6 @@
-"""Random faults, many seeds: figure 3 of the paper holds under all faults, and once they stop the cluster serves again."""
+"""Injects random faults for many seeds. Figure 3 of the paper must hold, and the cluster must
+recover.
+"""
 
 import os
 import unittest
@@ -62,20 +64,21 @@ class Scenario(unittest.TestCase):
         self.recovers(cluster)
         for (_, _, committed), node, applied, _ in cluster.served:
             self.assertGreaterEqual(
-                applied, committed, f"{node} answered a read from before it was asked (seed {seed})"
+                applied, committed, f"{node} served a stale read (seed {seed})"
             )
         return cluster
 
     def recovers(self, cluster: Cluster) -> None:
-        # a flush that takes as long as an election timeout lets nobody be elected (Raft §5.6)
+        # Use fast disks: no election can succeed if a flush takes as long as the election timeout
+        # (Raft §5.6).
         cluster.flush_chance = 0.8
-        for _ in range(20):  # a leader may be leaving when it is asked
-            if "last" not in cluster.answers:
+        for _ in range(20):  # retry, because the leader may be about to step down
+            if "last" not in cluster.responses:
                 cluster.propose(
                     cluster.until_leader(), {"do": "put", "key": "x", "value": "last", "session": None}, "last"
                 )
             cluster.run(50)
-        self.assertIn("last", cluster.answers, f"nothing is served {20 * 50} ticks after the last fault")
+        self.assertIn("last", cluster.responses, f"nothing is served {20 * 50} ticks after the last fault")
         leader = cluster.until_leader()
         for name in leader.raft.config["voters"]:
             self.assertEqual(cluster.nodes[name].registers.applied_index, leader.registers.applied_index)
@@ -84,20 +87,20 @@ class Scenario(unittest.TestCase):
 
 class Simulation(Scenario):
     def test_seeds(self) -> None:
-        leaders = answers = installs = changes = reads = 0
+        leaders = responses = installs = changes = reads = 0
         for seed in range(SEEDS):
             with self.subTest(seed=seed):
                 cluster = self.run_seed(seed)
                 leaders += len(cluster.leaders)
-                answers += len(cluster.answers)
+                responses += len(cluster.responses)
                 reads += len(cluster.served)
                 installs += sum(node.raft.snapshots_installed for node in cluster.nodes.values())
                 changes += sum(outcome == "done" for outcome in cluster.outcomes.values())
-        # A simulation in which nothing happens proves nothing.
+        # Check that the simulation exercised each feature.
         print(
-            f"\n{SEEDS} seeds: {leaders} leaders, {answers} writes, {reads} reads, {installs} snapshots installed, {changes} changes"
+            f"\n{SEEDS} seeds: {leaders} leaders, {responses} writes, {reads} reads, {installs} snapshots installed, {changes} changes"
         )
-        for count in (leaders, answers, reads, installs, changes):
+        for count in (leaders, responses, reads, installs, changes):
             self.assertGreater(count, SEEDS // 2)
 
 

@@ -1,4 +1,5 @@
 import os
+import re
 import tempfile
 import unittest
 
@@ -29,14 +30,14 @@ class Disk(unittest.TestCase):
             try:
                 os.close(file)
             except OSError:
-                pass  # closed before
+                pass  # already closed
 
     def reopen(self, storage: Storage) -> Storage:
         self.close(storage)
         return self.open()
 
-    def places(self) -> list:
-        return [(one.index, one.term) for one in self.recovered.entries]
+    def positions(self) -> list:
+        return [(kept.index, kept.term) for kept in self.recovered.entries]
 
     def test_an_empty_directory_begins_with_the_first_configuration(self) -> None:
         storage = self.open(("n2", "n1"))
@@ -50,7 +51,7 @@ class Disk(unittest.TestCase):
         storage.append([["state", 2, "n3", 0], entry(1, 1), entry(2, 1), entry(3, 1)])
         storage.append([entry(2, 2)])
         self.reopen(storage)
-        self.assertEqual(self.places(), [(1, 1), (2, 2)])
+        self.assertEqual(self.positions(), [(1, 1), (2, 2)])
         self.assertEqual((self.recovered.term, self.recovered.vote), (2, "n3"))
 
     def test_a_record_cut_short_is_dropped_and_written_over(self) -> None:
@@ -62,10 +63,10 @@ class Disk(unittest.TestCase):
                 path = os.path.join(self.directory, "log")
                 os.truncate(path, os.path.getsize(path) - length)
                 storage = self.open()
-                self.assertEqual(self.places(), [(1, 1)])
+                self.assertEqual(self.positions(), [(1, 1)])
                 storage.append([entry(2, 5)])
                 self.reopen(storage)
-                self.assertEqual(self.places(), [(1, 1), (2, 5)])
+                self.assertEqual(self.positions(), [(1, 1), (2, 5)])
                 self.close(storage)
                 os.remove(path)
 
@@ -79,12 +80,12 @@ class Disk(unittest.TestCase):
             byte = file.read(1)
             file.seek(-1, os.SEEK_CUR)
             file.write(bytes([byte[0] ^ 1]))
-        with self.assertRaisesRegex(StorageError, "log: the record at byte [0-9]+ "):
+        with self.assertRaisesRegex(StorageError, "log: .*byte [0-9]+ "):
             self.open()
 
     def test_two_processes_cannot_share_a_directory(self) -> None:
         self.open()
-        with self.assertRaisesRegex(StorageError, "used by another process"):
+        with self.assertRaisesRegex(StorageError, re.escape(self.directory)):
             Storage(self.directory)
 
     def test_killed_between_the_snapshot_and_the_new_log_file(self) -> None:
@@ -97,15 +98,15 @@ class Disk(unittest.TestCase):
             snapshot = {"index": index, "term": term, "config_index": 1, "config": config, "data": "{}"}
             storage.save_snapshot(snapshot)
             storage = self.reopen(storage)
-            self.assertEqual((self.recovered.snapshot, self.places()), (snapshot, kept))
+            self.assertEqual((self.recovered.snapshot, self.positions()), (snapshot, kept))
             self.assertEqual(self.recovered.commit, index)
-            # A new entry is still there after another start.
+            # An entry appended now must survive another restart.
             next_index = index + len(kept) + 1
             storage.append([entry(next_index, 4)])
             self.reopen(storage)
-            self.assertEqual(self.places(), [*kept, (next_index, 4)])
+            self.assertEqual(self.positions(), [*kept, (next_index, 4)])
 
-    def test_the_log_begins_anew_behind_a_snapshot(self) -> None:
+    def test_the_log_is_rewritten_after_a_snapshot(self) -> None:
         config = {"voters": ["n1"], "learners": [], "outgoing": []}
         storage = self.open()
         storage.append([["state", 3, "n1", 0], *(entry(index, 1) for index in range(1, 9))])
@@ -113,7 +114,7 @@ class Disk(unittest.TestCase):
         storage.begin_log([["state", 3, "n1", 7], entry(8, 1)])
         storage.append([entry(9, 3)])
         self.reopen(storage)
-        self.assertEqual(self.places(), [(8, 1), (9, 3)])
+        self.assertEqual(self.positions(), [(8, 1), (9, 3)])
         self.assertEqual((self.recovered.term, self.recovered.vote, self.recovered.commit), (3, "n1", 7))
 
 

@@ -1,4 +1,5 @@
-# Followers, and then the leader, miss what the others write, and clients ask them all the same.
+# Isolates a follower and then the leader. They miss the other nodes' writes, while clients keep reading from
+# them.
 nodes: [n1, n2, n3]
 durationMs: 12000
 workload: { name: registers, rate: 300, concurrency: 30, keys: 3 }

@@ -1,6 +1,6 @@
 /**
- * etcd, with the reads of many of its clients: `serializable` ones are served by whichever member is asked, and
- * cost no round.
+ * An etcd adapter that uses `serializable` reads, as many clients do. Any member serves them from local
+ * state, without contacting a quorum.
  */
 import { adapterFor, type Adapter } from 'raft-lab';
 

@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	// snapshotsKept is how many snapshots the library's store keeps. It throws older ones away, a late one too, before it is installed: a
-	// smaller number hides the bug of late-snapshot.yaml more often than not.
+	// snapshotsKept is how many snapshots the library's store retains. It deletes older ones, including a
+	// delayed snapshot that is not installed yet, so a smaller number usually hides the bug of
+	// late-snapshot.yaml.
 	snapshotsKept = 10
-	// snapshotInterval is how often the library looks whether a snapshot is due.
+	// snapshotInterval is how often the library checks whether a snapshot is due.
 	snapshotInterval = 100 * time.Millisecond
 )
 
-// openDisk opens the log, in which the library also keeps its term and its vote, and the snapshots.
+// openDisk opens the log store, which also holds the term and vote, and the snapshot store.
 func openDisk(folder string) (*boltdb.BoltStore, raft.SnapshotStore, error) {
 	log, err := boltdb.NewBoltStore(filepath.Join(folder, "log"))
 	if err != nil {

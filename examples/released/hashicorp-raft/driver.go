@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// enqueueTimeout limits the wait for a place in the log, before which nothing was appended.
+	// enqueueTimeout limits the wait to enqueue a command. If it expires, nothing was appended.
 	enqueueTimeout = time.Second
-	// transferTimeout limits the wait for word of the new leader.
+	// transferTimeout limits the wait for the new leader to become known.
 	transferTimeout = time.Second
 )
 
-// driver lets the library carry out the requests of clients.
+// driver executes client requests with the library.
 type driver struct {
 	settings  settings
 	library   *raft.Raft
@@ -29,7 +29,8 @@ type driver struct {
 	caughtUpIn atomic.Uint64
 }
 
-// Submit puts a command through the log, and answers when it was applied here. READS decides about reads.
+// Submit appends a command to the log, and returns once this node has applied it. Reads bypass the log unless
+// READS=log.
 func (d *driver) Submit(command contract.Command) (json.RawMessage, error) {
 	if command.Do == "get" && !d.settings.readsThroughLog {
 		return d.read(command.Key)
@@ -37,8 +38,8 @@ func (d *driver) Submit(command contract.Command) (json.RawMessage, error) {
 	applied := d.library.Apply(contract.TextOf(command), enqueueTimeout)
 	switch err := applied.Error(); err {
 	case nil:
-		if answer := applied.Response().(json.RawMessage); answer != nil {
-			return answer, nil
+		if response := applied.Response().(json.RawMessage); response != nil {
+			return response, nil
 		}
 	case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout:
 		return nil, d.notLeader()
@@ -46,19 +47,19 @@ func (d *driver) Submit(command contract.Command) (json.RawMessage, error) {
 	return nil, contract.Maybe()
 }
 
-// read answers from memory once the library has verified that this node still leads.
+// read returns the local value, after the library has verified that this node is still the leader.
 func (d *driver) read(key string) (json.RawMessage, error) {
 	if err := d.catchUp(); err != nil {
 		return nil, err
 	}
 	value := d.registers.read(key)
 	if err := d.library.VerifyLeader().Error(); err != nil {
-		return nil, d.notLeader() // a read has no effect, so that a refusal is always true
+		return nil, d.notLeader() // a read has no effect, so a definite failure is always correct
 	}
 	return value, nil
 }
 
-// catchUp makes a new leader apply all entries of the terms before its own, once in its term.
+// catchUp waits, once per term, until a new leader has applied all entries of earlier terms.
 func (d *driver) catchUp() error {
 	term := d.library.CurrentTerm()
 	if d.caughtUpIn.Load() == term {
@@ -71,14 +72,14 @@ func (d *driver) catchUp() error {
 	return nil
 }
 
-// transfer is the call POST /leader. It returns when this node has heard of the new leader.
+// transfer serves POST /leader. It returns once this node knows the new leader.
 func (d *driver) transfer(request *http.Request) (int, error) {
 	fields, err := contract.FieldsOf(request, "to")
 	if err != nil {
 		return 0, err
 	}
 	if fields["to"] == nil || !slices.Contains(d.settings.Voters, *fields["to"]) {
-		return 0, contract.BadRequest("to is one of the voters")
+		return 0, contract.BadRequest("to must be one of the voters")
 	}
 	voter := *fields["to"]
 	if voter == d.settings.ID && d.library.State() == raft.Leader {
@@ -109,7 +110,7 @@ func (d *driver) notLeader() error {
 
 func (d *driver) Status() any {
 	term, role := d.termAndRole()
-	index, hash, snapshotIndex := d.registers.places()
+	index, hash, snapshotIndex := d.registers.progress()
 	var leader *string
 	if _, id := d.library.LeaderWithID(); id != "" {
 		leader = (*string)(&id)
@@ -122,7 +123,8 @@ func (d *driver) Status() any {
 	}
 }
 
-// termAndRole are of the same moment: the library tells them apart, so they are asked for until the term stands still.
+// termAndRole returns a consistent pair. The library reports them separately, so it retries until the term is
+// unchanged.
 func (d *driver) termAndRole() (uint64, string) {
 	for {
 		term := d.library.CurrentTerm()

@@ -1,5 +1,6 @@
-# Three times the messages of a follower take up to three seconds, each its own time. The leader waits for half a second at most, and sends the next
-# snapshot over a new connection, so that snapshots overtake each other. None may take back what a newer one has brought.
+# Three times, delays each message of a follower by a random time of up to three seconds. The leader times out
+# after half a second and sends the next snapshot over a new connection, so snapshots arrive out of order. An
+# older snapshot must not roll back a newer one.
 nodes: [n1, n2, n3]
 electionMs: [1500, 2000]
 recoverWithinMs: 20000

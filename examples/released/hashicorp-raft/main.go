@@ -1,4 +1,4 @@
-// A node of the contract (docs/contract.md) over github.com/hashicorp/raft.
+// A node that implements the contract (docs/contract.md) with github.com/hashicorp/raft.
 package main
 
 import (
@@ -30,11 +30,11 @@ func main() {
 	signal.Notify(stop, syscall.SIGTERM)
 	go func() { <-stop; os.Exit(0) }()
 	driver := &driver{settings: settings, library: library, registers: registers}
-	orders := map[string]contract.Order{"leader": driver.transfer}
-	log.Fatal(http.Serve(listener, contract.Handler{Node: driver, Token: settings.Token, Orders: orders}))
+	adminRoutes := map[string]contract.AdminHandler{"leader": driver.transfer}
+	log.Fatal(http.Serve(listener, contract.Handler{Node: driver, Token: settings.Token, AdminRoutes: adminRoutes}))
 }
 
-// startRaft gives the library its settings, its disk and its network.
+// startRaft configures the library's settings, storage and network, and starts it.
 func startRaft(settings settings, registers *registers) (*raft.Raft, error) {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(settings.ID)
@@ -55,11 +55,11 @@ func startRaft(settings settings, registers *registers) (*raft.Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	isOld, err := raft.HasExistingState(log, log, snapshots)
+	hasState, err := raft.HasExistingState(log, log, snapshots)
 	if err != nil {
 		return nil, err
 	}
-	if !isOld {
+	if !hasState {
 		var first raft.Configuration
 		for _, voter := range settings.Voters {
 			server := raft.Server{ID: raft.ServerID(voter), Address: raft.ServerAddress(voter)}

@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// network lets nodes know each other by name. The library replicates the addresses of its members, and each node has others for them; so the
-// names stand for the addresses, and are looked up when a connection is made.
+// network uses node names as addresses, and resolves them when dialling. The library replicates member
+// addresses, but in the lab each node reaches a given peer at a different address.
 type network struct {
 	net.Listener
 	me    name

@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// registers is the state machine. Its index and its hash belong to the same moment, so that the lab can compare nodes.
+// registers is the state machine. The mutex keeps its index and hash consistent, so that the lab can compare
+// nodes.
 type registers struct {
 	mutex sync.Mutex
 	*contract.Registers
@@ -19,29 +20,30 @@ type registers struct {
 
 func newRegisters() *registers { return &registers{Registers: contract.NewRegisters()} }
 
-// Apply carries out a committed entry: a read ("get"), of which it returns the value, or a write, of which it returns the body of the answer.
+// Apply executes a committed read or write, and returns the response body.
 func (r *registers) Apply(entry *raft.Log) any {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	_, answer := r.Registers.Apply(int(entry.Index), string(entry.Data))
-	return answer
+	_, response := r.Registers.Apply(int(entry.Index), string(entry.Data))
+	return response
 }
 
-// read returns the body of the answer.
+// read returns the response body for a read.
 func (r *registers) read(key string) json.RawMessage {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.Read(key)
 }
 
-// places are the last entry that was applied, the hash of all up to it, and the last entry in the latest snapshot.
-func (r *registers) places() (index int, hash string, snapshotIndex int) {
+// progress returns the last applied index, the hash of the entries up to it, and the index of the latest
+// snapshot.
+func (r *registers) progress() (index int, hash string, snapshotIndex int) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.Applied, r.Hash, r.snapshotIndex
 }
 
-// Snapshot writes the state down while no entry is applied; Persist stores it later.
+// Snapshot serialises the state under the mutex. Persist stores it later.
 func (r *registers) Snapshot() (raft.FSMSnapshot, error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -49,7 +51,7 @@ func (r *registers) Snapshot() (raft.FSMSnapshot, error) {
 	return &snapshot{r, r.Applied, text}, err
 }
 
-// Restore takes over a stored snapshot, after a start or from the leader.
+// Restore loads a snapshot, after a restart or from the leader.
 func (r *registers) Restore(stored io.ReadCloser) error {
 	defer stored.Close()
 	restored := contract.NewRegisters()

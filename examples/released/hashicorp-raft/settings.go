@@ -8,11 +8,12 @@ import (
 	"time"
 )
 
-// settings are those that the lab gives every node (docs/contract.md), and choices that decide which bug shows.
+// settings holds the variables that the lab passes to every node (docs/contract.md), and options that select
+// which bug appears.
 type settings struct {
 	ID              string
-	Peers           map[string]string // by name, the address at which this node dials it
-	Voters          []string          // the first configuration
+	Peers           map[string]string // the address at which this node dials each peer, by name
+	Voters          []string          // the initial configuration
 	ListenPeer      string
 	ListenClient    string
 	Data            string
@@ -20,12 +21,14 @@ type settings struct {
 	Heartbeat       time.Duration
 	ElectionMin     time.Duration
 	SnapshotEntries int
-	// transportTimeout ends the wait for a peer's answer: TRANSPORT_TIMEOUT_MS, or half a second, since peers are to be tried twice a second.
+	// transportTimeout limits the wait for a peer's response (TRANSPORT_TIMEOUT_MS). The default is 500 ms,
+	// because peers should be retried twice a second.
 	transportTimeout time.Duration
-	// leaderLease is how long a leader leads on without answers from a majority: LEADER_LEASE_MS, or half of the election timeout, as in the library's
-	// defaults.
+	// leaderLease is how long a leader stays leader without responses from a majority (LEADER_LEASE_MS). The
+	// default is half the election timeout, as in the library.
 	leaderLease time.Duration
-	// readsThroughLog makes each read an entry of the log (READS=log). Otherwise the leader reads its memory, and asks VerifyLeader.
+	// readsThroughLog makes each read a log entry (READS=log). Otherwise the leader reads its local state and
+	// calls VerifyLeader.
 	readsThroughLog bool
 }
 

@@ -1,5 +1,6 @@
-# Three times the leader hands over while its links are slow. For half a second after that, clients write at the new leader, while the old one still
-# hears its followers' earlier answers. They must not confirm that it leads.
+# Three times, transfers leadership while the leader's links are slow. For half a second afterwards, clients
+# write at the new leader while the old one still receives delayed responses from its followers. Those
+# responses must not confirm its leadership for reads.
 nodes: [n1, n2, n3]
 electionMs: [3000, 4000]
 recoverWithinMs: 40000

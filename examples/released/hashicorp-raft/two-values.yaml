@@ -1,6 +1,7 @@
-# Six times n1 leads and is cut off, and late answers keep it from noticing, until the others have a leader and have written. Then n1 hears a heartbeat of
-# the new leader, and is asked to write before it hears more. It must not keep that entry where the others have another. Clients read the same registers
-# at n1 and at the other leaders in turn.
+# Six times, isolates the leader n1, while delayed responses keep it from noticing until the others have
+# elected a leader and written. Then n1 receives a heartbeat from the new leader, and gets a client write
+# before any entries arrive. It must not keep that entry at an index where the others have a different one.
+# Clients read the same registers at n1 and at the other leaders in turn.
 nodes: [n1, n2, n3]
 electionMs: [1000, 2000]
 recoverWithinMs: 20000
@@ -8,7 +9,7 @@ durationMs: 36500
 snapshotEntries: 100000
 workload: { name: registers, rate: 150, concurrency: 15, keys: 500 }
 schedule:
-  # Only the steps below ask n1, so that its log ends like the others when it is cut off.
+  # Only the bursts below send requests to n1, so its log matches the others when it is isolated.
   - id: rest
     afterMs: 0
     fault: { kind: rest, target: n1 }
@@ -17,16 +18,16 @@ schedule:
     afterMs: 500
     fault: &lead { kind: transfer, target: n1 }
     forMs: 400
-  - id: ask-n1-1
+  - id: read-n1-1
     afterMs: 1000
-    fault: &ask-n1 { kind: burst, target: n1, of: read, count: 5 }
+    fault: &read-n1 { kind: burst, target: n1, of: read, count: 5 }
     forMs: 100
-  # On a narrow link a heartbeat arrives long before the entries that are sent with it.
+  # With little bandwidth, a heartbeat arrives long before the entries that were sent at the same time.
   - id: narrow-1
     afterMs: 1200
     fault: &narrow { kind: bandwidth, target: n1, kilobytesPerSecond: 4 }
     forMs: 4700
-  # What n3 answered arrives after what n2 answered, so that n1 has an answer in every second.
+  # Responses from n3 arrive after those from n2, so n1 receives a response in every second.
   - id: late3-1
     afterMs: 1300
     fault: &late3 { kind: latency, target: n1, direction: inbound, others: n3, latencyMs: 2800, jitterMs: 0 }
@@ -40,13 +41,13 @@ schedule:
     afterMs: 2300
     fault: &late2 { kind: latency, target: n1, direction: inbound, others: n2, latencyMs: 900, jitterMs: 0 }
     forMs: 2550
-  # Now nobody hears n1, and the others elect a leader.
+  # Now no message from n1 gets through, and the others elect a leader.
   - id: mute2-1
     afterMs: 2450
     fault:
       &mute2 { kind: partition, shape: one-way, direction: outbound, target: n1, others: n2, cut: black-hole }
     forMs: 3250
-  # What the new leader has sent to n1 is lost. It sends it again, with all that was written meanwhile.
+  # Drop what the new leader has sent to n1. It resends that, together with all later writes.
   - id: deaf-1
     afterMs: 4290
     fault: &deaf { kind: partition, shape: one-way, direction: inbound, target: n1, cut: black-hole }
@@ -56,14 +57,14 @@ schedule:
     afterMs: 5020
     fault: &write { kind: burst, target: n1, of: write, count: 5 }
     forMs: 100
-  - id: ask-next-1
+  - id: read-next-1
     afterMs: 5800
-    fault: &ask-next { kind: burst, target: leader, of: read, count: 5 }
+    fault: &read-next { kind: burst, target: leader, of: read, count: 5 }
     forMs: 100
 
-  # The same again.
+  # Repeat five more times.
   - { id: lead-2, afterMs: 6500, fault: *lead, forMs: 400 }
-  - { id: ask-n1-2, afterMs: 7000, fault: *ask-n1, forMs: 100 }
+  - { id: read-n1-2, afterMs: 7000, fault: *read-n1, forMs: 100 }
   - { id: narrow-2, afterMs: 7200, fault: *narrow, forMs: 4700 }
   - { id: late3-2, afterMs: 7300, fault: *late3, forMs: 3550 }
   - { id: mute3-2, afterMs: 7450, fault: *mute3, forMs: 4250 }
@@ -71,10 +72,10 @@ schedule:
   - { id: mute2-2, afterMs: 8450, fault: *mute2, forMs: 3250 }
   - { id: deaf-2, afterMs: 10290, fault: *deaf, forMs: 410 }
   - { id: write-2, afterMs: 11020, fault: *write, forMs: 100 }
-  - { id: ask-next-2, afterMs: 11800, fault: *ask-next, forMs: 100 }
+  - { id: read-next-2, afterMs: 11800, fault: *read-next, forMs: 100 }
 
   - { id: lead-3, afterMs: 12500, fault: *lead, forMs: 400 }
-  - { id: ask-n1-3, afterMs: 13000, fault: *ask-n1, forMs: 100 }
+  - { id: read-n1-3, afterMs: 13000, fault: *read-n1, forMs: 100 }
   - { id: narrow-3, afterMs: 13200, fault: *narrow, forMs: 4700 }
   - { id: late3-3, afterMs: 13300, fault: *late3, forMs: 3550 }
   - { id: mute3-3, afterMs: 13450, fault: *mute3, forMs: 4250 }
@@ -82,10 +83,10 @@ schedule:
   - { id: mute2-3, afterMs: 14450, fault: *mute2, forMs: 3250 }
   - { id: deaf-3, afterMs: 16290, fault: *deaf, forMs: 410 }
   - { id: write-3, afterMs: 17020, fault: *write, forMs: 100 }
-  - { id: ask-next-3, afterMs: 17800, fault: *ask-next, forMs: 100 }
+  - { id: read-next-3, afterMs: 17800, fault: *read-next, forMs: 100 }
 
   - { id: lead-4, afterMs: 18500, fault: *lead, forMs: 400 }
-  - { id: ask-n1-4, afterMs: 19000, fault: *ask-n1, forMs: 100 }
+  - { id: read-n1-4, afterMs: 19000, fault: *read-n1, forMs: 100 }
   - { id: narrow-4, afterMs: 19200, fault: *narrow, forMs: 4700 }
   - { id: late3-4, afterMs: 19300, fault: *late3, forMs: 3550 }
   - { id: mute3-4, afterMs: 19450, fault: *mute3, forMs: 4250 }
@@ -93,10 +94,10 @@ schedule:
   - { id: mute2-4, afterMs: 20450, fault: *mute2, forMs: 3250 }
   - { id: deaf-4, afterMs: 22290, fault: *deaf, forMs: 410 }
   - { id: write-4, afterMs: 23020, fault: *write, forMs: 100 }
-  - { id: ask-next-4, afterMs: 23800, fault: *ask-next, forMs: 100 }
+  - { id: read-next-4, afterMs: 23800, fault: *read-next, forMs: 100 }
 
   - { id: lead-5, afterMs: 24500, fault: *lead, forMs: 400 }
-  - { id: ask-n1-5, afterMs: 25000, fault: *ask-n1, forMs: 100 }
+  - { id: read-n1-5, afterMs: 25000, fault: *read-n1, forMs: 100 }
   - { id: narrow-5, afterMs: 25200, fault: *narrow, forMs: 4700 }
   - { id: late3-5, afterMs: 25300, fault: *late3, forMs: 3550 }
   - { id: mute3-5, afterMs: 25450, fault: *mute3, forMs: 4250 }
@@ -104,10 +105,10 @@ schedule:
   - { id: mute2-5, afterMs: 26450, fault: *mute2, forMs: 3250 }
   - { id: deaf-5, afterMs: 28290, fault: *deaf, forMs: 410 }
   - { id: write-5, afterMs: 29020, fault: *write, forMs: 100 }
-  - { id: ask-next-5, afterMs: 29800, fault: *ask-next, forMs: 100 }
+  - { id: read-next-5, afterMs: 29800, fault: *read-next, forMs: 100 }
 
   - { id: lead-6, afterMs: 30500, fault: *lead, forMs: 400 }
-  - { id: ask-n1-6, afterMs: 31000, fault: *ask-n1, forMs: 100 }
+  - { id: read-n1-6, afterMs: 31000, fault: *read-n1, forMs: 100 }
   - { id: narrow-6, afterMs: 31200, fault: *narrow, forMs: 4700 }
   - { id: late3-6, afterMs: 31300, fault: *late3, forMs: 3550 }
   - { id: mute3-6, afterMs: 31450, fault: *mute3, forMs: 4250 }
@@ -115,4 +116,4 @@ schedule:
   - { id: mute2-6, afterMs: 32450, fault: *mute2, forMs: 3250 }
   - { id: deaf-6, afterMs: 34290, fault: *deaf, forMs: 410 }
   - { id: write-6, afterMs: 35020, fault: *write, forMs: 100 }
-  - { id: ask-next-6, afterMs: 35800, fault: *ask-next, forMs: 100 }
+  - { id: read-next-6, afterMs: 35800, fault: *read-next, forMs: 100 }

@@ -1,5 +1,6 @@
-# The terms grow with each change of the leader. Then all nodes are killed, and only two come back. What they acknowledge must outlive the next change,
-# in which n3 takes part: its log ends in an old term, and must not count for more than theirs.
+# Forces several elections to raise the term. Then kills all nodes and restarts only two. The writes that
+# those two acknowledge must survive the next election, in which n3 takes part: its log dates from before the
+# restart, and must not be considered more up to date than theirs.
 nodes: [n1, n2, n3]
 electionMs: [300, 600]
 recoverWithinMs: 10000

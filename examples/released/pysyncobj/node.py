@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""A node of the contract (docs/contract.md) over PySyncObj: the node of examples/python, with the library in the place of its Raft.
+"""A node that implements the contract (docs/contract.md): examples/python with its Raft replaced by
+PySyncObj.
 
-Every call goes through the library's log, reads included. Any node takes it, and the library forwards it to the leader.
+Every request goes through the library's log, including reads. Any node accepts requests, and the
+library forwards them to the leader.
 """
 
 import asyncio
@@ -17,7 +19,7 @@ from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated  # noqa: E40
 from pysyncobj.node import Node, TCPNode  # noqa: E402
 
 from contract import Contract  # noqa: E402
-from driver import ANSWER_S, Driver, Maybe, NotLeader, fail, succeed  # noqa: E402
+from driver import RESPONSE_TIMEOUT_S, Driver, Maybe, NotLeader, fail, succeed  # noqa: E402
 from http_server import HttpServer, Problem, Request, Response  # noqa: E402
 from registers import Registers  # noqa: E402
 from settings import read_settings  # noqa: E402
@@ -28,7 +30,7 @@ ROLES = ["follower", "candidate", "leader"]
 
 
 class Peer(TCPNode):
-    """The others know a node by its name; each dials it at the address that its own RAFT_PEERS has for that name."""
+    """A peer identified by name, because each node dials it at a different address (RAFT_PEERS)."""
 
     def __init__(self, name: str) -> None:
         Node.__init__(self, name)
@@ -46,9 +48,9 @@ def configuration() -> SyncObjConf:
         journalFile=os.path.join(settings.data, "journal"),
         fullDumpFile=os.path.join(settings.data, "dump"),
         logCompactionMinEntries=settings.snapshot_entries,
-        appendEntriesPeriod=min(heartbeat_s, shortest_s / 4),  # the library wants it below a third
+        appendEntriesPeriod=min(heartbeat_s, shortest_s / 4),  # the library requires less than a third
         appendEntriesUseBatch=False,
-        appendEntriesBatchSizeBytes=2**20,  # no entry is larger, so that none is sent in parts
+        appendEntriesBatchSizeBytes=2**20,  # larger than any entry, so entries are never split
         raftMinTimeout=shortest_s,
         raftMaxTimeout=longest_s,
         leaderFallbackTimeout=longest_s,
@@ -63,15 +65,15 @@ class ReplicatedRegisters(SyncObj):
         super().__init__(
             Peer(settings.id), [Peer(name) for name in settings.voters if name != settings.id], configuration()
         )
-        self.registers = Registers()  # set after the library's own fields, it belongs in the library's snapshots
+        self.registers = Registers()  # the library's snapshots include fields set after its __init__
 
     @replicated
-    def carry_out(self, data: dict[str, Any]) -> Any:
-        return self.registers.values.get(data["key"]) if data["do"] == "get" else self.registers.carry_out(data)
+    def execute(self, data: dict[str, Any]) -> Any:
+        return self.registers.values.get(data["key"]) if data["do"] == "get" else self.registers.execute(data)
 
 
 class Library:
-    """The driver of the contract's HTTP side, over the library. Both run in one thread."""
+    """Replaces Driver behind the HTTP API. The library and the HTTP server share one thread."""
 
     def __init__(self) -> None:
         self.settings = settings
@@ -87,50 +89,50 @@ class Library:
         return await self.write({"do": "get", "key": key})
 
     async def write(self, data: dict[str, Any]) -> Any:
-        answer = self.loop.create_future()
-        self.loop.call_later(ANSWER_S, fail, answer, Maybe())
-        self.replica.carry_out(data, callback=lambda result, reason: settle(answer, result, reason))
-        return await answer
+        response = self.loop.create_future()
+        self.loop.call_later(RESPONSE_TIMEOUT_S, fail, response, Maybe())
+        self.replica.execute(data, callback=lambda result, reason: settle(response, result, reason))
+        return await response
 
 
-def settle(answer: asyncio.Future, result: Any, reason: int) -> None:
+def settle(response: asyncio.Future, result: Any, reason: int) -> None:
     if reason == FAIL_REASON.SUCCESS:
-        succeed(answer, result)
+        succeed(response, result)
     elif reason == FAIL_REASON.MISSING_LEADER:
-        fail(answer, NotLeader(None))  # it never left this node
+        fail(response, NotLeader(None))  # the command never left this node
     else:
-        fail(answer, Maybe())
+        fail(response, Maybe())
 
 
 class LibraryContract(Contract):
     def __init__(self, library: Library) -> None:
-        super().__init__(cast(Driver, library))  # the calls that are not overridden here use only its read and write
+        super().__init__(cast(Driver, library))  # the inherited handlers use only read and write
         self.library = library
 
     async def status(self, _: Request) -> Response:
-        told = self.library.replica.getStatus()
+        status = self.library.replica.getStatus()
         return Response(
             200,
             {
                 "id": settings.id,
-                "role": ROLES[told["state"]],
-                "term": told["raft_term"],
-                "leader": None if told["leader"] is None else told["leader"].id,
+                "role": ROLES[status["state"]],
+                "term": status["raft_term"],
+                "leader": None if status["leader"] is None else status["leader"].id,
                 "features": [],
-                "commitIndex": told["commit_idx"],
-                "appliedIndex": told["last_applied"],
+                "commitIndex": status["commit_idx"],
+                "appliedIndex": status["last_applied"],
             },
         )
 
     async def unsupported(self, request: Request) -> Response:
-        raise Problem(501, "unsupported", f"{request.path} is no feature of this node")
+        raise Problem(501, "unsupported", f"this node does not support {request.path}")
 
     membership = change = snapshot = transfer = unsupported
 
 
 async def run() -> None:
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, lambda: os._exit(0))
-    await HttpServer(LibraryContract(Library()).answer).start(*settings.listen_client)
+    await HttpServer(LibraryContract(Library()).respond).start(*settings.listen_client)
     await asyncio.Event().wait()
 
 

@@ -1,6 +1,7 @@
 package main
 
-// The calls between nodes (docs/rpc.md): lines of JSON over TCP. Nothing to do here; main.go says how to use it.
+// RPCs between nodes (docs/rpc.md), as JSON lines over TCP. You need not change this file. main.go shows how
+// to use it.
 
 import (
 	"bufio"
@@ -14,12 +15,12 @@ import (
 )
 
 const (
-	answerWithin = 500 * time.Millisecond // an answer that takes longer is none
-	redialAfter  = 50 * time.Millisecond
-	lineBytesMax = 16 << 20
+	responseTimeout = 500 * time.Millisecond // an RPC fails if its response takes longer
+	redialAfter     = 50 * time.Millisecond
+	lineBytesMax    = 16 << 20
 )
 
-// VoteRequest and the next types have the fields of Figure 2. From is set when a request is sent.
+// VoteRequest and the following types have the fields of Figure 2. Call fills in From.
 type VoteRequest struct {
 	From         string `json:"from,omitempty"`
 	Term         int    `json:"term"`
@@ -27,7 +28,7 @@ type VoteRequest struct {
 	LastLogTerm  int    `json:"lastLogTerm"`
 }
 
-type VoteAnswer struct {
+type VoteResponse struct {
 	Term        int  `json:"term"`
 	VoteGranted bool `json:"voteGranted"`
 }
@@ -41,35 +42,36 @@ type AppendRequest struct {
 	LeaderCommit int     `json:"leaderCommit"`
 }
 
-type AppendAnswer struct {
+type AppendResponse struct {
 	Term    int  `json:"term"`
 	Success bool `json:"success"`
-	// You may leave the others out: how far the logs agree, and, as a field of your own, from where on a refused leader is to send.
+	// Optional fields: the match index, and after a rejection the index from which the leader should resend.
 	MatchIndex int `json:"matchIndex,omitempty"`
 	NextIndex  int `json:"nextIndex,omitempty"`
 }
 
-// Entry has a command of your own, or null.
+// Entry is a log entry. Its command is any JSON value that you choose, or null.
 type Entry struct {
 	Term    int             `json:"term"`
 	Command json.RawMessage `json:"command"`
 }
 
-// Peer is another node, to call. Calls from several goroutines wait for each other: let each peer have one of its own.
+// Peer is the RPC client for one other node. Concurrent calls block each other, so use one goroutine per
+// peer.
 type Peer struct {
 	sync.Mutex
 	address    string
 	connection net.Conn
-	answers    *bufio.Scanner
+	responses  *bufio.Scanner
 	lastID     int
 }
 
-// Call sends a request, and fills in the answer; fields that the other side left out stay as they were. It returns false if no answer came in
-// time.
-func (p *Peer) Call(kind string, request, answer any) bool {
+// Call sends a request and fills in the response, leaving omitted fields unchanged. It returns false on a
+// timeout or connection error.
+func (p *Peer) Call(kind string, request, response any) bool {
 	p.Lock()
 	defer p.Unlock()
-	if p.exchange(kind, request, answer) == nil {
+	if p.exchange(kind, request, response) == nil {
 		return true
 	}
 	if p.connection != nil {
@@ -80,44 +82,44 @@ func (p *Peer) Call(kind string, request, answer any) bool {
 	return false
 }
 
-func (p *Peer) exchange(kind string, request, answer any) error {
+func (p *Peer) exchange(kind string, request, response any) error {
 	if p.connection == nil {
-		connection, err := net.DialTimeout("tcp", p.address, answerWithin)
+		connection, err := net.DialTimeout("tcp", p.address, responseTimeout)
 		if err != nil {
 			return err
 		}
-		p.connection, p.answers = connection, newScanner(connection)
+		p.connection, p.responses = connection, newScanner(connection)
 	}
 	p.lastID++
 	head := fmt.Sprintf(`{"type":%q,"id":%d,"from":%q,`, kind, p.lastID, me)
-	p.connection.SetDeadline(time.Now().Add(answerWithin))
+	p.connection.SetDeadline(time.Now().Add(responseTimeout))
 	if _, err := p.connection.Write(line(head, request)); err != nil {
 		return err
 	}
-	for p.answers.Scan() {
-		var about struct{ Re int }
-		if err := json.Unmarshal(p.answers.Bytes(), &about); err != nil {
+	for p.responses.Scan() {
+		var envelope struct{ Re int }
+		if err := json.Unmarshal(p.responses.Bytes(), &envelope); err != nil {
 			return err
 		}
-		if about.Re == p.lastID {
-			return json.Unmarshal(p.answers.Bytes(), answer)
+		if envelope.Re == p.lastID {
+			return json.Unmarshal(p.responses.Bytes(), response)
 		}
 	}
-	return errors.New("no answer in time")
+	return errors.New("no response before the timeout")
 }
 
-// answering makes a function that takes a request, and returns its answer, one that reads the request from JSON.
-func answering[Request, Answer any](answer func(Request) Answer) func([]byte) (any, error) {
+// jsonHandler wraps an RPC handler so that it decodes its request from JSON.
+func jsonHandler[Request, Response any](handle func(Request) Response) func([]byte) (any, error) {
 	return func(text []byte) (any, error) {
 		var request Request
 		if err := json.Unmarshal(text, &request); err != nil {
 			return nil, err
 		}
-		return answer(request), nil
+		return handle(request), nil
 	}
 }
 
-// serveCalls answers the calls of the others, by the function for their type. Each connection has a goroutine of its own.
+// serveCalls dispatches incoming RPCs to the handler for their type. Each connection has its own goroutine.
 func serveCalls(address string, functions map[string]func([]byte) (any, error)) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
@@ -133,22 +135,22 @@ func serveCalls(address string, functions map[string]func([]byte) (any, error)) 
 func serveConnection(connection net.Conn, functions map[string]func([]byte) (any, error)) {
 	defer connection.Close()
 	for requests := newScanner(connection); requests.Scan(); {
-		var about struct {
+		var envelope struct {
 			Type string
 			ID   json.Number
 		}
-		if json.Unmarshal(requests.Bytes(), &about) != nil {
+		if json.Unmarshal(requests.Bytes(), &envelope) != nil {
 			return
 		}
-		function := functions[about.Type]
+		function := functions[envelope.Type]
 		if function == nil {
 			continue
 		}
-		answer, err := function(requests.Bytes())
+		response, err := function(requests.Bytes())
 		if err != nil {
 			return
 		}
-		if _, err := connection.Write(line(fmt.Sprintf(`{"re":%s,`, about.ID), answer)); err != nil {
+		if _, err := connection.Write(line(fmt.Sprintf(`{"re":%s,`, envelope.ID), response)); err != nil {
 			return
 		}
 	}
@@ -160,7 +162,7 @@ func newScanner(connection net.Conn) *bufio.Scanner {
 	return scanner
 }
 
-// line is an object that begins with these fields.
+// line encodes fields as a JSON line. head replaces the opening brace, to add the envelope fields.
 func line(head string, fields any) []byte {
 	return append(append([]byte(head), mustMarshal(fields)[1:]...), '\n')
 }

@@ -1,7 +1,7 @@
-// A starter: a node that answers the contract (docs/contract.md) and has no consensus yet.
+// A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
 //
-// Each node keeps a map of its own, so that the cluster has as many truths as nodes. Chapters 1 to 4 are done. Chapters 5 to 8 are yours;
-// README.md says how to go on.
+// Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you write
+// chapters 5 to 8. README.md explains how to proceed.
 package main
 
 import (
@@ -26,16 +26,16 @@ import (
 
 var (
 	me         = os.Getenv("RAFT_ID")
-	peers      = peersFrom(os.Getenv("RAFT_PEERS")) // the others, by their names
+	peers      = peersFrom(os.Getenv("RAFT_PEERS")) // the other nodes, by name
 	voters     = strings.FieldsFunc(os.Getenv("RAFT_VOTERS"), func(r rune) bool { return r == ',' })
 	listenPeer = os.Getenv("RAFT_LISTEN_PEER")
 	listenHTTP = os.Getenv("RAFT_LISTEN_CLIENT")
 	data       = os.Getenv("RAFT_DATA")
-	token      = os.Getenv("RAFT_CLUSTER_TOKEN") // of calls that change the cluster
-	// In milliseconds: "50", and "150-300", from which to draw each election timeout.
+	token      = os.Getenv("RAFT_CLUSTER_TOKEN") // authorises admin requests
+	// In milliseconds, such as "50" and "150-300". Pick each election timeout at random from that range.
 	heartbeat = os.Getenv("RAFT_HEARTBEAT_MS")
 	election  = os.Getenv("RAFT_ELECTION_MS")
-	// Compact the log after about this number of entries.
+	// Compact the log after envelope this number of entries.
 	snapshotEntries = os.Getenv("RAFT_SNAPSHOT_ENTRIES")
 )
 
@@ -48,8 +48,8 @@ func peersFrom(list string) map[string]*Peer {
 	return peers
 }
 
-// trace prints what this node does, so that the lab can say which rule of Raft was broken (docs/trace.md). The fields are names and values in
-// turn. Println writes a line in one piece and at once.
+// trace prints a trace line (docs/trace.md), which lets the lab report which Raft rule was violated. The
+// fields alternate between names and values. Println writes the whole line at once, unbuffered.
 func trace(kind string, fields ...any) {
 	if os.Getenv("RAFT_TRACE") != "on" {
 		return
@@ -63,10 +63,11 @@ func trace(kind string, fields ...any) {
 
 // ---- Chapter 2: the state machine.
 
-// Object is the body of an answer.
+// Object is a JSON response body.
 type Object = map[string]any
 
-// Registers is one map, and a lock, because each request has a goroutine of its own. The value of a key that was never written is nil.
+// Registers is a map with a lock, because each request runs in its own goroutine. A key that was never
+// written has the value nil.
 type Registers struct {
 	lock   sync.Mutex
 	values map[string]*string
@@ -98,17 +99,17 @@ func (r *Registers) CompareAndSet(key string, old *string, value string) Object 
 	return Object{"swapped": true}
 }
 
-// ---- Chapter 3: the contract's HTTP side. Go's server keeps connections and sends answers without delay by itself.
+// ---- Chapter 3: the HTTP API. Go's server enables keep-alive and TCP_NODELAY by default.
 
 const (
 	valueBytesMax = 64 << 10
-	// A compare-and-set carries two values, and JSON may spell a byte as six characters.
+	// A compare-and-set carries two values, and JSON may escape one byte as six characters.
 	bodyBytesMax = 1 << 20
 )
 
 var keyPattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,256}$`)
 
-// Problem is an answer that says no. Chapter 6 is about which "no" may be said when.
+// Problem is an error response. Chapter 6 explains when each error is allowed.
 type Problem struct {
 	Status int    `json:"status"`
 	Type   string `json:"type"`
@@ -118,29 +119,29 @@ type Problem struct {
 
 func (p Problem) Error() string { return p.Title }
 
-// The contract's refusals.
+// The error responses of the contract.
 var (
 	badRequest       = func(title string) Problem { return Problem{400, "bad-request", title, ""} }
 	unauthorized     = Problem{401, "unauthorized", "the cluster token is missing or wrong", ""}
 	notFound         = Problem{404, "not-found", "there is no such route", ""}
-	notAllowed       = Problem{405, "method-not-allowed", "this route does not take this method", ""}
-	changeInProgress = Problem{409, "change-in-progress", "another change is open", ""}
-	staleConfig      = Problem{412, "stale-configuration", "another configuration is in force", ""}
+	notAllowed       = Problem{405, "method-not-allowed", "this route does not support this method", ""}
+	changeInProgress = Problem{409, "change-in-progress", "another change is in progress", ""}
+	staleConfig      = Problem{412, "stale-configuration", "the configuration has changed", ""}
 	tooLarge         = Problem{413, "too-large", "a value has at most 65,536 bytes", ""}
-	unsupportedMedia = Problem{415, "unsupported-media-type", "a body is application/json", ""}
-	noIfMatch        = Problem{428, "precondition-required", "If-Match is to hold the ETag of GET /membership", ""}
+	unsupportedMedia = Problem{415, "unsupported-media-type", "the body must be application/json", ""}
+	noIfMatch        = Problem{428, "precondition-required", "If-Match must hold the ETag of GET /membership", ""}
 	unsupported      = Problem{501, "unsupported", "this node does not have this feature", ""}
-	// Only where the request was certainly not appended.
-	notLeader = func(leader string) Problem { return Problem{503, "not-leader", me + " does not lead", leader} }
-	// From then on.
-	maybe = Problem{504, "maybe", "it may take effect, or may have", ""}
+	// Use this error only if the request was definitely not appended.
+	notLeader = func(leader string) Problem { return Problem{503, "not-leader", me + " is not the leader", leader} }
+	// Use this error once the entry may be in a log, because its outcome is then unknown.
+	maybe = Problem{504, "maybe", "the request may or may not take effect", ""}
 )
 
 func serve(writer http.ResponseWriter, request *http.Request) {
 	status, contentType := 200, "application/json"
 	body, err := route(request)
 	if err != nil {
-		problem := Problem{Status: 500, Title: err.Error()} // its effect is unknown
+		problem := Problem{Status: 500, Title: err.Error()} // a 500 means that the outcome is unknown
 		errors.As(err, &problem)
 		status, contentType, body = problem.Status, "application/problem+json", problem
 	}
@@ -149,11 +150,11 @@ func serve(writer http.ResponseWriter, request *http.Request) {
 	writer.Write(mustMarshal(body))
 }
 
-// A call of a client names a register. It returns the body of a 200, or a Problem.
+// A call handles a client request for one register. It returns the response body, or a Problem.
 type call func(key string, request *http.Request) (any, error)
 
 func route(request *http.Request) (any, error) {
-	// The path is split before its percent-encoding is taken off: an encoded slash is part of a key, and makes it a bad one.
+	// Split the path before decoding it, so an encoded slash is part of the key and makes it invalid.
 	path := strings.Split(request.URL.EscapedPath(), "/")[1:]
 	method := strings.Replace(request.Method, "HEAD", "GET", 1)
 	var calls map[string]call // by method
@@ -174,7 +175,7 @@ func route(request *http.Request) (any, error) {
 	}
 	key, err := url.PathUnescape(path[1])
 	if err != nil || !keyPattern.MatchString(key) || key == "." || key == ".." {
-		return nil, badRequest("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
+		return nil, badRequest("a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")
 	}
 	return calls[method](key, request)
 }
@@ -205,7 +206,7 @@ func compareAndSet(key string, request *http.Request) (any, error) {
 	return registers.CompareAndSet(key, fields["from"], *fields["to"]), nil
 }
 
-// fieldsOf reads a body: a JSON object with just these fields, each a string or null.
+// fieldsOf parses a JSON body that must have exactly these fields, each a string or null.
 func fieldsOf(request *http.Request, names ...string) (map[string]*string, error) {
 	mediaType, parameters, _ := mime.ParseMediaType(request.Header.Get("Content-Type"))
 	if charset := parameters["charset"]; mediaType != "application/json" || charset != "" && !strings.EqualFold(charset, "utf-8") {
@@ -217,11 +218,11 @@ func fieldsOf(request *http.Request, names ...string) (map[string]*string, error
 	}
 	var fields map[string]*string
 	if err != nil || !utf8.Valid(body) || json.Unmarshal(body, &fields) != nil || len(fields) != len(names) {
-		return nil, badRequest("the body is an object with " + strings.Join(names, " and "))
+		return nil, badRequest("the body must be an object with " + strings.Join(names, " and "))
 	}
 	for _, name := range names {
-		value, isThere := fields[name]
-		if !isThere {
+		value, isPresent := fields[name]
+		if !isPresent {
 			return nil, badRequest(name + " is missing")
 		}
 		if value != nil && len(*value) > valueBytesMax {
@@ -239,12 +240,13 @@ func mustMarshal(value any) []byte {
 	return text
 }
 
-// ---- Chapter 4: a disk that appends, and flushes before it returns.
+// ---- Chapter 4: an append-only file that flushes every write.
 
-// Disk is a file with one JSON value a line.
+// Disk is a file with one JSON value per line.
 type Disk struct{ file *os.File }
 
-// OpenDisk returns the lines that were written before. A last line without its end was never flushed, and is dropped.
+// OpenDisk opens the file and returns its lines. It drops a last line without a newline, whose write a crash
+// interrupted.
 func OpenDisk(name string) (disk *Disk, lines [][]byte, err error) {
 	file, err := os.OpenFile(filepath.Join(data, name), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
@@ -266,7 +268,8 @@ func OpenDisk(name string) (disk *Disk, lines [][]byte, err error) {
 	return &Disk{file}, lines, errors.Join(err, file.Truncate(length))
 }
 
-// Append returns when the values are on disk. After an error it is unknown what is there: end the node.
+// Append returns once the values are on disk. After an error the file's contents are unknown, so exit the
+// node.
 func (d *Disk) Append(values ...any) error {
 	var lines []byte
 	for _, value := range values {
@@ -278,53 +281,59 @@ func (d *Disk) Append(values ...any) error {
 	return d.file.Sync()
 }
 
-// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Yours.
+// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Your task.
 //
-// Keep a term, a vote and a role, and ask for votes when no leader was heard for a time drawn from election:
+// Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a random timeout
+// from the range in election:
 //
-//	var answer VoteAnswer
-//	isAnswered := peers["n2"].Call("RequestVote", VoteRequest{Term: 5, LastLogIndex: 12, LastLogTerm: 4}, &answer)
+//	var response VoteResponse
+//	ok := peers["n2"].Call("RequestVote", VoteRequest{Term: 5, LastLogIndex: 12, LastLogTerm: 4}, &response)
 //
-// Term and vote go to a Disk before any answer that rests on them. In between, when they are on disk and nobody has heard of them yet, tell
-// the lab:
+// Persist the term and the vote to a Disk before you send any message that depends on them. Trace them after the
+// write and before the message:
 //
 //	trace("vote", "term", term, "vote", vote)
 //
-// docs/trace.md has the other lines, for the chapters to come. When you print them all, list the feature "trace" below. When the next two
-// functions do what Figure 2 says, list "rpc": the lab can then ask your node each rule of the paper.
+// docs/trace.md lists the trace lines for the later chapters. Once you print them all, add the feature
+// "trace" to the status below. Once the next two handlers follow Figure 2, add "rpc", which enables the
+// conformance tests.
 
-// requestVote is the receiver's part of RequestVote in Figure 2.
-func requestVote(request VoteRequest) VoteAnswer {
-	return VoteAnswer{}
+// requestVote is the receiver implementation of RequestVote in Figure 2.
+func requestVote(request VoteRequest) VoteResponse {
+	return VoteResponse{}
 }
 
-// appendEntries is the receiver's part of AppendEntries. Without entries it is a heartbeat; chapter 6 is about the others.
-func appendEntries(request AppendRequest) AppendAnswer {
-	return AppendAnswer{}
+// appendEntries is the receiver implementation of AppendEntries. A request without entries is a heartbeat.
+// Chapter 6 adds entries.
+func appendEntries(request AppendRequest) AppendResponse {
+	return AppendResponse{}
 }
 
-// status is written by chapter 5. Until then there is no leader, and every node says so.
+// status serves GET /status. Update it in chapter 5. Until then, every node reports that there is no leader.
 func status() any {
 	return Object{"id": me, "role": "follower", "term": 0, "leader": nil, "features": []string{}}
 }
 
-// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Yours.
+// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Your task.
 //
-// Writes go into the leader's log, then to the others, and into Registers when a majority has them: only then is the answer 200. A node that
-// does not lead returns notLeader("n2"), if it certainly appended nothing; from then on it is maybe.
+// The leader appends a write to its log, replicates it, and applies it to the registers once a majority has
+// stored it. Only then does it respond with 200. A node that is not the leader returns notLeader("n2") if it
+// definitely appended nothing. After appending, the only allowed error is maybe.
 
-// ---- Chapter 7: reads (thesis §6.4). Yours.
+// ---- Chapter 7: reads (thesis §6.4). Your task.
 //
-// A leader may have been deposed without knowing it. The first way that is right: put reads into the log as well.
+// A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
+// log too.
 
-// ---- Chapter 8: the persistent log (Raft, figure 2). Yours.
+// ---- Chapter 8: the persistent log (Raft, figure 2). Your task.
 //
-// Entries go to a Disk before they are acknowledged, and come back from it when the node starts. Then list features, one at a time.
+// Write entries to a Disk before acknowledging them, and reload them at startup. Then implement the optional
+// features in the order of STAGES.md.
 
 func main() {
 	go serveCalls(listenPeer, map[string]func([]byte) (any, error){
-		"RequestVote":   answering(requestVote),
-		"AppendEntries": answering(appendEntries),
+		"RequestVote":   jsonHandler(requestVote),
+		"AppendEntries": jsonHandler(appendEntries),
 	})
 	fmt.Printf("%s serves at %s\n", me, listenHTTP)
 	log.Fatal(http.ListenAndServe(listenHTTP, http.HandlerFunc(serve)))

@@ -10,27 +10,25 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * The calls between nodes (docs/rpc.md): lines of JSON over TCP. Nothing to do here; Node.java says how to use
- * it.
+ * RPCs between nodes (docs/rpc.md), as JSON lines over TCP. You need not change this file. Node.java shows
+ * how to use it.
  */
 final class Calls {
-  static final int ANSWER_MS = 500; // an answer that takes longer is none
+  static final int RESPONSE_TIMEOUT_MS = 500; // an RPC fails if its response takes longer
   static final int REDIAL_MS = 50;
 
-  /**
-   * Another node, to call. Calls from several threads wait for each other: let each peer have a thread of its own.
-   */
+  /** The RPC client for one other node. Concurrent calls block each other, so use one thread per peer. */
   static final class Peer {
     private final InetSocketAddress address;
     private Socket socket;
-    private BufferedReader answers;
+    private BufferedReader responses;
     private long lastId;
 
     Peer(InetSocketAddress address) {
       this.address = address;
     }
 
-    /** Sends a request. Returns its answer, or null if none came in time. */
+    /** Sends a request and returns its response, or null on a timeout or connection error. */
     synchronized Map<String, Object> call(String type, Map<String, Object> fields) {
       var request = Node.object("type", type, "id", ++lastId, "from", Node.ME);
       request.putAll(fields);
@@ -38,12 +36,12 @@ final class Calls {
         if (socket == null) dial();
         write(socket, request);
         while (true) {
-          var answer = read(answers);
-          if (answer == null) throw new EOFException();
-          if (answer.get("re").equals(lastId)) return answer;
+          var response = read(responses);
+          if (response == null) throw new EOFException();
+          if (response.get("re").equals(lastId)) return response;
         }
-      } catch (IOException | IllegalArgumentException noAnswer) {
-        hangUp();
+      } catch (IOException | IllegalArgumentException error) {
+        disconnect();
         return null;
       }
     }
@@ -51,25 +49,26 @@ final class Calls {
     private void dial() throws IOException {
       socket = new Socket();
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(ANSWER_MS);
-      socket.connect(address, ANSWER_MS);
-      answers = reader(socket);
+      socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
+      socket.connect(address, RESPONSE_TIMEOUT_MS);
+      responses = reader(socket);
     }
 
-    /** The next call dials again. */
-    private void hangUp() {
+    /** Closes the connection. The next call reconnects. */
+    private void disconnect() {
       try {
         socket.close();
         socket = null;
         Thread.sleep(REDIAL_MS);
-      } catch (IOException | InterruptedException nobodyDoesThat) {
-        throw new IllegalStateException(nobodyDoesThat);
+      } catch (IOException | InterruptedException unexpected) {
+        throw new IllegalStateException(unexpected);
       }
     }
   }
 
   /**
-   * Answers the calls of the others: a function for each type takes the request, and returns the answer's fields.
+   * Serves incoming RPCs. The function for each type takes the request, and returns the fields of the
+   * response.
    */
   static void serve(InetSocketAddress address, Map<String, UnaryOperator<Map<String, Object>>> functions)
       throws IOException {
@@ -80,27 +79,27 @@ final class Calls {
       while (true) {
         try {
           Socket socket = server.accept();
-          new Thread(() -> answer(socket, functions)).start();
+          new Thread(() -> serveConnection(socket, functions)).start();
         } catch (IOException gone) {
-          // The next one may stay.
+          // Keep accepting other connections.
         }
       }
     }).start();
   }
 
-  private static void answer(Socket socket, Map<String, UnaryOperator<Map<String, Object>>> functions) {
+  private static void serveConnection(Socket socket, Map<String, UnaryOperator<Map<String, Object>>> functions) {
     try (socket) {
       socket.setTcpNoDelay(true);
       var requests = reader(socket);
       for (var request = read(requests); request != null; request = read(requests)) {
         var function = functions.get(request.get("type"));
         if (function == null) continue;
-        var answer = Node.object("re", request.get("id"));
-        answer.putAll(function.apply(request));
-        write(socket, answer);
+        var response = Node.object("re", request.get("id"));
+        response.putAll(function.apply(request));
+        write(socket, response);
       }
     } catch (IOException | IllegalArgumentException gone) {
-      // The peer dials again.
+      // The peer will reconnect.
     }
   }
 
@@ -108,7 +107,7 @@ final class Calls {
     return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
   }
 
-  /** Null at the end. */
+  /** Reads one message. Returns null at the end of the stream. */
   @SuppressWarnings("unchecked")
   private static Map<String, Object> read(BufferedReader lines) throws IOException {
     String line = lines.readLine();

@@ -20,16 +20,16 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 
 /**
- * A starter: a node that answers the contract (docs/contract.md) and has no consensus yet.
+ * A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
  *
- * <p>Each node keeps a map of its own, so that the cluster has as many truths as nodes. Chapters 1 to 3 are
- * done, and chapter 8 helps. Chapters 4 to 7 are yours.
+ * <p>Each node has its own map, so the nodes disagree with each other. Chapters 1 to 3 and 8 are done, and
+ * you write chapters 4 to 7.
  */
 public final class Node {
   // ---- Chapter 1: the settings from the environment.
 
   static final String ME = System.getenv("RAFT_ID");
-  static final Map<String, Calls.Peer> PEERS = new LinkedHashMap<>(); // the others, by their names
+  static final Map<String, Calls.Peer> PEERS = new LinkedHashMap<>(); // the other nodes, by name
   static final List<String> VOTERS = new ArrayList<>(List.of(setting("RAFT_VOTERS", "").split(",")));
   static final InetSocketAddress LISTEN_CLIENT = address(System.getenv("RAFT_LISTEN_CLIENT"));
   static final InetSocketAddress LISTEN_PEER = address(System.getenv("RAFT_LISTEN_PEER"));
@@ -38,14 +38,14 @@ public final class Node {
   static final String[] ELECTION_MS = setting("RAFT_ELECTION_MS", "150-300").split("-");
 
   static {
-    VOTERS.remove(""); // what an empty setting is split into
+    VOTERS.remove(""); // splitting an empty setting yields one empty string
     for (String peer : System.getenv("RAFT_PEERS").split(",")) {
       String[] nameAndAddress = peer.split("=");
       PEERS.put(nameAndAddress[0], new Calls.Peer(address(nameAndAddress[1]))); // the address that this node dials
     }
   }
 
-  // All of them but the first and the client address are for the chapters to come.
+  // Only the node ID and the client address matter so far. Your chapters will need the other settings.
 
   static String setting(String name, String otherwise) {
     return System.getenv().getOrDefault(name, otherwise);
@@ -57,8 +57,7 @@ public final class Node {
   }
 
   /**
-   * Prints what this node does, in one piece and at once, so that the lab can say which rule of Raft was
-   * broken (docs/trace.md).
+   * Prints and flushes a trace line (docs/trace.md), which lets the lab report which Raft rule was violated.
    */
   static void trace(String kind, Object... namesAndValues) {
     if (!setting("RAFT_TRACE", "off").equals("on")) return;
@@ -71,7 +70,7 @@ public final class Node {
 
   // ---- Chapter 2: the state machine.
 
-  /** One map, and a lock, because each request has a thread of its own. */
+  /** A synchronized map, because each request runs in its own thread. */
   static final class Registers {
     private final Map<String, String> values = new HashMap<>();
 
@@ -94,12 +93,12 @@ public final class Node {
 
   static final Registers REGISTERS = new Registers();
 
-  // ---- Chapter 3: the contract's HTTP side.
+  // ---- Chapter 3: the HTTP API.
 
   static final int VALUE_BYTES_MAX = 64 * 1024;
   static final int BODY_BYTES_MAX = 1024 * 1024;
 
-  /** An answer that says no. Chapter 5 is about which "no" may be said when. */
+  /** An error response. Chapter 5 explains when each error is allowed. */
   static final class Problem extends Exception {
     final int status;
     final Map<String, Object> body;
@@ -115,19 +114,19 @@ public final class Node {
     return new Problem(400, "bad-request", title);
   }
 
-  /** Only if this node certainly appended nothing. The leader is null where it is not known. */
+  /** Use this error only if the request was definitely not appended. The leader is null if unknown. */
   static Problem notLeader(String leader) {
-    var problem = new Problem(503, "not-leader", ME + " does not lead");
+    var problem = new Problem(503, "not-leader", ME + " is not the leader");
     problem.body.put("leader", leader);
     return problem;
   }
 
-  /** From the moment on at which an entry is in a log. */
+  /** Use this error once the entry may be in a log, because its outcome is then unknown. */
   static Problem maybe() {
-    return new Problem(504, "maybe", "it may take effect, or may have; this node does not know");
+    return new Problem(504, "maybe", "the request may or may not take effect");
   }
 
-  static Map<String, Object> answer(HttpExchange request) throws Problem, IOException {
+  static Map<String, Object> route(HttpExchange request) throws Problem, IOException {
     String path = request.getRequestURI().getRawPath();
     String[] parts = path.split("/", -1);
     boolean isRegister = parts.length > 2 && parts[1].equals("registers");
@@ -153,24 +152,24 @@ public final class Node {
 
   static void allow(HttpExchange request, String... methods) throws Problem {
     if (List.of(methods).contains(request.getRequestMethod())) return;
-    throw new Problem(405, "method-not-allowed", "this takes " + String.join(", ", methods));
+    throw new Problem(405, "method-not-allowed", "allowed methods: " + String.join(", ", methods));
   }
 
   static String keyOf(String part) throws Problem {
     String key = part;
     for (int at = key.indexOf('%'); at >= 0; at = key.indexOf('%', at + 1)) {
-      int letter = Integer.parseInt(key.substring(at + 1, at + 3), 16); // the server refuses other digits
+      int letter = Integer.parseInt(key.substring(at + 1, at + 3), 16); // the server has already rejected invalid escapes
       key = key.substring(0, at) + (char) letter + key.substring(at + 3);
     }
     if (key.matches("[A-Za-z0-9._-]{1,256}") && !key.matches("\\.\\.?")) return key;
-    throw badRequest("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..");
+    throw badRequest("a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..");
   }
 
-  /** The fields of the body, which is a JSON object with just these. */
+  /** Parses the body, which must be a JSON object with exactly these fields. */
   static Map<?, ?> body(HttpExchange request, String... fields) throws Problem, IOException {
     String type = Objects.requireNonNullElse(request.getRequestHeaders().getFirst("content-type"), "");
     if (!type.toLowerCase().matches("application/json *(; *charset=\"?utf-8\"?)?")) {
-      throw new Problem(415, "unsupported-media-type", "a body is application/json");
+      throw new Problem(415, "unsupported-media-type", "the body must be application/json");
     }
     byte[] bytes = request.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
     if (bytes.length > BODY_BYTES_MAX) throw new Problem(413, "too-large", "the body is too long");
@@ -178,9 +177,9 @@ public final class Node {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       if (Json.read(text) instanceof Map<?, ?> body && body.keySet().equals(Set.of(fields))) return body;
     } catch (CharacterCodingException | IllegalArgumentException notJson) {
-      // As if it had other fields.
+      // Fall through to the same error as for wrong fields.
     }
-    throw badRequest("the body is a JSON object with " + String.join(" and ", fields));
+    throw badRequest("the body must be a JSON object with " + String.join(" and ", fields));
   }
 
   static String text(Map<?, ?> body, String field) throws Problem {
@@ -190,13 +189,13 @@ public final class Node {
       if (bytes <= VALUE_BYTES_MAX) return value;
       throw new Problem(413, "too-large", field + " is longer than " + VALUE_BYTES_MAX + " bytes");
     } catch (CharacterCodingException halfOfAPair) {
-      throw badRequest(field + " holds half of a surrogate pair");
+      throw badRequest(field + " contains an unpaired surrogate");
     }
   }
 
   static void handle(HttpExchange request) throws IOException {
     try {
-      reply(request, 200, "application/json", answer(request));
+      reply(request, 200, "application/json", route(request));
     } catch (Problem problem) {
       reply(request, problem.status, "application/problem+json", problem.body);
     } finally {
@@ -213,7 +212,7 @@ public final class Node {
   }
 
   public static void main(String[] arguments) throws IOException {
-    System.setProperty("sun.net.httpserver.nodelay", "true"); // an answer goes out at once
+    System.setProperty("sun.net.httpserver.nodelay", "true"); // send responses without delay
     System.setProperty("sun.net.httpserver.maxIdleConnections", "1024");
     System.setProperty("sun.net.httpserver.idleInterval", "300");
     var server = HttpServer.create(LISTEN_CLIENT, 256);
@@ -224,59 +223,59 @@ public final class Node {
     System.out.println(ME + " serves"); // the node's output goes to nodes/<id>.log: print whatever helps you
   }
 
-  // ---- Chapter 4: elections (Raft §5.2, §5.4.1). Yours.
+  // ---- Chapter 4: elections (Raft §5.2, §5.4.1). Your task.
   //
-  // Keep a term, a vote and a role, and ask for votes when no leader was heard for a time drawn from
-  // ELECTION_MS:
+  // Keep the current term, the vote and the role. Start an election if no message from a leader arrives within
+  // a random timeout from the range ELECTION_MS:
   //
-  //     var answer = PEERS.get("n2").call("RequestVote", object("term", 5, "lastLogIndex", 12, "lastLogTerm", 4));
+  //     var response = PEERS.get("n2").call("RequestVote", object("term", 5, "lastLogIndex", 12, "lastLogTerm", 4));
   //
-  // Term and vote go to the disk (chapter 7 has one) before any answer that rests on them. In between, when
-  // they are on disk and nobody has heard of them yet, tell the lab:
+  // Persist the term and the vote (chapter 7 has a Disk) before you send any message that depends on them.
+  // Trace them after the write and before the message:
   //
   //     trace("vote", "term", term, "vote", vote);
   //
-  // docs/trace.md has the other lines, for the chapters to come. When you print them all, list the feature
-  // "trace" below. When the next two methods do what Figure 2 says, list "rpc": the lab can then ask your node
-  // each rule of the paper.
+  // docs/trace.md lists the trace lines for the later chapters. Once you print them all, add the feature
+  // "trace" to the status below. Once the next two handlers follow Figure 2, add "rpc", which enables the
+  // conformance tests.
 
-  /** The receiver's part of RequestVote in Figure 2. docs/rpc.md has the fields of request and answer. */
+  /** The receiver implementation of RequestVote in Figure 2. docs/rpc.md lists the fields. */
   static Map<String, Object> requestVote(Map<String, Object> request) {
     return object("term", 0, "voteGranted", false);
   }
 
-  /** The receiver's part of AppendEntries. Without entries it is a heartbeat; chapter 5 is about the others. */
+  /** The receiver implementation of AppendEntries. A request without entries is a heartbeat. */
   static Map<String, Object> appendEntries(Map<String, Object> request) {
     return object("term", 0, "success", false);
   }
 
-  /** Chapter 4 writes this. Until then there is no leader, and every node says so. */
+  /** Serves GET /status. Update it in chapter 4. Until then, every node reports that there is no leader. */
   static Map<String, Object> status() {
     return object("id", ME, "role", "follower", "term", 0, "leader", null, "features", List.of());
   }
 
-  // ---- Chapter 5: replication (Raft §5.3, §5.4.2). Yours.
+  // ---- Chapter 5: replication (Raft §5.3, §5.4.2). Your task.
   //
-  // Writes go into the leader's log, then to the others, and into Registers when a majority has them: only
-  // then is the answer 200. A node that does not lead throws notLeader("n2"), if it certainly appended
-  // nothing; from then on it is maybe().
+  // The leader appends a write to its log, replicates it, and applies it to the registers once a majority has
+  // stored it. Only then does it respond with 200. A node that is not the leader throws notLeader("n2") if it
+  // definitely appended nothing. After appending, the only allowed error is maybe().
 
-  // ---- Chapter 6: reads (thesis §6.4). Yours.
+  // ---- Chapter 6: reads (thesis §6.4). Your task.
   //
-  // A leader may have been deposed without knowing it. The first way that is right: put reads into the log as
-  // well.
+  // A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
+  // log too.
 
-  // ---- Chapter 7: the persistent state (Raft, figure 2). Yours.
+  // ---- Chapter 7: the persistent state (Raft, figure 2). Your task.
   //
-  // Entries go to the disk before they are acknowledged, and come back from it when the node starts. Then
-  // list features, one at a time. A file that keeps what it was given is here already.
+  // Write entries to the Disk below before acknowledging them, and reload them at startup. Then implement the
+  // optional features in the order of STAGES.md.
 
-  /** A file of lines, one for each JSON value. */
+  /** An append-only file with one JSON value per line. */
   static final class Disk {
     private final Path path;
     private final FileChannel file;
 
-    /** Cuts off a line that was being written when the node died: nobody was promised anything about it. */
+    /** Opens the file, and drops a last line whose write a crash interrupted. It was never acknowledged. */
     Disk(Path path) throws IOException {
       this.path = path;
       file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -292,7 +291,7 @@ public final class Node {
       return values;
     }
 
-    /** Returns when the value is on disk, and not only on its way there. */
+    /** Appends the value, and returns once it is flushed to disk. */
     void append(Object value) throws IOException {
       var line = ByteBuffer.wrap((Json.write(value) + "\n").getBytes(StandardCharsets.UTF_8));
       while (line.hasRemaining()) file.write(line);
@@ -300,9 +299,9 @@ public final class Node {
     }
   }
 
-  // ---- Chapter 8: JSON, which the JDK lacks. Nothing to do here.
+  // ---- Chapter 8: a JSON library, since the JDK has none. You need not change it.
 
-  /** An object from names and values in turn. */
+  /** Builds a JSON object from alternating names and values. */
   static Map<String, Object> object(Object... namesAndValues) {
     var object = new LinkedHashMap<String, Object>();
     for (int at = 0; at < namesAndValues.length; at += 2) {
@@ -311,7 +310,7 @@ public final class Node {
     return object;
   }
 
-  /** An object is a Map, an array a List, a whole number a Long, and any other a Double. */
+  /** Maps JSON objects to Map, arrays to List, integers to Long, and other numbers to Double. */
   static final class Json {
     static String write(Object value) {
       if (value instanceof String text) return quote(text);
@@ -336,7 +335,7 @@ public final class Node {
       return out.append('"').toString();
     }
 
-    /** Throws an IllegalArgumentException where the text is no JSON. */
+    /** Parses JSON. Throws an IllegalArgumentException if the text is invalid. */
     static Object read(String text) {
       var json = new Json(text);
       Object value = json.value(0);
@@ -435,7 +434,7 @@ public final class Node {
     }
 
     private void check(boolean isJson) {
-      if (!isJson) throw new IllegalArgumentException("no JSON at character " + at);
+      if (!isJson) throw new IllegalArgumentException("invalid JSON at character " + at);
     }
   }
 }

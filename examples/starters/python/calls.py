@@ -1,4 +1,6 @@
-"""The calls between nodes (docs/rpc.md): lines of JSON over TCP. Nothing to do here; node.py says how to use it."""
+"""RPCs between nodes (docs/rpc.md), as JSON lines over TCP. You need not change this file. node.py
+shows how to use it.
+"""
 
 import json
 import socket
@@ -10,12 +12,14 @@ from typing import Any, Callable, Optional
 
 Json = dict[str, Any]
 
-ANSWER_S = 0.5  # an answer that takes longer is none
+RESPONSE_TIMEOUT_S = 0.5  # an RPC fails if its response takes longer
 REDIAL_S = 0.05
 
 
 class Peer:
-    """Another node, to call. Calls from several threads wait for each other: let each peer have a thread of its own."""
+    """The RPC client for one other node. Concurrent calls block each other, so use one thread per
+    peer.
+    """
 
     def __init__(self, me: str, address: str) -> None:
         host, port = address.rsplit(":", 1)
@@ -25,19 +29,19 @@ class Peer:
         self.last_id = 0
 
     def call(self, type_: str, **fields: Any) -> Optional[Json]:
-        """Sends a request. Returns its answer, or None if none came in time."""
+        """Sends a request and returns its response, or None on a timeout or connection error."""
         with self.lock:
             self.last_id += 1
             request = {"type": type_, "id": self.last_id, "from": self.me, **fields}
             try:
                 if self.connection is None:
-                    self.connection = socket.create_connection(self.address, ANSWER_S).makefile("rwb")
+                    self.connection = socket.create_connection(self.address, RESPONSE_TIMEOUT_S).makefile("rwb")
                 self.connection.write(json.dumps(request).encode() + b"\n")
                 self.connection.flush()
                 while True:
-                    answer = json.loads(self.connection.readline())
-                    if answer["re"] == self.last_id:
-                        return answer
+                    response = json.loads(self.connection.readline())
+                    if response["re"] == self.last_id:
+                        return response
             except (OSError, ValueError):
                 self.connection = None  # the next call dials again
                 time.sleep(REDIAL_S)
@@ -45,7 +49,9 @@ class Peer:
 
 
 def serve_calls(address: str, handlers: dict[str, Callable[[Json], Json]]) -> None:
-    """Answers the calls of the others, in threads of its own. A handler takes a request, and returns the fields of its answer."""
+    """Serves incoming RPCs in background threads. A handler takes a request, and returns the fields
+    of its response.
+    """
 
     class Connection(StreamRequestHandler):
         disable_nagle_algorithm = True

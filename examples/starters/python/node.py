@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""A starter: a node that answers the contract (docs/contract.md) and has no consensus yet.
+"""A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
 
-Each node keeps a map of its own, so that the cluster has as many truths as nodes. Chapters 1 to 4 are done. Chapters 5 to 7 are yours; STAGES.md
-lists the steps in their order, each with the command that shows that it is done.
+Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you
+write chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
 """
 
 import json
@@ -27,11 +27,13 @@ HOST, PORT = os.environ["RAFT_LISTEN_CLIENT"].rsplit(":", 1)
 DATA = os.environ["RAFT_DATA"]
 HEARTBEAT_MS = int(os.environ.get("RAFT_HEARTBEAT_MS", "50"))
 ELECTION_MS = [int(ms) for ms in os.environ.get("RAFT_ELECTION_MS", "150-300").split("-")]
-# All of them but the first and the client address are for the chapters to come.
+# Only the node ID and the client address matter so far. Your chapters will need the other settings.
 
 
 def trace(kind: str, **fields: Any) -> None:
-    """Prints what this node does, in one piece and at once, so that the lab can say which rule of Raft was broken (docs/trace.md)."""
+    """Prints and flushes a trace line (docs/trace.md), which lets the lab report which Raft rule
+    was violated.
+    """
     if os.environ.get("RAFT_TRACE") == "on":
         print(json.dumps({"raft": kind, **fields}) + "\n", end="", flush=True)
 
@@ -40,7 +42,7 @@ def trace(kind: str, **fields: Any) -> None:
 
 
 class Registers:
-    """One map, and a lock, because each connection has a thread of its own."""
+    """A map with a lock, because each connection runs in its own thread."""
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
@@ -67,7 +69,7 @@ class Registers:
 registers = Registers()
 
 
-# ---- Chapter 3: the contract's HTTP side.
+# ---- Chapter 3: the HTTP API.
 
 VALUE_BYTES_MAX = 64 * 1024
 BODY_BYTES_MAX = 1024 * 1024
@@ -75,7 +77,7 @@ KEY = re.compile(r"[A-Za-z0-9._-]{1,256}")
 
 
 class Problem(Exception):
-    """An answer that says no. Chapter 6 is about which "no" may be said when."""
+    """An error response. Chapter 6 explains when each error is allowed."""
 
     def __init__(self, status: int, type_: str, title: str, **more: Any) -> None:
         super().__init__(title)
@@ -85,13 +87,13 @@ class Problem(Exception):
 
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"  # keep-alive
-    disable_nagle_algorithm = True  # an answer goes out at once
+    disable_nagle_algorithm = True  # send responses without delay
 
     def do(self) -> None:
         try:
             body = self.read_body()
-            status, answer = self.route(body)
-            self.reply(status, answer, "application/json")
+            status, response = self.route(body)
+            self.reply(status, response, "application/json")
         except Problem as problem:
             self.reply(problem.status, problem.body, "application/problem+json")
 
@@ -120,29 +122,29 @@ class Handler(BaseHTTPRequestHandler):
 
     def allow(self, *methods: str) -> None:
         if self.command not in methods:
-            raise Problem(405, "method-not-allowed", f"this takes {', '.join(methods)}")
+            raise Problem(405, "method-not-allowed", f"allowed methods: {', '.join(methods)}")
 
     def read_body(self) -> bytes:
         length = int(self.headers.get("content-length") or 0)
         if length > BODY_BYTES_MAX:
             self.close_connection = True
-            raise Problem(413, "too-large", f"a body is at most {BODY_BYTES_MAX} bytes long")
+            raise Problem(413, "too-large", f"the body must be at most {BODY_BYTES_MAX} bytes long")
         return self.rfile.read(length)
 
     def fields(self, body: bytes, *names: str) -> Json:
         media_type, _, parameter = (self.headers.get("content-type") or "").lower().partition(";")
         if media_type.strip() != "application/json" or parameter.strip() not in ("", "charset=utf-8"):
-            raise Problem(415, "unsupported-media-type", "a body is application/json")
+            raise Problem(415, "unsupported-media-type", "the body must be application/json")
         try:
             fields = json.loads(body.decode("utf-8"))
         except (ValueError, RecursionError):
             raise Problem(400, "bad-request", "the body is not JSON") from None
         if not isinstance(fields, dict) or sorted(fields) != sorted(names):
-            raise Problem(400, "bad-request", f"the body is an object with {' and '.join(names)}")
+            raise Problem(400, "bad-request", f"the body must be an object with {' and '.join(names)}")
         return fields
 
-    def reply(self, status: int, answer: Json, content_type: str) -> None:
-        text = json.dumps(answer).encode()
+    def reply(self, status: int, response: Json, content_type: str) -> None:
+        text = json.dumps(response).encode()
         self.send_response(status)
         self.send_header("content-type", content_type)
         self.send_header("content-length", str(len(text)))
@@ -157,7 +159,7 @@ class Handler(BaseHTTPRequestHandler):
 def key_of(part: str) -> str:
     key = unquote_to_bytes(part).decode("latin-1")
     if not KEY.fullmatch(key) or key in (".", ".."):
-        raise Problem(400, "bad-request", "a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
+        raise Problem(400, "bad-request", "a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")
     return key
 
 
@@ -168,7 +170,7 @@ def value_of(fields: Json, name: str) -> str:
     try:
         length = len(value.encode("utf-8"))
     except UnicodeEncodeError:
-        raise Problem(400, "bad-request", f"{name} holds half of a surrogate pair") from None
+        raise Problem(400, "bad-request", f"{name} contains an unpaired surrogate") from None
     if length > VALUE_BYTES_MAX:
         raise Problem(413, "too-large", f"{name} is longer than {VALUE_BYTES_MAX} bytes")
     return value
@@ -178,7 +180,9 @@ def value_of(fields: Json, name: str) -> str:
 
 
 class Journal:
-    """Records that survive a power cut: a line of JSON each, flushed before `append` returns."""
+    """An append-only file of JSON lines that survives a power cut: `append` flushes before it
+    returns.
+    """
 
     def __init__(self, path: str) -> None:
         os.makedirs(os.path.dirname(path), exist_ok=True)
@@ -186,11 +190,12 @@ class Journal:
         self.file.seek(0)
         lines = self.file.read().split(b"\n")
         self.records = [json.loads(line) for line in lines[:-1]]
-        # A crash cut the last line short, before anybody was told of it.
+        # Drop a last line without a newline. A crash interrupted its write, so it was never
+        # acknowledged.
         self.file.truncate(self.file.tell() - len(lines[-1]))
         self.flush()
         folder = os.open(os.path.dirname(path), os.O_RDONLY)
-        os.fsync(folder)  # or the file itself may be gone
+        os.fsync(folder)  # flush the directory too, or a new file may be lost
         os.close(folder)
 
     def append(self, *records: Any) -> None:
@@ -205,46 +210,53 @@ class Journal:
 # journal = Journal(os.path.join(DATA, "journal"))
 
 
-# ---- Chapter 5: elections (Raft §5.2, §5.4.1). Yours.
+# ---- Chapter 5: elections (Raft §5.2, §5.4.1). Your task.
 #
-# Keep a term, a vote and a role, and ask for votes when no leader was heard for a time drawn from ELECTION_MS:
+# Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a
+# random timeout from the range ELECTION_MS:
 #
-#     answer = PEERS["n2"].call("RequestVote", term=5, lastLogIndex=12, lastLogTerm=4)  # None if none comes in half a second
+#     response = PEERS["n2"].call("RequestVote", term=5, lastLogIndex=12, lastLogTerm=4)  # None after a 0.5 s timeout
 #
-# Term and vote go into the journal before any answer that rests on them. In between, when they are on disk and nobody has heard of them yet,
-# tell the lab:
+# Write the term and the vote to the journal before you send any message that depends on them. Trace them after
+# the write and before the message:
 #
 #     trace("vote", term=term, vote=vote)
 #
-# docs/trace.md has the other lines, for the chapters to come. When you print them all, list the feature "trace" below. When the next two
-# functions do what Figure 2 says, list "rpc": the lab can then ask your node each rule of the paper.
+# docs/trace.md lists the trace lines for the later chapters. Once you print them all, add the
+# feature "trace" to the status below. Once the next two handlers follow Figure 2, add "rpc", which
+# enables the conformance tests.
 
 
 def request_vote(request: Json) -> Json:
-    """The receiver's part of RequestVote in Figure 2. docs/rpc.md has the fields of request and answer."""
+    """The receiver implementation of RequestVote in Figure 2. docs/rpc.md lists the fields."""
     return {"term": 0, "voteGranted": False}
 
 
 def append_entries(request: Json) -> Json:
-    """The receiver's part of AppendEntries. Without entries it is a heartbeat. Chapter 6 is about the others."""
+    """The receiver implementation of AppendEntries. A request without entries is a heartbeat."""
     return {"term": 0, "success": False}
 
 
 def status() -> Json:
-    """Chapter 5 writes this. Until then there is no leader, and every node says so."""
+    """Serves GET /status. Update it in chapter 5. Until then, every node reports that there is no
+    leader.
+    """
     return {"id": ME, "role": "follower", "term": 0, "leader": None, "features": []}
 
 
-# ---- Chapter 6: replication (Raft §5.3, §5.4.2). Yours.
+# ---- Chapter 6: replication (Raft §5.3, §5.4.2). Your task.
 #
-# Writes go into the leader's log and its journal, then to the others, and into Registers when a majority has them: only then is the answer 200. A node that does not lead
-# raises Problem(503, "not-leader", ..., leader="n2"), if it certainly appended nothing; from then on it is Problem(504, "maybe", ...).
+# The leader appends a write to its log and journal, replicates it, and applies it to the registers
+# once a majority has stored it. Only then does it respond with 200. A node that is not the leader
+# raises Problem(503, "not-leader", ..., leader="n2") if it definitely appended nothing. After
+# appending, the only allowed error is Problem(504, "maybe", ...).
 
-# ---- Chapter 7: reads (thesis §6.4). Yours.
+# ---- Chapter 7: reads (thesis §6.4). Your task.
 #
-# A leader may have been deposed without knowing it. The first way that is right: put reads into the log as well.
+# A leader may have been deposed without knowing it. The simplest correct solution is to put reads
+# into the log too.
 
-# And then: list features in status(), one at a time. STAGES.md has their order.
+# Next, implement the optional features in the order of STAGES.md, and list each in status().
 
 
 class Server(ThreadingHTTPServer):

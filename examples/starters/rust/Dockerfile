@@ -1,4 +1,4 @@
-# Build first, as raft-lab.json says: the program needs nothing but a C library.
+# Run the build command of raft-lab.json first. The program needs only a C library.
 FROM debian:trixie-slim
 COPY target/release/my-node /my-node
 CMD ["/my-node"]

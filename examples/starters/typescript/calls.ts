@@ -1,17 +1,20 @@
-/** The calls between nodes (docs/rpc.md): lines of JSON over TCP. Nothing to do here; node.ts says how to use it. */
+/**
+ * RPCs between nodes (docs/rpc.md), as JSON lines over TCP. You need not change this file. node.ts shows how
+ * to use it.
+ */
 import { connect, createServer, type Socket } from 'node:net';
 
-/** An answer that takes longer is none. */
-const answerMs = 500;
+/** An RPC fails if its response takes longer. */
+const responseTimeoutMs = 500;
 const redialMs = 50;
 
-/** The command is yours; the first entry of a leader may have none. */
+/** A log entry. You choose the command; a leader's first entry may be a no-op without one. */
 export interface Entry {
   readonly term: number;
   readonly command: unknown;
 }
 
-/** The calls of Figure 2. `from` is set when a request is sent. */
+/** The RPCs of Figure 2. `Peer.call` fills in `from`. */
 export interface Calls {
   readonly RequestVote: {
     readonly request: {
@@ -20,7 +23,7 @@ export interface Calls {
       readonly lastLogIndex: number;
       readonly lastLogTerm: number;
     };
-    readonly answer: { readonly term: number; readonly voteGranted: boolean };
+    readonly response: { readonly term: number; readonly voteGranted: boolean };
   };
   readonly AppendEntries: {
     readonly request: {
@@ -31,12 +34,12 @@ export interface Calls {
       readonly entries: readonly Entry[];
       readonly leaderCommit: number;
     };
-    readonly answer: {
+    readonly response: {
       readonly term: number;
       readonly success: boolean;
-      /** How far the logs agree, if that is not where the request ended. */
+      /** The match index, if it differs from the last index of the request. */
       readonly matchIndex?: number;
-      /** A field of your own, if you like: from where on a leader that is refused is to send. */
+      /** An optional extension: after a rejection, the index from which the leader should resend. */
       readonly nextIndex?: number;
     };
   };
@@ -47,11 +50,11 @@ interface Address {
   readonly port: number;
 }
 
-/** Another node, to call. */
+/** The RPC client for one other node. */
 export class Peer {
   readonly #me: string;
   readonly #address: Address;
-  readonly #waiting = new Map<unknown, (answer: unknown) => void>();
+  readonly #waiting = new Map<unknown, (response: unknown) => void>();
   #socket: Socket | null = null;
   #lastId = 0;
 
@@ -60,19 +63,19 @@ export class Peer {
     this.#address = address;
   }
 
-  /** Resolves with the answer, or with null if none came in time. */
+  /** Sends a request and resolves with its response, or with null on a timeout or connection error. */
   call<Type extends keyof Calls>(
     type: Type,
     request: Omit<Calls[Type]['request'], 'from'>,
-  ): Promise<Calls[Type]['answer'] | null> {
+  ): Promise<Calls[Type]['response'] | null> {
     const id = (this.#lastId += 1);
     const socket = (this.#socket ??= this.#dial());
     return new Promise((resolve) => {
-      const timer = setTimeout(() => socket.destroy(), answerMs);
-      this.#waiting.set(id, (answer) => {
+      const timer = setTimeout(() => socket.destroy(), responseTimeoutMs);
+      this.#waiting.set(id, (response) => {
         clearTimeout(timer);
         this.#waiting.delete(id);
-        resolve(answer as Calls[Type]['answer'] | null);
+        resolve(response as Calls[Type]['response'] | null);
       });
       socket.write(`${JSON.stringify({ type, id, from: this.#me, ...request })}\n`);
     });
@@ -80,7 +83,7 @@ export class Peer {
 
   #dial(): Socket {
     const socket = connect({ ...this.#address, noDelay: true });
-    readLines(socket, (answer) => this.#waiting.get(answer.re)?.(answer));
+    readLines(socket, (response) => this.#waiting.get(response.re)?.(response));
     socket.on('close', () => {
       setTimeout(() => {
         this.#socket = null; // the next call dials again
@@ -91,24 +94,27 @@ export class Peer {
   }
 }
 
-/** Answers the calls of the others: a function for each takes the request, and returns the answer. */
+/** Serves incoming RPCs. The function for each type takes the request, and returns the response. */
 export function serveCalls(
   address: Address,
-  functions: { readonly [Type in keyof Calls]: (request: Calls[Type]['request']) => Calls[Type]['answer'] },
+  functions: { readonly [Type in keyof Calls]: (request: Calls[Type]['request']) => Calls[Type]['response'] },
 ): void {
   const byType = new Map(Object.entries(functions)) as Map<unknown, (request: object) => object>;
   createServer({ noDelay: true }, (socket) => {
     readLines(socket, (request) => {
-      const answer = byType.get(request.type)?.(request);
-      if (answer !== undefined) socket.write(`${JSON.stringify({ re: request.id, ...answer })}\n`);
+      const response = byType.get(request.type)?.(request);
+      if (response !== undefined) socket.write(`${JSON.stringify({ re: request.id, ...response })}\n`);
     });
   }).listen(address);
 }
 
-/** Only \n ends a line. `node:readline` would end one at U+2028 as well, which JSON leaves as it is. */
+/**
+ * Parses JSON lines, splitting only at \n. `node:readline` would also split at U+2028, which JSON does not
+ * escape.
+ */
 function readLines(socket: Socket, take: (line: Readonly<Record<string, unknown>>) => void): void {
   let rest = '';
-  socket.on('error', () => undefined); // it closes as well
+  socket.on('error', () => undefined); // a 'close' event follows
   socket.setEncoding('utf8').on('data', (chunk: string) => {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';

@@ -1,9 +1,8 @@
 /**
- * A starter: a node that answers the contract (docs/contract.md) and has no consensus yet.
+ * A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
  *
- * Each node keeps a map of its own, so that the cluster has as many truths as nodes. Chapters 1 to 4 are done.
- * Chapters 5 to 7 are yours; STAGES.md lists the steps in their order, each with the command that shows that it
- * is done.
+ * Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you write
+ * chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
  */
 import { appendFileSync, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -14,7 +13,7 @@ import { type Calls, Peer, serveCalls } from './calls.ts';
 
 const { RAFT_ID: me = '', RAFT_DATA: data = '', RAFT_CLUSTER_TOKEN: token } = process.env;
 const voters = (process.env.RAFT_VOTERS ?? '').split(',').filter((name) => name !== '');
-/** The others, by their names, each with the address that this node dials. */
+/** The RPC clients for the other nodes, by name. */
 const peers = new Map(
   (process.env.RAFT_PEERS ?? '').split(',').map((peer) => {
     const [name = '', address = ''] = peer.split('=');
@@ -27,24 +26,21 @@ const heartbeatMs = Number(process.env.RAFT_HEARTBEAT_MS ?? 50);
 const [electionMinMs = 150, electionMaxMs = 300] = (process.env.RAFT_ELECTION_MS ?? '')
   .split('-')
   .map(Number);
-// All of them but the first and the client address are for the chapters to come.
+// Only the node ID and the client address matter so far. Your chapters will need the other settings.
 
 function addressFrom(text = ''): { readonly host: string; readonly port: number } {
   const [host = '', port] = text.split(':');
   return { host, port: Number(port) };
 }
 
-/**
- * Prints what this node does, in one piece and at once, so that the lab can say which rule of Raft was broken
- * (docs/trace.md).
- */
+/** Prints a trace line (docs/trace.md), which lets the lab report which Raft rule was violated. */
 function trace(kind: string, fields: object): void {
   if (process.env.RAFT_TRACE === 'on') console.log(JSON.stringify({ raft: kind, ...fields }));
 }
 
 // ---- Chapter 2: the state machine.
 
-/** One map, and no lock: nothing else runs between two `await`s. */
+/** A map of registers. It needs no lock, because nothing else runs between two `await`s. */
 class Registers {
   readonly #values = new Map<string, string>();
 
@@ -67,12 +63,12 @@ class Registers {
 
 const registers = new Registers();
 
-// ---- Chapter 3: the contract's HTTP side.
+// ---- Chapter 3: the HTTP API.
 
 const valueBytesMax = 64 * 1024;
 const bodyBytesMax = 1024 * 1024;
 
-/** An answer that says no. Chapter 6 is about which "no" may be said when. */
+/** An error response. Chapter 6 explains when each error is allowed. */
 class Problem extends Error {
   readonly status: number;
   readonly body: object;
@@ -85,13 +81,13 @@ class Problem extends Error {
 }
 
 const badRequest = (title: string): Problem => new Problem(400, 'bad-request', title);
-/** Only if this node certainly appended nothing. The leader is null where it is not known. */
+/** Use this error only if the request was definitely not appended. The leader is null if unknown. */
 const notLeader = (leader: string | null): Problem =>
-  new Problem(503, 'not-leader', `${me} does not lead`, { leader });
-/** From the moment on at which an entry is in a log. */
-const maybe = (): Problem => new Problem(504, 'maybe', 'it may take effect, or may have');
+  new Problem(503, 'not-leader', `${me} is not the leader`, { leader });
+/** Use this error once the entry may be in a log, because its outcome is then unknown. */
+const maybe = (): Problem => new Problem(504, 'maybe', 'the request may or may not take effect');
 
-async function answerTo(request: IncomingMessage): Promise<object> {
+async function route(request: IncomingMessage): Promise<object> {
   const [path = ''] = (request.url ?? '').split('?');
   if (path === '/status') {
     allow(request, 'GET', 'HEAD');
@@ -114,26 +110,26 @@ async function answerTo(request: IncomingMessage): Promise<object> {
 
 function allow({ method = '' }: IncomingMessage, ...methods: string[]): void {
   if (!methods.includes(method))
-    throw new Problem(405, 'method-not-allowed', `this takes ${methods.join(', ')}`);
+    throw new Problem(405, 'method-not-allowed', `allowed methods: ${methods.join(', ')}`);
 }
 
 function keyFrom(part: string): string {
-  // Byte by byte. A key has ASCII characters only, so all others are refused anyway.
+  // Decoding byte by byte is enough, because a key with non-ASCII characters is rejected anyway.
   const key = part.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
   if (/^[A-Za-z0-9._-]{1,256}$/.test(key) && key !== '.' && key !== '..') return key;
-  throw badRequest('a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..');
+  throw badRequest('a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..');
 }
 
-/** The fields of the body, which is a JSON object with just these. */
+/** Parses the body, which must be a JSON object with exactly these fields. */
 async function fieldsOf<Name extends string>(
   request: IncomingMessage,
   ...names: Name[]
 ): Promise<Record<Name, unknown>> {
   if (!/^application\/json *(; *charset="?utf-8"?)?$/i.test(request.headers['content-type'] ?? ''))
-    throw new Problem(415, 'unsupported-media-type', 'a body is application/json');
+    throw new Problem(415, 'unsupported-media-type', 'the body must be application/json');
   const body = parse(await bodyOf(request));
-  if (hasJust(names, body)) return body;
-  throw badRequest(`the body is an object with ${names.join(' and ')}`);
+  if (hasExactly(names, body)) return body;
+  throw badRequest(`the body must be an object with ${names.join(' and ')}`);
 }
 
 async function bodyOf(request: IncomingMessage): Promise<Buffer> {
@@ -141,11 +137,11 @@ async function bodyOf(request: IncomingMessage): Promise<Buffer> {
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     length += chunk.length;
-    // The rest is read and dropped: the answer comes after it.
+    // Read and discard the rest of an oversized body before responding.
     if (length <= bodyBytesMax) chunks.push(chunk);
   }
   if (length <= bodyBytesMax) return Buffer.concat(chunks);
-  throw new Problem(413, 'too-large', `a body is at most ${bodyBytesMax} bytes long`);
+  throw new Problem(413, 'too-large', `the body must be at most ${bodyBytesMax} bytes long`);
 }
 
 function parse(body: Buffer): unknown {
@@ -156,21 +152,21 @@ function parse(body: Buffer): unknown {
   }
 }
 
-function hasJust<Name extends string>(names: Name[], body: unknown): body is Record<Name, unknown> {
+function hasExactly<Name extends string>(names: Name[], body: unknown): body is Record<Name, unknown> {
   if (typeof body !== 'object' || body === null) return false;
   return Object.keys(body).length === names.length && names.every((name) => Object.hasOwn(body, name));
 }
 
 function textOf(value: unknown, name: string): string {
   if (typeof value !== 'string') throw badRequest(`${name} must be a string`);
-  if (!value.isWellFormed()) throw badRequest(`${name} holds half of a surrogate pair`);
+  if (!value.isWellFormed()) throw badRequest(`${name} contains an unpaired surrogate`);
   if (Buffer.byteLength(value) <= valueBytesMax) return value;
   throw new Problem(413, 'too-large', `${name} is longer than ${valueBytesMax} bytes`);
 }
 
 async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
   try {
-    reply(response, 200, 'application/json', await answerTo(request));
+    reply(response, 200, 'application/json', await route(request));
   } catch (error) {
     const problem = error instanceof Problem ? error : new Problem(500, 'unknown', String(error));
     reply(response, problem.status, 'application/problem+json', problem.body);
@@ -185,7 +181,7 @@ function reply(response: ServerResponse, status: number, type: string, body: obj
 
 // ---- Chapter 4: the disk.
 
-/** Records that survive a power cut: a line of JSON each, flushed before `append` returns. */
+/** An append-only file of JSON lines that survives a power cut: `append` flushes before it returns. */
 class Journal {
   readonly records: readonly unknown[];
   readonly #file: number;
@@ -193,13 +189,13 @@ class Journal {
   constructor(name: string) {
     this.#file = openSync(join(data, name), 'a+');
     const bytes = readFileSync(this.#file);
-    // A record without an end of line was cut short, and nobody was told of it.
+    // Drop a last line without a newline. A crash interrupted its write, so it was never acknowledged.
     const end = bytes.lastIndexOf('\n') + 1;
     ftruncateSync(this.#file, end);
     const lines = bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
     this.records = lines.map((line): unknown => JSON.parse(line));
     fsyncSync(this.#file);
-    fsyncSync(openSync(data, 'r')); // or the file itself may be gone
+    fsyncSync(openSync(data, 'r')); // flush the directory too, or a new file may be lost
   }
 
   append(...records: readonly object[]): void {
@@ -210,52 +206,54 @@ class Journal {
 
 // const journal = new Journal('journal');
 
-// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Yours.
+// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Your task.
 //
-// Keep a term, a vote and a role, and ask for votes when no leader was heard for a time between electionMinMs and
-// electionMaxMs, drawn anew each time:
+// Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a
+// timeout, picked at random between electionMinMs and electionMaxMs each time:
 //
-//     const answer = await peers.get('n2')?.call('RequestVote', { term: 5, lastLogIndex: 12, lastLogTerm: 4 });
+//     const response = await peers.get('n2')?.call('RequestVote', { term: 5, lastLogIndex: 12, lastLogTerm: 4 });
 //
-// Term and vote go into the journal before any answer that rests on them. In between, when they are on disk and
-// nobody has heard of them yet, tell the lab:
+// Write the term and the vote to the journal before you send any message that depends on them. Trace them after
+// the write and before the message:
 //
 //     trace('vote', { term, vote });
 //
-// docs/trace.md has the other lines, for the chapters to come. When you print them all, list the feature "trace"
-// below. When the next two functions do what Figure 2 says, list "rpc": the lab can then ask your node each rule of
-// the paper.
+// docs/trace.md lists the trace lines for the later chapters. Once you print them all, add the feature
+// "trace" to the status below. Once the next two handlers follow Figure 2, add "rpc", which enables the
+// conformance tests.
 
-/** The receiver's part of RequestVote in Figure 2. */
-function requestVote(request: Calls['RequestVote']['request']): Calls['RequestVote']['answer'] {
+/** The receiver implementation of RequestVote in Figure 2. */
+function requestVote(request: Calls['RequestVote']['request']): Calls['RequestVote']['response'] {
   return { term: 0, voteGranted: false };
 }
 
-/** The receiver's part of AppendEntries. Without entries it is a heartbeat; chapter 6 is about the others. */
-function appendEntries(request: Calls['AppendEntries']['request']): Calls['AppendEntries']['answer'] {
+/** The receiver implementation of AppendEntries. A request without entries is a heartbeat. */
+function appendEntries(request: Calls['AppendEntries']['request']): Calls['AppendEntries']['response'] {
   return { term: 0, success: false };
 }
 
 serveCalls(listenPeer, { RequestVote: requestVote, AppendEntries: appendEntries });
 
-/** Chapter 5 writes this. Until then there is no leader, and every node says so. */
+/** Serves GET /status. Update it in chapter 5. Until then, every node reports that there is no leader. */
 function status(): object {
   return { id: me, role: 'follower', term: 0, leader: null, features: [] };
 }
 
-// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Yours.
+// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Your task.
 //
-// Writes go into the leader's log and its journal, then to the others, and into the registers when a majority has
-// them: only then is the answer 200. A node that does not lead throws notLeader('n2'), if it certainly appended
-// nothing; from then on it is maybe().
+// The leader appends a write to its log and journal, replicates it, and applies it to the registers once a
+// majority has stored it. Only then does it respond with 200. A node that is not the leader throws
+// notLeader('n2') if it definitely appended nothing. After appending, the only allowed error is maybe().
 
-// ---- Chapter 7: reads (thesis §6.4). Yours.
+// ---- Chapter 7: reads (thesis §6.4). Your task.
 //
-// A leader may have been deposed without knowing it. The first way that is right: put reads into the log as well.
+// A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
+// log too.
 
-// And then: list features in status(), one at a time. STAGES.md has their order.
+// Next, implement the optional features in the order of STAGES.md, and list each in status().
 
-// Node keeps connections and sends answers without delay by itself; here a client closes them, and not the node.
+// Node enables keep-alive and TCP_NODELAY by default. The long timeout leaves it to clients to close idle
+// connections.
 const server = createServer(
   { keepAliveTimeout: 300_000 },
   (request, response) => void serve(request, response),

@@ -2,10 +2,10 @@ package raft
 
 import pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 
-// RaftLog has all entries behind the snapshot, on the disk or not yet.
+// RaftLog holds all entries after the snapshot, including those that are not persisted yet.
 type RaftLog struct {
 	storage                     Storage
-	entries                     []pb.Entry // the first stands for the last entry of the snapshot
+	entries                     []pb.Entry // entries[0] is a sentinel for the last entry of the snapshot
 	committed, applied, stabled uint64
 	pendingSnapshot             *pb.Snapshot
 }
@@ -50,12 +50,13 @@ func (l *RaftLog) has(index, term uint64) bool {
 	return err == nil && own == term
 }
 
-// between returns the entries behind one index and up to another.
+// between returns the entries with from < index <= to.
 func (l *RaftLog) between(from, to uint64) []pb.Entry {
 	return l.entries[from+1-l.start() : to+1-l.start()]
 }
 
-// take adds the entries that the log lacks. A late message must not cut off what came after it.
+// take appends the entries that the log is missing. It truncates only on a conflict, because the message may
+// be delayed.
 func (l *RaftLog) take(entries []*pb.Entry) {
 	for i, entry := range entries {
 		if entry.Index <= l.start() || l.has(entry.Index, entry.Term) {
@@ -72,7 +73,7 @@ func (l *RaftLog) take(entries []*pb.Entry) {
 
 func (l *RaftLog) commitUpTo(index uint64) { l.committed = max(l.committed, min(index, l.LastIndex())) }
 
-// maybeCompact follows the storage, which the service compacts.
+// maybeCompact drops the entries that the service has compacted in storage.
 func (l *RaftLog) maybeCompact() {
 	first, err := l.storage.FirstIndex()
 	check(err)

@@ -1,4 +1,4 @@
-// Package raft is a right solution of the Raft of TinyKV's course.
+// Package raft is a correct solution of the Raft part of TinyKV's course.
 package raft
 
 import (
@@ -19,7 +19,7 @@ const (
 	StateLeader
 )
 
-var ErrProposalDropped = errors.New("this node does not lead")
+var ErrProposalDropped = errors.New("this node is not the leader")
 
 type Config struct {
 	ID                          uint64
@@ -29,7 +29,7 @@ type Config struct {
 	Applied                     uint64
 }
 
-// Progress is how far a follower's log is known to agree, and what it gets next.
+// Progress holds a follower's matchIndex and nextIndex.
 type Progress struct{ Match, Next uint64 }
 
 type Raft struct {
@@ -69,7 +69,7 @@ func (r *Raft) tick() {
 	}
 }
 
-func (r *Raft) postponeElection() {
+func (r *Raft) resetElectionTimer() {
 	r.elapsed, r.timeoutAt = 0, r.electionTick+rand.Intn(r.electionTick)
 }
 
@@ -78,7 +78,7 @@ func (r *Raft) becomeFollower(term, lead uint64) {
 		r.Term, r.Vote = term, None
 	}
 	r.State, r.Lead = StateFollower, lead
-	r.postponeElection()
+	r.resetElectionTimer()
 }
 
 func (r *Raft) becomeCandidate() {
@@ -91,10 +91,10 @@ func (r *Raft) becomeLeader() {
 	for _, progress := range r.Prs {
 		*progress = Progress{0, r.RaftLog.LastIndex() + 1}
 	}
-	r.propose(&pb.Entry{}) // only an entry of its own term tells a leader what is committed (§5.4.2)
+	r.propose(&pb.Entry{}) // a no-op: committing an entry of its own term also commits all earlier ones (§5.4.2)
 }
 
-// Step takes a message of a peer, or one without a term from this node itself.
+// Step handles a message from a peer, or a local message, which has no term.
 func (r *Raft) Step(m pb.Message) error {
 	if m.Term > r.Term {
 		r.becomeFollower(m.Term, None)
@@ -122,12 +122,12 @@ func (r *Raft) Step(m pb.Message) error {
 	case pb.MessageType_MsgRequestVote:
 		r.handleRequestVote(m, isOld)
 	case pb.MessageType_MsgAppend, pb.MessageType_MsgHeartbeat, pb.MessageType_MsgSnapshot:
-		answer := pb.Message{MsgType: pb.MessageType_MsgAppendResponse, To: m.From, Reject: isOld}
+		response := pb.Message{MsgType: pb.MessageType_MsgAppendResponse, To: m.From, Reject: isOld}
 		if !isOld {
 			r.becomeFollower(m.Term, m.From)
-			r.follow(m, &answer)
+			r.follow(m, &response)
 		}
-		r.send(answer)
+		r.send(response)
 	case pb.MessageType_MsgRequestVoteResponse:
 		if !isOld && r.State == StateCandidate {
 			r.votes[m.From] = !m.Reject
@@ -173,42 +173,42 @@ func (r *Raft) handleRequestVote(m pb.Message, isOld bool) {
 	isGranted := !isOld && isCurrent && (r.Vote == None || r.Vote == m.From)
 	if isGranted {
 		r.Vote = m.From
-		r.postponeElection()
+		r.resetElectionTimer()
 	}
 	r.send(pb.Message{MsgType: pb.MessageType_MsgRequestVoteResponse, To: m.From, Reject: !isGranted})
 }
 
-// follow does what the leader says, and notes in the answer how far the logs agree.
-func (r *Raft) follow(m pb.Message, answer *pb.Message) {
+// follow handles a message from the leader, and sets the match index or rejection in the response.
+func (r *Raft) follow(m pb.Message, response *pb.Message) {
 	switch m.MsgType {
 	case pb.MessageType_MsgHeartbeat:
-		answer.MsgType = pb.MessageType_MsgHeartbeatResponse
+		response.MsgType = pb.MessageType_MsgHeartbeatResponse
 		r.RaftLog.commitUpTo(m.Commit)
 	case pb.MessageType_MsgSnapshot:
 		r.handleSnapshot(m.Snapshot)
-		answer.Index = r.RaftLog.committed
+		response.Index = r.RaftLog.committed
 	case pb.MessageType_MsgAppend:
-		// The snapshot holds committed entries only, with which every leader agrees.
+		// Entries in the snapshot are committed, so they match every leader's log and need no check.
 		if m.Index >= r.RaftLog.start() && !r.RaftLog.has(m.Index, m.LogTerm) {
-			answer.Reject, answer.Index = true, min(m.Index-1, r.RaftLog.LastIndex())
+			response.Reject, response.Index = true, min(m.Index-1, r.RaftLog.LastIndex())
 			return
 		}
 		r.RaftLog.take(m.Entries)
-		answer.Index = m.Index + uint64(len(m.Entries))
-		r.RaftLog.commitUpTo(min(m.Commit, answer.Index))
+		response.Index = m.Index + uint64(len(m.Entries))
+		r.RaftLog.commitUpTo(min(m.Commit, response.Index))
 	}
 }
 
 func (r *Raft) handleSnapshot(snapshot *pb.Snapshot) {
-	about, log := snapshot.Metadata, r.RaftLog
-	if about.Index <= log.committed {
+	metadata, log := snapshot.Metadata, r.RaftLog
+	if metadata.Index <= log.committed {
 		return
 	}
-	if !log.has(about.Index, about.Term) { // else the log has all of it, and maybe more
-		log.entries, log.pendingSnapshot = []pb.Entry{{Index: about.Index, Term: about.Term}}, snapshot
-		log.applied, log.stabled = about.Index, about.Index
+	if !log.has(metadata.Index, metadata.Term) { // otherwise the log already contains the snapshot's entries
+		log.entries, log.pendingSnapshot = []pb.Entry{{Index: metadata.Index, Term: metadata.Term}}, snapshot
+		log.applied, log.stabled = metadata.Index, metadata.Index
 	}
-	log.committed = about.Index
+	log.committed = metadata.Index
 }
 
 func (r *Raft) propose(entries ...*pb.Entry) {
@@ -219,7 +219,7 @@ func (r *Raft) propose(entries ...*pb.Entry) {
 	r.toOthers(r.sendAppend)
 }
 
-// sendAppend sends all that a follower may lack.
+// sendAppend sends a follower all entries from its nextIndex on, or the snapshot if they are compacted.
 func (r *Raft) sendAppend(to uint64) {
 	log, before := r.RaftLog, r.Prs[to].Next-1
 	if before < log.start() {
@@ -237,7 +237,7 @@ func (r *Raft) sendAppend(to uint64) {
 	r.send(message)
 }
 
-// lead hears how far a follower is.
+// lead updates a follower's progress from its response.
 func (r *Raft) lead(m pb.Message) {
 	progress := r.Prs[m.From]
 	switch {
@@ -256,7 +256,8 @@ func (r *Raft) lead(m pb.Message) {
 	}
 }
 
-// commit commits what a majority has, if it ends with an entry of this term.
+// commit advances the commit index to the highest index stored on a majority, if that entry is of the current
+// term.
 func (r *Raft) commit() bool {
 	r.Prs[r.id].Match = r.RaftLog.LastIndex()
 	var matches []uint64

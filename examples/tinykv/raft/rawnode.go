@@ -2,7 +2,8 @@ package raft
 
 import pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 
-// Ready is what the service has to save, and then to send and to apply.
+// Ready holds the state that the service must persist, and the messages and entries to send and apply
+// afterwards.
 type Ready struct {
 	pb.HardState
 	Entries          []pb.Entry
@@ -49,7 +50,7 @@ func (rn *RawNode) Ready() Ready {
 	return ready
 }
 
-// Advance is called when all of Ready is done.
+// Advance is called after the service has processed a Ready.
 func (rn *RawNode) Advance(Ready) {
 	log := rn.Raft.RaftLog
 	log.stabled, log.applied, log.pendingSnapshot = log.LastIndex(), log.committed, nil

@@ -11,7 +11,7 @@ var (
 	ErrUnavailable = errors.New("there is no such entry")
 )
 
-// Storage is what the service has on its disk.
+// Storage gives read access to the state that the service has persisted.
 type Storage interface {
 	InitialState() (pb.HardState, pb.ConfState, error)
 	Entries(from, to uint64) ([]pb.Entry, error)

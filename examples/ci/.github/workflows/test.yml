@@ -13,10 +13,10 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
-      # The report of a run that went wrong: its history, its plan, and the output of each node.
+      # Keep the report, history, plan and node logs of a failed run.
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: raft-lab-runs
-          # Without the link `store/latest`, which would be followed.
+          # Exclude the symlink `store/latest`, which would upload a run twice.
           path: store/2*

@@ -2,7 +2,7 @@ name: grade
 on: workflow_dispatch
 
 env:
-  # Submissions are strangers' code: in containers they find neither the key nor each other.
+  # Submissions are untrusted code. Containers keep them away from the signing key and from each other.
   CLUSTER: docker
 
 jobs:
@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     strategy:
-      # More shares are more machines: nothing else depends on their number.
+      # Add numbers to use more machines. Nothing else needs to change.
       matrix:
         share: [1, 2, 3, 4]
       fail-fast: false
@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      # No registry has the lab: whoever took its name there would get the key below.
+      # Install from git. The lab is not on npm, and a package that took its name could steal the key below.
       - run: |
           git clone "$ADDRESS" "$RUNNER_TEMP/raft-lab"
           git -C "$RUNNER_TEMP/raft-lab" checkout "$COMMIT"
@@ -41,14 +41,14 @@ jobs:
 
   class:
     needs: share
-    # Also where a share left points open: the class's page says which.
+    # Merge even if a share is incomplete. The class page lists the ungraded points.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      # No registry has the lab: whoever took its name there would get the key below.
+      # Install from git. The lab is not on npm, and a package that took its name could steal the key below.
       - run: |
           git clone "$ADDRESS" "$RUNNER_TEMP/raft-lab"
           git -C "$RUNNER_TEMP/raft-lab" checkout "$COMMIT"

@@ -1,5 +1,6 @@
-// Three nodes of hashicorp/raft in one process, without the lab. A deposed leader has entries that nobody else has. While its disk refuses to delete them, it
-// hears that later entries are committed, and applies its own ones.
+// Runs three nodes of hashicorp/raft in one process, without the lab. A deposed leader has uncommitted
+// entries, and its disk fails to delete them. It then learns of a higher commit index, and applies those
+// stale entries.
 package main
 
 import (
@@ -15,10 +16,10 @@ import (
 
 const (
 	election = 400 * time.Millisecond
-	// So few entries at a time show it within seconds. With the default, 64, the disk has to refuse for minutes.
+	// Small batches reproduce the bug within seconds. With the default of 64, the disk must fail for minutes.
 	entriesAtOnce = 4
 	refusals      = 8
-	patience      = time.Minute
+	timeout       = time.Minute
 )
 
 type disk struct {
@@ -35,7 +36,7 @@ func (d *disk) DeleteRange(from, to uint64) error {
 	return d.InmemStore.DeleteRange(from, to)
 }
 
-// node is a server of the library, and its state machine.
+// node is a Raft server together with its state machine.
 type node struct {
 	*raft.Raft
 	disk    *disk
@@ -107,24 +108,24 @@ func start(names ...string) []*node {
 		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(name), Address: address})
 	}
 	connect(nodes)
-	for i, one := range nodes {
+	for i, server := range nodes {
 		config := raft.DefaultConfig()
 		config.LocalID, config.LogOutput, config.MaxAppendEntries = all.Servers[i].ID, io.Discard, entriesAtOnce
 		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = election, election, election/2
 		snapshots := raft.NewInmemSnapshotStore()
-		must(raft.BootstrapCluster(config, one.disk, one.disk, snapshots, one.network, all))
-		library, err := raft.NewRaft(config, one, one.disk, one.disk, snapshots, one.network)
+		must(raft.BootstrapCluster(config, server.disk, server.disk, snapshots, server.network, all))
+		library, err := raft.NewRaft(config, server, server.disk, server.disk, snapshots, server.network)
 		must(err)
-		one.Raft = library
+		server.Raft = library
 	}
 	return nodes
 }
 
 func connect(nodes []*node) {
-	for _, one := range nodes {
+	for _, server := range nodes {
 		for _, other := range nodes {
-			if one != other {
-				one.network.Connect(other.network.LocalAddr(), other.network)
+			if server != other {
+				server.network.Connect(other.network.LocalAddr(), other.network)
 			}
 		}
 	}
@@ -132,9 +133,9 @@ func connect(nodes []*node) {
 
 func leaderAmong(nodes []*node) (found *node) {
 	waitUntil(func() bool {
-		for _, one := range nodes {
-			if one.State() == raft.Leader {
-				found = one
+		for _, server := range nodes {
+			if server.State() == raft.Leader {
+				found = server
 			}
 		}
 		return found != nil
@@ -149,9 +150,9 @@ func write(leader *node, what string, count int) {
 }
 
 func waitUntil(holds func() bool) {
-	for end := time.Now().Add(patience); !holds(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(timeout); !holds(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			panic("it took too long")
+			panic("timed out")
 		}
 	}
 }

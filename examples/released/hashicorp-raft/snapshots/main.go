@@ -1,4 +1,5 @@
-// A follower of hashicorp/raft in one process, without the lab. This program plays its leader, and sends it two snapshots that a leader can send.
+// Runs a hashicorp/raft follower without the lab. The program acts as its leader, and sends it valid
+// snapshots that trigger three bugs.
 package main
 
 import (
@@ -9,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// state is a state machine without a state.
+// state is an empty state machine.
 type state struct{}
 
 func (state) Apply(*raft.Log) any { return nil }
@@ -29,7 +30,7 @@ func main() {
 	late.install(36, 2)
 	late.install(34, 2)
 	if !late.agreesAt(36, 2) {
-		fmt.Println("A snapshot up to entry 34 came late. It took back the one up to entry 36.")
+		fmt.Println("A snapshot up to entry 34 arrived late, and rolled back the snapshot up to entry 36.")
 	}
 
 	other := lead(2)
@@ -37,7 +38,7 @@ func main() {
 	other.term = 5
 	other.install(10, 4)
 	if other.agreesAt(12, 2) {
-		fmt.Println("A snapshot up to entry 10 replaced another history. The follower has kept its entries 11 and 12.")
+		fmt.Println("A snapshot up to entry 10 conflicted with the log, but the follower kept its entries 11 and 12.")
 	}
 
 	edge := lead(2)
@@ -47,7 +48,7 @@ func main() {
 	isStuck := !edge.follow(36, 2)
 	edge.install(36, 2)
 	if isStuck && !edge.follow(36, 2) {
-		fmt.Println("Entry 37 is to be replaced, right behind a snapshot. The follower refuses that, also when it has got the snapshot again.")
+		fmt.Println("The follower refuses to replace entry 37, directly after its snapshot, even after it receives the snapshot again.")
 	}
 }
 
@@ -74,14 +75,14 @@ func (l *leader) install(index, term uint64) {
 	members := raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{
 		{ID: "follower", Address: "follower"}, {ID: "leader", Address: "leader"}, {ID: "third", Address: "third"},
 	}})
-	var answer raft.InstallSnapshotResponse
+	var response raft.InstallSnapshotResponse
 	must(l.InstallSnapshot("follower", l.follower, &raft.InstallSnapshotRequest{
 		RPCHeader: l.header(), SnapshotVersion: raft.SnapshotVersionMax, Term: l.term, Leader: []byte("leader"),
 		LastLogIndex: index, LastLogTerm: term, Configuration: members, ConfigurationIndex: 1, Size: 1,
-	}, &answer, strings.NewReader("x")))
+	}, &response, strings.NewReader("x")))
 }
 
-// append sends the first entries, all of one term.
+// append sends entries 1 to upTo, all of the given term.
 func (l *leader) append(term, upTo uint64) {
 	var entries []*raft.Log
 	for index := uint64(1); index <= upTo; index++ {
@@ -90,22 +91,23 @@ func (l *leader) append(term, upTo uint64) {
 	l.send(&raft.AppendEntriesRequest{Entries: entries})
 }
 
-// follow sends one entry of the leader's term behind this place.
+// follow sends one entry of the leader's term after the given entry, and reports whether the follower
+// accepted it.
 func (l *leader) follow(index, term uint64) bool {
 	next := &raft.Log{Index: index + 1, Term: l.term, Type: raft.LogNoop}
 	return l.send(&raft.AppendEntriesRequest{PrevLogEntry: index, PrevLogTerm: term, Entries: []*raft.Log{next}})
 }
 
-// agreesAt tells whether the follower has this entry.
+// agreesAt reports whether the follower has this entry.
 func (l *leader) agreesAt(index, term uint64) bool {
 	return l.send(&raft.AppendEntriesRequest{PrevLogEntry: index, PrevLogTerm: term})
 }
 
 func (l *leader) send(request *raft.AppendEntriesRequest) bool {
 	request.RPCHeader, request.Term, request.Leader = l.header(), l.term, []byte("leader")
-	var answer raft.AppendEntriesResponse
-	must(l.AppendEntries("follower", l.follower, request, &answer))
-	return answer.Success
+	var response raft.AppendEntriesResponse
+	must(l.AppendEntries("follower", l.follower, request, &response))
+	return response.Success
 }
 
 func must(err error) {

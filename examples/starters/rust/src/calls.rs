@@ -1,5 +1,5 @@
-//! The calls between nodes (docs/rpc.md): lines of JSON over TCP. Nothing to do here; main.rs says how to use
-//! it.
+//! RPCs between nodes (docs/rpc.md), as JSON lines over TCP. You need not change this file. main.rs shows how
+//! to use it.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream, ToSocketAddrs};
@@ -14,11 +14,11 @@ use serde_json::{Value, json};
 
 use crate::SETTINGS;
 
-/// An answer that takes longer is none.
-const ANSWER_LIMIT: Duration = Duration::from_millis(500);
+/// An RPC fails if its response takes longer.
+const RESPONSE_TIMEOUT: Duration = Duration::from_millis(500);
 const REDIAL_AFTER: Duration = Duration::from_millis(50);
 
-/// The calls of Figure 2, with its names.
+/// The RPCs of Figure 2.
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "type")]
 pub enum Call {
@@ -53,7 +53,7 @@ pub struct AppendEntries {
     pub leader_commit: usize,
 }
 
-/// The command is yours, or null.
+/// A log entry. Its command is any JSON value that you choose, or null.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Entry {
     pub term: u64,
@@ -65,10 +65,10 @@ pub struct Entry {
 pub struct Appended {
     pub term: u64,
     pub success: bool,
-    /// How far the logs agree, if that is not where the request ended.
+    /// The match index, if it differs from the last index of the request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub match_index: Option<usize>,
-    /// A field of your own, if you like: from where on a leader that is refused is to send.
+    /// An optional extension: after a rejection, the index from which the leader should resend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_index: Option<usize>,
 }
@@ -81,8 +81,7 @@ struct Request {
     call: Call,
 }
 
-/// Another node, to call. Calls from several threads wait for each other: let each peer have a thread of its
-/// own.
+/// The RPC client for one other node. Concurrent calls block each other, so use one thread per peer.
 pub struct Peer {
     address: String,
     connection: Mutex<Option<BufReader<TcpStream>>>,
@@ -95,22 +94,22 @@ impl Peer {
         Peer { address, connection: Mutex::new(None) }
     }
 
-    /// Sends a request. Returns its answer, or None if none came in time.
-    pub fn call<Answer: DeserializeOwned>(&self, call: Call) -> Option<Answer> {
+    /// Sends a request and returns its response, or None on a timeout or connection error.
+    pub fn call<Response: DeserializeOwned>(&self, call: Call) -> Option<Response> {
         let mut connection = self.connection.lock().unwrap();
-        let answer = self.exchange(&mut connection, call);
-        if answer.is_err() {
+        let response = self.exchange(&mut connection, call);
+        if response.is_err() {
             *connection = None; // the next call dials again
             thread::sleep(REDIAL_AFTER);
         }
-        answer.ok()
+        response.ok()
     }
 
-    fn exchange<Answer: DeserializeOwned>(
+    fn exchange<Response: DeserializeOwned>(
         &self,
         connection: &mut Option<BufReader<TcpStream>>,
         call: Call,
-    ) -> io::Result<Answer> {
+    ) -> io::Result<Response> {
         let stream = match connection {
             Some(open) => open,
             none => none.insert(self.dial()?),
@@ -119,9 +118,9 @@ impl Peer {
         let request = Request { id, from: SETTINGS.me.clone(), call };
         stream.get_mut().write_all(format!("{}\n", json!(request)).as_bytes())?;
         for line in stream.lines() {
-            let answer: Value = serde_json::from_str(&line?)?;
-            if answer["re"] == id {
-                return Ok(serde_json::from_value(answer)?);
+            let response: Value = serde_json::from_str(&line?)?;
+            if response["re"] == id {
+                return Ok(serde_json::from_value(response)?);
             }
         }
         Err(io::ErrorKind::UnexpectedEof.into())
@@ -129,43 +128,43 @@ impl Peer {
 
     fn dial(&self) -> io::Result<BufReader<TcpStream>> {
         let address = self.address.to_socket_addrs()?.next().ok_or(io::ErrorKind::NotFound)?;
-        let stream = TcpStream::connect_timeout(&address, ANSWER_LIMIT)?;
+        let stream = TcpStream::connect_timeout(&address, RESPONSE_TIMEOUT)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(ANSWER_LIMIT))?;
-        stream.set_write_timeout(Some(ANSWER_LIMIT))?;
+        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
+        stream.set_write_timeout(Some(RESPONSE_TIMEOUT))?;
         Ok(BufReader::new(stream))
     }
 }
 
-/// What answers the calls of the others. The first argument is the name of the node that asks.
+/// The handlers for incoming RPCs. The first argument is the name of the sender.
 #[derive(Clone, Copy)]
-pub struct Answers {
+pub struct Handlers {
     pub request_vote: fn(&str, RequestVote) -> Vote,
     pub append_entries: fn(&str, AppendEntries) -> Appended,
 }
 
-/// Answers calls, in threads of its own.
-pub fn serve(address: &str, answers: Answers) -> io::Result<()> {
+/// Serves incoming RPCs in background threads.
+pub fn serve(address: &str, handlers: Handlers) -> io::Result<()> {
     let listener = TcpListener::bind(address)?;
     thread::spawn(move || {
         for stream in listener.incoming().flatten() {
-            thread::spawn(move || serve_peer(stream, answers));
+            thread::spawn(move || serve_peer(stream, handlers));
         }
     });
     Ok(())
 }
 
-fn serve_peer(stream: TcpStream, answers: Answers) -> io::Result<()> {
+fn serve_peer(stream: TcpStream, handlers: Handlers) -> io::Result<()> {
     stream.set_nodelay(true)?;
     for line in BufReader::new(&stream).lines() {
         let Request { id, from, call } = serde_json::from_str(&line?)?;
-        let mut answer = match call {
-            Call::RequestVote(request) => json!((answers.request_vote)(&from, request)),
-            Call::AppendEntries(request) => json!((answers.append_entries)(&from, request)),
+        let mut response = match call {
+            Call::RequestVote(request) => json!((handlers.request_vote)(&from, request)),
+            Call::AppendEntries(request) => json!((handlers.append_entries)(&from, request)),
             Call::Unknown => continue,
         };
-        answer["re"] = json!(id);
-        (&stream).write_all(format!("{answer}\n").as_bytes())?;
+        response["re"] = json!(id);
+        (&stream).write_all(format!("{response}\n").as_bytes())?;
     }
     Ok(())
 }

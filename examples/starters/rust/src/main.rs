@@ -1,10 +1,9 @@
-//! A starter: a node that answers the contract (docs/contract.md) and has no consensus yet.
+//! A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
 //!
-//! Each node keeps a map of its own, so that the cluster has as many truths as nodes. Chapters 1 to 4 are
-//! done. Chapters 5 to 7 are yours; STAGES.md lists the steps in their order, each with the command that
-//! shows that it is done.
+//! Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you write
+//! chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
 
-#![allow(dead_code)] // Some of it waits for the chapters to come.
+#![allow(dead_code)] // Some code is unused until you write your chapters.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -28,14 +27,14 @@ use calls::{AppendEntries, Appended, Peer, RequestVote, Vote};
 
 struct Settings {
     me: String,
-    /// The others, by their names.
+    /// The other nodes, by name.
     peers: BTreeMap<String, Peer>,
     voters: Vec<String>,
     listen_client: String,
     listen_peer: String,
     data: PathBuf,
     heartbeat: Duration,
-    /// Draw each election timeout from here.
+    /// Pick each election timeout at random from this range.
     election_ms: RangeInclusive<u64>,
 }
 
@@ -63,8 +62,7 @@ static SETTINGS: LazyLock<Settings> = LazyLock::new(|| {
     }
 });
 
-/// Prints what this node does, in one piece and at once, so that the lab can say which rule of Raft was
-/// broken (docs/trace.md).
+/// Prints a trace line (docs/trace.md), which lets the lab report which Raft rule was violated.
 fn trace(kind: &str, fields: Value) {
     if env::var("RAFT_TRACE").is_ok_and(|wanted| wanted == "on") {
         println!(r#"{{"raft":"{kind}",{}"#, &fields.to_string()[1..]);
@@ -73,7 +71,7 @@ fn trace(kind: &str, fields: Value) {
 
 // ---- Chapter 2: the state machine.
 
-/// One map, and a lock, because each connection has a thread of its own.
+/// A map with a lock, because each connection runs in its own thread.
 static REGISTERS: Mutex<Registers> = Mutex::new(Registers(BTreeMap::new()));
 
 struct Registers(BTreeMap<String, String>);
@@ -98,13 +96,13 @@ impl Registers {
     }
 }
 
-// ---- Chapter 3: the contract's HTTP side.
+// ---- Chapter 3: the HTTP API.
 
 const VALUE_BYTES_MAX: usize = 64 * 1024;
 const BODY_BYTES_MAX: u64 = 1024 * 1024;
 const HEAD_BYTES_MAX: u64 = 64 * 1024;
 
-/// An answer that says no. Chapter 6 is about which "no" may be said when.
+/// An error response. Chapter 6 explains when each error is allowed.
 struct Problem {
     status: u16,
     body: Value,
@@ -119,16 +117,16 @@ impl Problem {
         Problem::new(400, "bad-request", title)
     }
 
-    /// Only if this node certainly appended nothing.
+    /// Use this error only if the request was definitely not appended.
     fn not_leader(leader: Option<&str>) -> Problem {
-        let mut problem = Problem::new(503, "not-leader", &format!("{} does not lead", SETTINGS.me));
+        let mut problem = Problem::new(503, "not-leader", &format!("{} is not the leader", SETTINGS.me));
         problem.body["leader"] = json!(leader);
         problem
     }
 
-    /// From the moment on at which an entry is in a log.
+    /// Use this error once the entry may be in a log, because its outcome is then unknown.
     fn maybe() -> Problem {
-        Problem::new(504, "maybe", "it may take effect, or may have")
+        Problem::new(504, "maybe", "the request may or may not take effect")
     }
 }
 
@@ -141,13 +139,13 @@ struct Put {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct CompareAndSet {
-    // Null is a value here, and not the same as nothing.
+    // The field is required, although it may be null.
     #[serde(deserialize_with = "Option::deserialize")]
     from: Option<String>,
     to: String,
 }
 
-fn answer(request: &Request) -> Result<Value, Problem> {
+fn route(request: &Request) -> Result<Value, Problem> {
     let path: Vec<&str> = request.path.split('/').skip(1).collect();
     match (request.method.as_str(), path.as_slice()) {
         ("GET" | "HEAD", ["status"]) => Ok(status()),
@@ -164,7 +162,7 @@ fn answer(request: &Request) -> Result<Value, Problem> {
             Ok(REGISTERS.lock().unwrap().compare_and_set(key, from, short(to)?))
         }
         (method, ["status"] | ["registers", _] | ["registers", _, "cas"]) => {
-            Err(Problem::new(405, "method-not-allowed", &format!("this does not take {method}")))
+            Err(Problem::new(405, "method-not-allowed", &format!("this route does not support {method}")))
         }
         _ => Err(Problem::new(404, "not-found", &format!("there is no {} here", request.path))),
     }
@@ -176,7 +174,7 @@ fn key_from(part: &str) -> Result<String, Problem> {
     if is_key && (1..=256).contains(&key.len()) && key != "." && key != ".." {
         return Ok(key.into_owned());
     }
-    Err(Problem::bad_request("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or .."))
+    Err(Problem::bad_request("a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or .."))
 }
 
 fn short(value: String) -> Result<String, Problem> {
@@ -195,7 +193,7 @@ struct Request {
 }
 
 impl Request {
-    /// Returns None where the client has closed the connection.
+    /// Reads one request. Returns None if the client has closed the connection.
     fn read(reader: &mut impl BufRead) -> io::Result<Option<Request>> {
         let mut lines = reader.by_ref().take(HEAD_BYTES_MAX).lines();
         let Some(first) = lines.next().transpose()? else { return Ok(None) };
@@ -223,7 +221,7 @@ impl Request {
         if !["application/json", "application/json;charset=utf-8"]
             .contains(&self.content_type.replace(' ', "").as_str())
         {
-            return Err(Problem::new(415, "unsupported-media-type", "a body is application/json"));
+            return Err(Problem::new(415, "unsupported-media-type", "the body must be application/json"));
         }
         if self.body.len() as u64 > BODY_BYTES_MAX {
             return Err(Problem::new(
@@ -232,19 +230,19 @@ impl Request {
                 &format!("a body has at most {BODY_BYTES_MAX} bytes"),
             ));
         }
-        // By way of a map, since serde takes a list for a struct as well.
+        // Parse into a map first, because serde would also accept an array for a struct.
         serde_json::from_slice::<Map<String, Value>>(&self.body)
             .and_then(|fields| serde_json::from_value(fields.into()))
             .map_err(|error| Problem::bad_request(&error.to_string()))
     }
 }
 
-/// Answers one request after another, until the client closes the connection.
+/// Serves requests in sequence until the client closes the connection.
 fn serve(stream: TcpStream) -> io::Result<()> {
-    stream.set_nodelay(true)?; // an answer goes out at once
+    stream.set_nodelay(true)?; // send responses without delay
     let mut reader = BufReader::new(&stream);
     while let Some(request) = Request::read(&mut reader)? {
-        let (status, kind, body) = match answer(&request) {
+        let (status, kind, body) = match route(&request) {
             Ok(body) => (200, "json", body),
             Err(Problem { status, body }) => (status, "problem+json", body),
         };
@@ -261,20 +259,20 @@ fn serve(stream: TcpStream) -> io::Result<()> {
 
 // ---- Chapter 4: the disk.
 
-/// Records that survive a power cut: a line of JSON each, flushed before `append` returns.
+/// An append-only file of JSON lines that survives a power cut: `append` flushes before it returns.
 struct Journal(File);
 
 impl Journal {
-    /// Returns the records that were written before as well.
+    /// Opens the journal, and returns it with its existing records.
     fn open(path: &Path) -> io::Result<(Journal, Vec<Value>)> {
         let mut file = File::options().read(true).append(true).create(true).open(path)?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
-        // A record without an end of line was cut short, and nobody was told of it.
+        // Drop a last line without a newline. A crash interrupted its write, so it was never acknowledged.
         let end = bytes.iter().rposition(|&byte| byte == b'\n').map_or(0, |at| at + 1);
         file.set_len(end as u64)?;
         file.sync_all()?;
-        File::open(path.parent().unwrap_or(path))?.sync_all()?; // or the file itself may be gone
+        File::open(path.parent().unwrap_or(path))?.sync_all()?; // flush the directory too, or a new file may be lost
         let records =
             serde_json::Deserializer::from_slice(&bytes[..end]).into_iter().collect::<Result<_, _>>()?;
         Ok((Journal(file), records))
@@ -289,53 +287,54 @@ impl Journal {
 
 // let (journal, records) = Journal::open(&SETTINGS.data.join("journal"))?;
 
-// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Yours.
+// ---- Chapter 5: elections (Raft §5.2, §5.4.1). Your task.
 //
-// Keep a term, a vote and a role, and ask for votes when no leader was heard for a time drawn from election_ms
-// (fastrand::u64 does it):
+// Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a
+// random timeout from the range election_ms (use fastrand::u64):
 //
 //     let request = RequestVote { term: 5, last_log_index: 12, last_log_term: 4 };
-//     let answer: Option<Vote> = SETTINGS.peers["n2"].call(Call::RequestVote(request));
+//     let response: Option<Vote> = SETTINGS.peers["n2"].call(Call::RequestVote(request));
 //
-// Term and vote go into the journal before any answer that rests on them. In between, when they are on disk and
-// nobody has heard of them yet, tell the lab:
+// Write the term and the vote to the journal before you send any message that depends on them. Trace them after
+// the write and before the message:
 //
 //     trace("vote", json!({ "term": term, "vote": vote }));
 //
-// docs/trace.md has the other lines, for the chapters to come. When you print them all, list the feature
-// "trace" below. When the next two functions do what Figure 2 says, list "rpc": the lab can then ask your node
-// each rule of the paper.
+// docs/trace.md lists the trace lines for the later chapters. Once you print them all, add the feature
+// "trace" to the status below. Once the next two handlers follow Figure 2, add "rpc", which enables the
+// conformance tests.
 
-/// The receiver's part of RequestVote in Figure 2.
+/// The receiver implementation of RequestVote in Figure 2.
 fn request_vote(_candidate: &str, _request: RequestVote) -> Vote {
     Vote { term: 0, vote_granted: false }
 }
 
-/// The receiver's part of AppendEntries. Without entries it is a heartbeat; chapter 6 is about the others.
+/// The receiver implementation of AppendEntries. A request without entries is a heartbeat.
 fn append_entries(_leader: &str, _request: AppendEntries) -> Appended {
     Appended::default()
 }
 
-/// Chapter 5 writes this. Until then there is no leader, and every node says so.
+/// Serves GET /status. Update it in chapter 5. Until then, every node reports that there is no leader.
 fn status() -> Value {
     json!({ "id": SETTINGS.me, "role": "follower", "term": 0, "leader": null, "features": [] })
 }
 
-// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Yours.
+// ---- Chapter 6: replication (Raft §5.3, §5.4.2). Your task.
 //
-// Writes go into the leader's log and its journal, then to the others, and into the registers when a majority
-// has them: only then is the answer 200. A node that does not lead returns Problem::not_leader(Some("n2")),
-// if it certainly appended nothing; from then on it is Problem::maybe().
+// The leader appends a write to its log and journal, replicates it, and applies it to the registers once a
+// majority has stored it. Only then does it respond with 200. A node that is not the leader returns
+// Problem::not_leader(Some("n2")) if it definitely appended nothing. After appending, the only allowed error
+// is Problem::maybe().
 
-// ---- Chapter 7: reads (thesis §6.4). Yours.
+// ---- Chapter 7: reads (thesis §6.4). Your task.
 //
-// A leader may have been deposed without knowing it. The first way that is right: put reads into the log as
-// well.
+// A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
+// log too.
 
-// And then: list features in status(), one at a time. STAGES.md has their order.
+// Next, implement the optional features in the order of STAGES.md, and list each in status().
 
 fn main() -> io::Result<()> {
-    calls::serve(&SETTINGS.listen_peer, calls::Answers { request_vote, append_entries })?;
+    calls::serve(&SETTINGS.listen_peer, calls::Handlers { request_vote, append_entries })?;
     let listener = TcpListener::bind(&SETTINGS.listen_client)?;
     println!("{} serves", SETTINGS.me); // into nodes/<id>.log: print whatever helps you
     for stream in listener.incoming().flatten() {

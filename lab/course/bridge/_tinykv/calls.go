@@ -7,14 +7,15 @@ import (
 	"bridge/eraftpb"
 )
 
-// Message goes along between two nodes of the student's, since some add fields to it. The calls have what the lab reads, and that counts.
+// Message carries the original TinyKV message between two student nodes, because some students add fields to
+// it. The Figure 2 fields of the RPC, which the lab reads, take precedence.
 type Message struct{ eraftpb.Message }
 
 func (m Message) GobEncode() ([]byte, error) { return json.Marshal(m.Message) }
 
 func (m *Message) GobDecode(text []byte) error { return json.Unmarshal(text, &m.Message) }
 
-// Entry is one of the log, with nil as the command of a no-op.
+// Entry is a log entry. The command of a no-op is nil.
 type Entry struct {
 	Term, Index uint64
 	Command     interface{}
@@ -33,7 +34,8 @@ type RequestVoteReply struct {
 	Message     Message
 }
 
-// AppendEntriesArgs may be a MsgHeartbeat, which names no place in the log. To the lab that is an append of nothing to the beginning of the log.
+// AppendEntriesArgs also carries MsgHeartbeat, which has no log position. The lab sees a heartbeat as an
+// empty append at index 0.
 type AppendEntriesArgs struct {
 	Term                      uint64
 	LeaderId                  int
@@ -51,34 +53,35 @@ type InstallSnapshotArgs struct {
 	Message                             Message
 }
 
-// Reply answers the calls of a leader.
+// Reply is the response to AppendEntries and InstallSnapshot.
 type Reply struct {
 	Term    uint64
 	Success bool
 	Message Message
 }
 
-// Other is a message that Figure 2 has no call for, such as a student's own pre-vote, and its answer.
+// Other carries a request or response that Figure 2 does not define, such as a student's own pre-vote.
 type Other struct {
 	From    int
 	Message Message
 }
 
-// Deliver is only for nodes of the student's. Since it returns something, the lab does not take it for a call.
+// Deliver is used only between student nodes. Its return value keeps labrpc from treating it as a Figure 2
+// RPC.
 func (rf *Raft) Deliver(args, reply *Other) bool {
-	answer := rf.step(uint64(args.From)+1, args.Message.Message)
-	if answer != nil {
-		reply.Message = Message{*answer}
+	response := rf.step(uint64(args.From)+1, args.Message.Message)
+	if response != nil {
+		reply.Message = Message{*response}
 	}
-	return answer != nil
+	return response != nil
 }
 
 func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 	message := args.Message.Message
 	message.MsgType, message.Term = eraftpb.MessageType_MsgRequestVote, args.Term
 	message.Index, message.LogTerm = args.LastLogIndex, args.LastLogTerm
-	answer := rf.ask(args.CandidateId, message)
-	*reply = RequestVoteReply{answer.Term, agrees(answer, args.Term), Message{answer}}
+	response := rf.handleRequest(args.CandidateId, message)
+	*reply = RequestVoteReply{response.Term, agrees(response, args.Term), Message{response}}
 }
 
 func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *Reply) {
@@ -91,36 +94,40 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *Reply) {
 	for i := range entries {
 		message.Entries = append(message.Entries, &entries[i])
 	}
-	answer := rf.ask(args.LeaderId, message)
-	*reply = Reply{answer.Term, agrees(answer, args.Term), Message{answer}}
+	response := rf.handleRequest(args.LeaderId, message)
+	*reply = Reply{response.Term, agrees(response, args.Term), Message{response}}
 }
 
 func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *Reply) {
 	message := args.Message.Message
 	message.MsgType, message.Term = eraftpb.MessageType_MsgSnapshot, args.Term
 	message.Snapshot = rf.disk.snapshotAt(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)
-	answer := rf.ask(args.LeaderId, message)
-	*reply = Reply{answer.Term, agrees(answer, args.Term), Message{answer}}
+	response := rf.handleRequest(args.LeaderId, message)
+	*reply = Reply{response.Term, agrees(response, args.Term), Message{response}}
 }
 
-func isAnswer(kind eraftpb.MessageType) bool {
+func isResponse(kind eraftpb.MessageType) bool {
 	return kind == eraftpb.MessageType_MsgAppendResponse || kind == eraftpb.MessageType_MsgRequestVoteResponse ||
 		kind == eraftpb.MessageType_MsgHeartbeatResponse
 }
 
-// agrees is false also for an answer of a later term. Many do not set Reject then, since the peer that gets it looks at the term first.
-func agrees(answer eraftpb.Message, term uint64) bool { return !answer.Reject && answer.Term <= term }
+// agrees reports whether the response accepts a request of this term. A higher term counts as a rejection:
+// many solutions do not set Reject then, because the receiver checks the term first.
+func agrees(response eraftpb.Message, term uint64) bool {
+	return !response.Reject && response.Term <= term
+}
 
-// ask hands a peer's message to the student's Raft. If that says nothing, the peer hears nothing: the goroutine that would answer ends here.
-func (rf *Raft) ask(peer int, message eraftpb.Message) eraftpb.Message {
+// handleRequest passes a peer's request to the student's Raft and returns the response. If there is no
+// response, it exits the handler's goroutine, so the peer receives nothing.
+func (rf *Raft) handleRequest(peer int, message eraftpb.Message) eraftpb.Message {
 	from := uint64(peer) + 1
-	if from == rf.me { // a model is asked in the name of its own node, and many Rafts do not answer themselves
+	if from == rf.me { // a model gets its own node's requests, and many Rafts ignore messages from themselves
 		from = from%uint64(len(rf.peers)) + 1
 	}
-	if answer := rf.step(from, message); answer != nil {
-		return *answer
+	if response := rf.step(from, message); response != nil {
+		return *response
 	}
-	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some leave the answer to the next append, and Figure 2 wants no more than the term
+	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some solutions respond only to the next append, and Figure 2 needs just the term
 		term, _ := rf.GetState()
 		return eraftpb.Message{Term: uint64(term)}
 	}
@@ -132,15 +139,15 @@ func (rf *Raft) step(from uint64, message eraftpb.Message) *eraftpb.Message {
 	rf.lock.Lock()
 	defer rf.lock.Unlock()
 	message.From, message.To = from, rf.me
-	rf.node.Step(message) // its error tells a client about a proposal
-	return rf.carryOut(from)
+	rf.node.Step(message) // errors only concern client proposals
+	return rf.processReady(from)
 }
 
-// send makes a call of a message. It is called with the lock held.
+// send converts a message to an RPC and sends it asynchronously. The caller holds the lock.
 func (rf *Raft) send(message eraftpb.Message) {
 	me, to := int(rf.me)-1, message.To
 	if to < 1 || to > uint64(len(rf.peers)) {
-		return // as TinyKV's store does it
+		return // TinyKV's store also drops messages to unknown peers
 	}
 	whole := Message{message}
 	whole.Entries, whole.Snapshot = nil, nil
@@ -150,19 +157,20 @@ func (rf *Raft) send(message eraftpb.Message) {
 		go func() {
 			var reply RequestVoteReply
 			if rf.peers[to-1].Call("Raft.RequestVote", &args, &reply) {
-				rf.hear(to, eraftpb.MessageType_MsgRequestVoteResponse, Reply{reply.Term, reply.VoteGranted, reply.Message}, 0)
+				rf.handleResponse(to, eraftpb.MessageType_MsgRequestVoteResponse, Reply{reply.Term, reply.VoteGranted, reply.Message}, 0)
 			}
 		}()
 	case eraftpb.MessageType_MsgHeartbeat:
 		args := AppendEntriesArgs{Term: message.Term, LeaderId: me, LeaderCommit: message.Commit, Message: whole}
-		go rf.lead(to, "Raft.AppendEntries", &args, eraftpb.MessageType_MsgHeartbeatResponse, 0)
+		go rf.callFollower(to, "Raft.AppendEntries", &args, eraftpb.MessageType_MsgHeartbeatResponse, 0)
 	case eraftpb.MessageType_MsgAppend:
 		before := int(message.Index)
-		if before < 0 { // some count down to 0 - 1, and send all entries
+		if before < 0 { // some solutions underflow the index, and then send all entries
 			before = 0
 		}
 		args := AppendEntriesArgs{message.Term, me, uint64(before), message.LogTerm, nil, message.Commit, whole}
-		// Some send an entry twice, from the disk and from memory. To the lab an entry has the index of its place.
+		// Some solutions send an entry twice, from disk and from memory. Remove the duplicates, because the
+		// lab derives an entry's index from its position in the list.
 		for _, entry := range message.Entries {
 			if at := int(entry.Index) - before - 1; at >= 0 && at < len(args.Entries) {
 				args.Entries[at] = entryOf(*entry)
@@ -171,34 +179,35 @@ func (rf *Raft) send(message eraftpb.Message) {
 			}
 		}
 		last := uint64(before + len(args.Entries))
-		go rf.lead(to, "Raft.AppendEntries", &args, eraftpb.MessageType_MsgAppendResponse, last)
+		go rf.callFollower(to, "Raft.AppendEntries", &args, eraftpb.MessageType_MsgAppendResponse, last)
 	case eraftpb.MessageType_MsgSnapshot:
-		about := message.Snapshot.Metadata
-		args := InstallSnapshotArgs{message.Term, me, about.Index, about.Term, message.Snapshot.Data, whole}
-		go rf.lead(to, "Raft.InstallSnapshot", &args, eraftpb.MessageType_MsgAppendResponse, about.Index)
+		metadata := message.Snapshot.Metadata
+		args := InstallSnapshotArgs{message.Term, me, metadata.Index, metadata.Term, message.Snapshot.Data, whole}
+		go rf.callFollower(to, "Raft.InstallSnapshot", &args, eraftpb.MessageType_MsgAppendResponse, metadata.Index)
 	default:
 		args := Other{me, Message{message}}
 		go func() {
 			var reply Other
-			if rf.peers[to-1].Call("Raft.Deliver", &args, &reply) && isAnswer(reply.Message.MsgType) {
+			if rf.peers[to-1].Call("Raft.Deliver", &args, &reply) && isResponse(reply.Message.MsgType) {
 				rf.step(to, reply.Message.Message)
 			}
 		}()
 	}
 }
 
-func (rf *Raft) lead(to uint64, call string, args interface{}, kind eraftpb.MessageType, last uint64) {
+func (rf *Raft) callFollower(to uint64, call string, args interface{}, kind eraftpb.MessageType, last uint64) {
 	var reply Reply
 	if rf.peers[to-1].Call(call, args, &reply) {
-		reply.Success = reply.Success || call == "Raft.InstallSnapshot" // which Figure 2 answers with a term alone
-		rf.hear(to, kind, reply, last)
+		reply.Success = reply.Success || call == "Raft.InstallSnapshot" // in Figure 2 this response has only a term
+		rf.handleResponse(to, kind, reply, last)
 	}
 }
 
-// hear steps an answer. Until the last index, the log of the peer is the leader's if it agrees.
-func (rf *Raft) hear(from uint64, kind eraftpb.MessageType, reply Reply, last uint64) {
+// handleResponse passes a response to the student's Raft. On success, the peer's log matches the leader's up
+// to index last.
+func (rf *Raft) handleResponse(from uint64, kind eraftpb.MessageType, reply Reply, last uint64) {
 	message := reply.Message.Message
-	if message.MsgType == eraftpb.MessageType_MsgHup { // the answer is the lab's, and has no message of the student's
+	if message.MsgType == eraftpb.MessageType_MsgHup { // the response comes from a fake peer, so it has no TinyKV message
 		message.Reject = !reply.Success
 		if reply.Success {
 			message.Index = last

@@ -10,11 +10,11 @@ import (
 	"bridge/tester1"
 )
 
-// A disk is the course's Storage. Only the student's code reads it, with the lock of Raft held.
+// A disk implements the course's Storage interface. The student's code reads it with Raft's lock held.
 type disk struct {
 	persister *tester.Persister
 	state     eraftpb.HardState
-	entries   []eraftpb.Entry // the first stands for the last entry of the snapshot
+	entries   []eraftpb.Entry // entries[0] is a sentinel for the last entry of the snapshot
 	snapshot  []byte
 	voters    []uint64
 }
@@ -40,10 +40,10 @@ func openDisk(persister *tester.Persister, voters int) *disk {
 	return d
 }
 
-// save has everything on the disk when it returns.
+// save persists the state, snapshot and entries of a Ready before it returns.
 func (d *disk) save(ready student.Ready) {
-	state, about := ready.HardState, ready.Snapshot.Metadata
-	hasState, hasSnapshot := state.Term > 0 || state.Vote > 0 || state.Commit > 0, about != nil && about.Index > 0
+	state, metadata := ready.HardState, ready.Snapshot.Metadata
+	hasState, hasSnapshot := state.Term > 0 || state.Vote > 0 || state.Commit > 0, metadata != nil && metadata.Index > 0
 	if !hasState && !hasSnapshot && len(ready.Entries) == 0 {
 		return
 	}
@@ -51,7 +51,7 @@ func (d *disk) save(ready student.Ready) {
 		d.state = state
 	}
 	if hasSnapshot {
-		d.entries, d.snapshot = []eraftpb.Entry{{Index: about.Index, Term: about.Term}}, ready.Snapshot.Data
+		d.entries, d.snapshot = []eraftpb.Entry{{Index: metadata.Index, Term: metadata.Term}}, ready.Snapshot.Data
 	}
 	for i, entry := range ready.Entries {
 		at := entry.Index - d.entries[0].Index
@@ -59,7 +59,7 @@ func (d *disk) save(ready student.Ready) {
 			continue
 		}
 		if at > uint64(len(d.entries)) {
-			log.Fatalf("raft-lab: Ready brought entry %d to save after entry %d", entry.Index, d.last())
+			log.Fatalf("raft-lab: Ready.Entries has a gap: entry %d follows entry %d", entry.Index, d.last())
 		}
 		d.entries = append(d.entries[:at:at], ready.Entries[i:]...)
 		break
@@ -86,7 +86,7 @@ func (d *disk) write() {
 
 func (d *disk) last() uint64 { return d.entries[0].Index + uint64(len(d.entries)) - 1 }
 
-// InitialState names no voters: they are in Config.peers, as in the course's own tests.
+// InitialState returns no voters, because they are passed in Config.peers, as in the course's own tests.
 func (d *disk) InitialState() (eraftpb.HardState, eraftpb.ConfState, error) {
 	return d.state, eraftpb.ConfState{}, nil
 }

@@ -1,5 +1,5 @@
-// Package raft gives a Raft for TinyKV's course the form of one for MIT's, so that the same node runs both: messages become calls with an answer,
-// and what Ready brings goes to the disk, to the peers and to applyCh, in this order.
+// Package raft adapts a TinyKV Raft to the API of MIT's course, so that the same node program runs both.
+// Messages become RPCs, and the contents of each Ready go to the disk, the peers and applyCh, in that order.
 package raft
 
 import (
@@ -17,18 +17,18 @@ import (
 )
 
 const (
-	electionTicks  = 10 // and up to as many again
+	electionTicks  = 10 // the minimum; the timeout is randomised up to twice this
 	heartbeatTicks = 3
 )
 
 type Raft struct {
-	lock    sync.Mutex // the student's code has none
+	lock    sync.Mutex // the student's code does no locking
 	node    *student.RawNode
-	me      uint64 // peers count from 1 here
+	me      uint64 // TinyKV numbers peers from 1
 	peers   []*labrpc.ClientEnd
 	disk    *disk
 	toApply []raftapi.ApplyMsg
-	hasMore *sync.Cond // toApply has grown
+	hasMore *sync.Cond // signalled when toApply grows
 	isDead  bool
 }
 
@@ -41,7 +41,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	student.RaftLabPeers(config, rf.disk.voters)
 	node, err := student.NewRawNode(config)
 	if node == nil || err != nil {
-		log.Fatalf("raft-lab: NewRawNode returns no node (error: %v)", err)
+		log.Fatalf("raft-lab: NewRawNode returned no node (error: %v)", err)
 	}
 	rf.node = node
 	go rf.tick()
@@ -49,28 +49,29 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	return rf
 }
 
-// tick makes the election timeout the one that the lab asks for.
+// tick calls Tick at the rate that gives the election timeout in RAFT_ELECTION_MS.
 func (rf *Raft) tick() {
 	electionMs := 150
 	fmt.Sscanf(os.Getenv("RAFT_ELECTION_MS"), "%d", &electionMs)
 	for every := time.Duration(electionMs) * time.Millisecond / electionTicks; !rf.killed(); time.Sleep(every) {
 		rf.lock.Lock()
 		rf.node.Tick()
-		rf.carryOut(student.None)
+		rf.processReady(student.None)
 		rf.lock.Unlock()
 	}
 }
 
-// carryOut does what the student's Raft wants done, and returns its answer to a peer that asked. It is called with the lock held.
-func (rf *Raft) carryOut(asker uint64) (answer *eraftpb.Message) {
+// processReady handles the student's pending Ready, and returns its response to the requester, if any. The
+// caller holds the lock.
+func (rf *Raft) processReady(requester uint64) (response *eraftpb.Message) {
 	if !rf.node.HasReady() {
 		return nil
 	}
 	ready := rf.node.Ready()
 	rf.disk.save(ready)
-	if about := ready.Snapshot.Metadata; about != nil && about.Index > 0 {
+	if metadata := ready.Snapshot.Metadata; metadata != nil && metadata.Index > 0 {
 		rf.toApply = append(rf.toApply, raftapi.ApplyMsg{
-			SnapshotValid: true, Snapshot: ready.Snapshot.Data, SnapshotIndex: int(about.Index), SnapshotTerm: int(about.Term),
+			SnapshotValid: true, Snapshot: ready.Snapshot.Data, SnapshotIndex: int(metadata.Index), SnapshotTerm: int(metadata.Term),
 		})
 	}
 	for _, entry := range entriesOf(ready.CommittedEntries) {
@@ -78,18 +79,18 @@ func (rf *Raft) carryOut(asker uint64) (answer *eraftpb.Message) {
 	}
 	rf.hasMore.Signal()
 	for _, message := range ready.Messages {
-		if !isAnswer(message.MsgType) {
+		if !isResponse(message.MsgType) {
 			rf.send(message)
-		} else if message.To == asker {
-			own := message // after Advance, many use the list again
-			answer = &own
+		} else if message.To == requester {
+			own := message // copy it, because many solutions reuse the slice after Advance
+			response = &own
 		}
 	}
 	rf.node.Advance(ready)
-	return answer
+	return response
 }
 
-// apply sends without the lock, since the service may be calling Snapshot.
+// apply sends on applyCh without holding the lock, because the service may be calling Snapshot.
 func (rf *Raft) apply(applyCh chan raftapi.ApplyMsg) {
 	for !rf.killed() {
 		rf.lock.Lock()
@@ -118,7 +119,7 @@ func (rf *Raft) Start(command interface{}) (int, int, bool) {
 	if rf.node.Raft.State != student.StateLeader || rf.node.Propose([]byte(command.(string))) != nil {
 		return 0, term, false
 	}
-	rf.carryOut(student.None)
+	rf.processReady(student.None)
 	return 0, term, true
 }
 

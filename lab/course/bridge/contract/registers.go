@@ -6,66 +6,68 @@ import (
 	"encoding/json"
 )
 
-// Command is a client's request as an entry of the log, in JSON.
+// Command is a client request, stored as JSON in a log entry.
 type Command struct {
-	Do     string  `json:"do"` // put, cas, or get: a read goes through the log too
+	Do     string  `json:"do"` // put, cas or get (reads also go through the log)
 	Key    string  `json:"key"`
-	From   *string `json:"from,omitempty"` // of cas: nil is "never written"
+	From   *string `json:"from,omitempty"` // the value that cas expects; nil means never written
 	To     *string `json:"to,omitempty"`
-	Client string  `json:"client,omitempty"` // empty: the request will not be sent again
+	Client string  `json:"client,omitempty"` // empty if the request has no idempotency key
 	Number int     `json:"number,omitempty"`
-	ID     string  `json:"id"` // of the request that waits for it
+	ID     string  `json:"id"` // identifies the HTTP request that waits for the result
 }
 
 // Registers is the state machine. Nodes that apply the same entries have the same registers, sessions and hash.
 type Registers struct {
 	Values map[string]string
-	// The last answer to each client. When Recent is full it becomes Earlier, and those in Earlier that wrote nothing since are forgotten.
+	// The last response to each client, in two generations. When Recent is full it replaces Earlier, which
+	// expires the clients that have not written since the previous rotation.
 	Recent, Earlier map[string]Session
 	Applied         int
 	Hash            string
 }
 
-// Session is a client's last request.
+// Session holds the sequence number of a client's last request, and its response.
 type Session struct {
-	Number int
-	Answer json.RawMessage
+	Number   int
+	Response json.RawMessage
 }
 
 const sessionsInRecent = 16384
 
-// NewRegisters returns registers that were never written.
+// NewRegisters returns empty registers.
 func NewRegisters() *Registers {
 	return &Registers{Values: map[string]string{}, Recent: map[string]Session{}}
 }
 
-// Apply returns the command, and the body of the answer to its client. That is nil if a later request of this client has taken effect already.
+// Apply executes a log entry, and returns its command and the response body. The body is nil if a later
+// request of the same client has already been applied.
 func (r *Registers) Apply(index int, text string) (Command, json.RawMessage) {
 	hash := sha256.Sum256([]byte(r.Hash + text))
 	r.Applied, r.Hash = index, hex.EncodeToString(hash[:8])
 	var command Command
 	if json.Unmarshal([]byte(text), &command) != nil || command.Client == "" {
-		return command, r.carryOut(command)
+		return command, r.execute(command)
 	}
-	last, isThere := r.Recent[command.Client]
-	if !isThere {
-		last, isThere = r.Earlier[command.Client]
+	last, ok := r.Recent[command.Client]
+	if !ok {
+		last, ok = r.Earlier[command.Client]
 	}
-	if isThere && command.Number < last.Number {
+	if ok && command.Number < last.Number {
 		return command, nil
 	}
-	if isThere && command.Number == last.Number {
-		return command, last.Answer
+	if ok && command.Number == last.Number {
+		return command, last.Response
 	}
 	if len(r.Recent) >= sessionsInRecent {
 		r.Earlier, r.Recent = r.Recent, map[string]Session{}
 	}
-	answer := r.carryOut(command)
-	r.Recent[command.Client] = Session{command.Number, answer}
-	return command, answer
+	response := r.execute(command)
+	r.Recent[command.Client] = Session{command.Number, response}
+	return command, response
 }
 
-// Read returns the body of the answer: null for a key that was never written.
+// Read returns the response body for a read. The value is null if the key was never written.
 func (r *Registers) Read(key string) json.RawMessage {
 	return TextOf(map[string]*string{"value": r.current(key)})
 }
@@ -77,7 +79,7 @@ func (r *Registers) current(key string) *string {
 	return nil
 }
 
-func (r *Registers) carryOut(command Command) json.RawMessage {
+func (r *Registers) execute(command Command) json.RawMessage {
 	current := r.current(command.Key)
 	switch command.Do {
 	case "get":
@@ -94,7 +96,7 @@ func (r *Registers) carryOut(command Command) json.RawMessage {
 	return json.RawMessage(`{}`)
 }
 
-// TextOf is for values that always have a JSON form.
+// TextOf returns the JSON encoding of a value, and panics if there is none.
 func TextOf(value interface{}) json.RawMessage {
 	text, err := json.Marshal(value)
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package contract serves the calls of docs/contract.md, for any node in Go.
+// Package contract implements the HTTP API of docs/contract.md for any node written in Go.
 package contract
 
 import (
@@ -15,29 +15,29 @@ import (
 
 const (
 	valueBytesMax = 64 << 10
-	// A compare-and-set carries two values, and JSON may spell a byte as six characters.
+	// A compare-and-set carries two values, and JSON may escape one byte as six characters.
 	bodyBytesMax = 1 << 20
 )
 
 var keyPattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,256}$`)
 
-// A Node carries out what clients ask for. Its errors are Problems.
+// A Node executes client requests. Its errors must be Problems.
 type Node interface {
-	Submit(Command) (json.RawMessage, error) // returns the body of the answer
+	Submit(Command) (json.RawMessage, error) // returns the response body
 	Status() interface{}
 }
 
-// An Order is a call that needs the cluster's token. It returns the status of its answer.
-type Order func(*http.Request) (int, error)
+// An AdminHandler serves a route that requires the cluster token. It returns the HTTP status.
+type AdminHandler func(*http.Request) (int, error)
 
-// A Handler serves the calls.
+// A Handler serves the client API.
 type Handler struct {
-	Node   Node
-	Token  string
-	Orders map[string]Order // by path: "leader", "snapshot"
+	Node        Node
+	Token       string
+	AdminRoutes map[string]AdminHandler // by path: "leader", "snapshot"
 }
 
-// A Problem is an answer that says no. Its type decides how the lab counts it.
+// A Problem is an error response. Its type tells the lab whether the request may have taken effect.
 type Problem struct {
 	Status int     `json:"status"`
 	Type   string  `json:"type"`
@@ -47,13 +47,13 @@ type Problem struct {
 
 func (p Problem) Error() string { return p.Title }
 
-// NotLeader says that the node appended nothing. The leader is nil if none is known.
+// NotLeader returns the error for a request that was definitely not appended. The leader is nil if unknown.
 func NotLeader(node string, leader *string) error {
-	return Problem{503, "not-leader", node + " does not lead", leader}
+	return Problem{503, "not-leader", node + " is not the leader", leader}
 }
 
-// Maybe says that a request was appended, or may have been.
-func Maybe() error { return Problem{504, "maybe", "it may take effect, or may have", nil} }
+// Maybe returns the error for a request that may have been appended, so its outcome is unknown.
+func Maybe() error { return Problem{504, "maybe", "the request may or may not take effect", nil} }
 
 func BadRequest(title string) error { return Problem{400, "bad-request", title, nil} }
 
@@ -70,14 +70,14 @@ func (h Handler) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 
 func (h Handler) route(request *http.Request) (int, interface{}, error) {
 	path := strings.Split(request.URL.EscapedPath(), "/")[1:]
-	method := strings.Replace(request.Method, "HEAD", "GET", 1) // the server leaves the body out
+	method := strings.Replace(request.Method, "HEAD", "GET", 1) // net/http omits the body for HEAD
 	route := path[0]
 	if route == "registers" && len(path) > 1 {
 		route = strings.Join(append([]string{"registers", "KEY"}, path[2:]...), "/")
 	} else if len(path) > 1 {
 		route = ""
 	}
-	order := h.Orders[route]
+	admin := h.AdminRoutes[route]
 	switch method + " " + route {
 	case "GET status":
 		return 200, h.Node.Status(), nil
@@ -86,20 +86,20 @@ func (h Handler) route(request *http.Request) (int, interface{}, error) {
 		if err != nil {
 			return 0, nil, err
 		}
-		answer, err := h.Node.Submit(command)
-		return 200, answer, err
+		response, err := h.Node.Submit(command)
+		return 200, response, err
 	case "POST " + route:
-		if order == nil {
+		if admin == nil {
 			break
 		}
 		if request.Header.Get("Authorization") != "Bearer "+h.Token {
 			return 0, nil, Problem{401, "unauthorized", "the cluster's token is missing or wrong", nil}
 		}
-		status, err := order(request)
+		status, err := admin(request)
 		return status, struct{}{}, err
 	}
-	if order != nil || route == "status" || route == "registers/KEY" || route == "registers/KEY/cas" {
-		return 0, nil, Problem{405, "method-not-allowed", "this route does not take " + request.Method, nil}
+	if admin != nil || route == "status" || route == "registers/KEY" || route == "registers/KEY/cas" {
+		return 0, nil, Problem{405, "method-not-allowed", "this route does not support " + request.Method, nil}
 	}
 	return 0, nil, Problem{404, "not-found", "there is no such route", nil}
 }
@@ -107,7 +107,7 @@ func (h Handler) route(request *http.Request) (int, interface{}, error) {
 func commandOf(method, escapedKey string, request *http.Request) (Command, error) {
 	key, err := url.PathUnescape(escapedKey)
 	if err != nil || !keyPattern.MatchString(key) || key == "." || key == ".." {
-		return Command{}, BadRequest("a key is 1 to 256 characters out of A-Z a-z 0-9 . _ -, and not . or ..")
+		return Command{}, BadRequest("a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")
 	}
 	if method == "GET" {
 		return Command{Do: "get", Key: key}, nil
@@ -128,30 +128,30 @@ func commandOf(method, escapedKey string, request *http.Request) (Command, error
 		slash := strings.LastIndex(header, "/")
 		number, err := strconv.Atoi(header[slash+1:])
 		if slash < 1 || err != nil || number < 0 {
-			return Command{}, BadRequest("Idempotency-Key is a client's name, a slash and a number")
+			return Command{}, BadRequest("Idempotency-Key must be a client's name, a slash and a number")
 		}
 		command.Client, command.Number = header[:slash], number
 	}
 	return command, nil
 }
 
-// FieldsOf reads a body: an object with just these fields, each a string or null.
+// FieldsOf parses a JSON body that must have exactly these fields, each a string or null.
 func FieldsOf(request *http.Request, names ...string) (map[string]*string, error) {
 	kind, parameters, _ := mime.ParseMediaType(request.Header.Get("Content-Type"))
 	if charset := parameters["charset"]; kind != "application/json" || charset != "" && !strings.EqualFold(charset, "utf-8") {
-		return nil, Problem{415, "unsupported-media-type", "a body is application/json", nil}
+		return nil, Problem{415, "unsupported-media-type", "the body must be application/json", nil}
 	}
 	body, err := io.ReadAll(io.LimitReader(request.Body, bodyBytesMax+1))
 	if len(body) > bodyBytesMax {
-		return nil, Problem{413, "too-large", "a body is at most 1 MiB long", nil}
+		return nil, Problem{413, "too-large", "the body must be at most 1 MiB long", nil}
 	}
 	var fields map[string]*string
 	if err != nil || !utf8.Valid(body) || json.Unmarshal(body, &fields) != nil || len(fields) != len(names) {
-		return nil, BadRequest("the body is an object with " + strings.Join(names, " and "))
+		return nil, BadRequest("the body must be an object with " + strings.Join(names, " and "))
 	}
 	for _, name := range names {
-		value, isThere := fields[name]
-		if !isThere {
+		value, ok := fields[name]
+		if !ok {
 			return nil, BadRequest(name + " is missing")
 		}
 		if value != nil && len(*value) > valueBytesMax {

@@ -1,4 +1,4 @@
-// Package labgob stands in for the course's, where a student's folder came without it.
+// Package labgob replaces the course's package of that name if the student's folder does not include it.
 package labgob
 
 import (

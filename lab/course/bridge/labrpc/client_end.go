@@ -1,7 +1,8 @@
-// Package labrpc stands in for the course's simulated network: the same ClientEnd.Call, over TCP to the lab's addresses.
+// Package labrpc replaces the course's simulated network. It offers the same ClientEnd.Call, but over TCP.
 //
-// A message is a line of JSON as in docs/rpc.md, so that the lab can read it, and play a peer. Between two nodes of this kind the student's own
-// structs go along as gob, and count. The code keeps to Go 1.15, which the go.mod of older years asks for.
+// Each message is a JSON line as in docs/rpc.md, so the lab can read it and act as a peer. Messages also
+// carry the student's own structs as gob, which take precedence between two student nodes. The code must
+// compile as Go 1.15, the version in the go.mod of older skeletons.
 package labrpc
 
 import (
@@ -19,41 +20,41 @@ import (
 )
 
 const (
-	answerWithin = 2200 * time.Millisecond // the course's network holds answers back for as long
-	silentAfter  = 600 * time.Millisecond  // then a connection on which somebody waits is dialled anew
-	lineBytesMax = 16 << 20
+	responseTimeout = 2200 * time.Millisecond // the longest that the course's network delays a response
+	silenceLimit    = 600 * time.Millisecond  // reconnect if pending requests get no response for this long
+	lineBytesMax    = 16 << 20
 )
 
 // ClientEnd is how the student's code calls one peer.
 type ClientEnd struct {
 	peer, address string
 	local         *Server
-	pretended     Answer // of an end that reaches nobody
+	fake          FakeHandler // set if the end is not connected to a real peer
 
 	lock        sync.Mutex
 	connection  net.Conn
 	waiting     map[uint64]chan []byte
 	lastID      uint64
-	silentSince time.Time // the last answer, or the first request since
+	silentSince time.Time // time of the last response, or of the first request after an idle period
 	writing     sync.Mutex
 }
 
-// Dial makes the end for a peer, and keeps a connection to it.
+// Dial creates the ClientEnd for a peer, and keeps it connected.
 func Dial(peer, address string, local *Server) *ClientEnd {
 	e := &ClientEnd{peer: peer, address: address, local: local, waiting: map[uint64]chan []byte{}}
 	if peer != local.Me {
-		go e.keep()
+		go e.keepConnected()
 	}
 	return e
 }
 
-// Answer fills in the reply to a call. False: there is none.
-type Answer func(method string, args, reply reflect.Value) bool
+// A FakeHandler fills in the reply to an RPC. It returns false to simulate a lost message.
+type FakeHandler func(method string, args, reply reflect.Value) bool
 
-// Pretend makes an end that reaches nobody.
-func Pretend(answer Answer) *ClientEnd { return &ClientEnd{pretended: answer} }
+// NewFakeEnd creates a ClientEnd whose RPCs go to a handler instead of the network.
+func NewFakeEnd(handler FakeHandler) *ClientEnd { return &ClientEnd{fake: handler} }
 
-func (e *ClientEnd) keep() {
+func (e *ClientEnd) keepConnected() {
 	for ; ; time.Sleep(50 * time.Millisecond) {
 		connection, err := net.DialTimeout("tcp", e.address, 500*time.Millisecond)
 		if err != nil {
@@ -63,43 +64,43 @@ func (e *ClientEnd) keep() {
 		e.connection = connection
 		e.lock.Unlock()
 		for lines := scannerOf(connection); lines.Scan(); {
-			var about struct{ Re uint64 }
-			if json.Unmarshal(lines.Bytes(), &about) != nil {
+			var envelope struct{ Re uint64 }
+			if json.Unmarshal(lines.Bytes(), &envelope) != nil {
 				break
 			}
 			e.lock.Lock()
 			e.silentSince = time.Now()
-			if answer := e.waiting[about.Re]; answer != nil {
-				answer <- append([]byte{}, lines.Bytes()...)
-				delete(e.waiting, about.Re)
+			if response := e.waiting[envelope.Re]; response != nil {
+				response <- append([]byte{}, lines.Bytes()...)
+				delete(e.waiting, envelope.Re)
 			}
 			e.lock.Unlock()
 		}
 		connection.Close()
 		e.lock.Lock()
 		e.connection = nil
-		for id, answer := range e.waiting {
-			close(answer)
+		for id, response := range e.waiting {
+			close(response)
 			delete(e.waiting, id)
 		}
 		e.lock.Unlock()
 	}
 }
 
-// Call sends a request and waits for the answer. False: there was none, and the request may have arrived or not. Some students gave their
-// labrpc further parameters, for their logs.
+// Call sends a request and waits for the response. It returns false if there was none, in which case the
+// request may or may not have arrived. Extra arguments are ignored: some students added them for logging.
 func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...interface{}) bool {
 	name = name[strings.LastIndex(name, ".")+1:] // "Raft.RequestVote"
 	if e.local == nil {
-		isAnswered := e.pretended != nil && e.pretended(name, reflect.Indirect(reflect.ValueOf(args)), reflect.Indirect(reflect.ValueOf(reply)))
-		return isAnswered || unreachable()
+		ok := e.fake != nil && e.fake(name, reflect.Indirect(reflect.ValueOf(args)), reflect.Indirect(reflect.ValueOf(reply)))
+		return ok || unreachable()
 	}
 	<-e.local.ready
 	if e.peer == e.local.Me {
-		answer := e.local.handle(name, packed(args))
-		return answer.IsValid() && unpack(packed(answer.Interface()), reply)
+		response := e.local.handle(name, packed(args))
+		return response.IsValid() && unpack(packed(response.Interface()), reply)
 	}
-	id, connection, answer := e.expect()
+	id, connection, response := e.addPending()
 	if connection == nil {
 		return unreachable()
 	}
@@ -108,24 +109,25 @@ func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...
 	request["id"], request["from"], request["method"] = id, e.local.Me, name
 	request["gob"], request["gobFrom"] = packed(args), e.local.Me
 	e.writing.Lock()
-	connection.SetWriteDeadline(time.Now().Add(silentAfter))
+	connection.SetWriteDeadline(time.Now().Add(silenceLimit))
 	_, err := connection.Write(textOfLine(request))
 	e.writing.Unlock()
 	if err != nil {
 		connection.Close()
 	}
-	text := e.await(id, connection, answer)
-	return text != nil && e.local.answered(method, text, reflect.Indirect(reflect.ValueOf(args)), reply)
+	text := e.await(id, connection, response)
+	return text != nil && e.local.decodeResponse(method, text, reflect.Indirect(reflect.ValueOf(args)), reply)
 }
 
-// unreachable takes its time, as the course's network does.
+// unreachable returns false after a random delay, as the course's network does.
 func unreachable() bool {
 	time.Sleep(time.Duration(rand.Intn(100)) * time.Millisecond)
 	return false
 }
 
-// expect makes room for an answer. There is no connection if the peer cannot be reached.
-func (e *ClientEnd) expect() (uint64, net.Conn, chan []byte) {
+// addPending allocates a request ID and a channel for its response. The connection is nil if the peer is
+// unreachable.
+func (e *ClientEnd) addPending() (uint64, net.Conn, chan []byte) {
 	e.lock.Lock()
 	defer e.lock.Unlock()
 	if e.connection == nil {
@@ -135,24 +137,24 @@ func (e *ClientEnd) expect() (uint64, net.Conn, chan []byte) {
 		e.silentSince = time.Now()
 	}
 	e.lastID++
-	answer := make(chan []byte, 1)
-	e.waiting[e.lastID] = answer
-	return e.lastID, e.connection, answer
+	response := make(chan []byte, 1)
+	e.waiting[e.lastID] = response
+	return e.lastID, e.connection, response
 }
 
-// await returns nil if no answer comes.
-func (e *ClientEnd) await(id uint64, connection net.Conn, answer chan []byte) []byte {
-	timeout := time.NewTimer(answerWithin)
+// await waits for the response. It returns nil on timeout or if the connection closes.
+func (e *ClientEnd) await(id uint64, connection net.Conn, response chan []byte) []byte {
+	timeout := time.NewTimer(responseTimeout)
 	defer timeout.Stop()
-	look := time.NewTicker(silentAfter)
-	defer look.Stop()
+	ticker := time.NewTicker(silenceLimit)
+	defer ticker.Stop()
 	for {
 		select {
-		case text := <-answer:
+		case text := <-response:
 			return text
-		case <-look.C:
+		case <-ticker.C:
 			e.lock.Lock()
-			if time.Since(e.silentSince) > silentAfter {
+			if time.Since(e.silentSince) > silenceLimit {
 				connection.Close()
 			}
 			e.lock.Unlock()

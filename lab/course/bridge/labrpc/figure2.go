@@ -8,22 +8,24 @@ import (
 	"strings"
 )
 
-// A part is a field of Figure 2: its name on the wire, the names that students give it (in small letters), and what it holds.
-type part struct {
-	wire, names string
-	holds       func(reflect.Type) bool
-	isOptional  bool
+// A fieldSpec describes a field of Figure 2: its JSON name, a pattern for the lower-case names that students
+// give it, and a check of its type.
+type fieldSpec struct {
+	jsonName, names string
+	hasType         func(reflect.Type) bool
+	isOptional      bool
 }
 
-// The parts of each call. An earlier part takes its field first, so that "term" may then be any name with a term in it.
-var figure2 = map[string][]part{
+// The fields of each message. They are matched in order, so that the loose pattern for "term" only sees
+// fields that the more specific patterns did not claim.
+var figure2 = map[string][]fieldSpec{
 	"RequestVote": {
 		{"lastLogTerm", `(last|log).*t(er|re)m`, isNumber, false},
 		{"lastLogIndex", `last.*(ind|idx)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
 		{"from", sender + `|cand`, isNumber, true},
 	},
-	"RequestVote answer": {
+	"RequestVote response": {
 		{"term", `t(er|re)m`, isNumber, false},
 		{"voteGranted", `vote|grant|` + yes, isBool, false},
 	},
@@ -35,7 +37,7 @@ var figure2 = map[string][]part{
 		{"term", `t(er|re)m`, isNumber, false},
 		{"from", sender + `|lead`, isNumber, true},
 	},
-	"AppendEntries answer": {
+	"AppendEntries response": {
 		{"term", `^(?:cur|current|my|now|new|reply|follower|peer|server)?t(er|re)m$`, isNumber, false},
 		{"success", yes, isBool, false},
 	},
@@ -48,14 +50,14 @@ var figure2 = map[string][]part{
 		{"offset", `offset`, isNumber, true},
 		{"done", `done`, isBool, true},
 	},
-	"InstallSnapshot answer": {
+	"InstallSnapshot response": {
 		{"term", `^(?:cur|current|my|now|new|reply|follower|peer|server)?t(er|re)m$`, isNumber, false},
 	},
 	"entry": {
 		{"term", `t(er|re)m`, isNumber, false},
 		{"command", ``, isAnything, false},
 		{"index", `ind|idx`, isNumber, true},
-		// Some keep the messages to the service in their log.
+		// Some solutions store ApplyMsg values in their log.
 		{"commandValid", `^(command)?valid$`, isBool, true},
 	},
 }
@@ -82,62 +84,64 @@ func pointedAt(t reflect.Type) reflect.Type {
 	return t
 }
 
-// A shape is a struct of the student's, read as a call of Figure 2: the number of the field for each part.
+// A shape maps each Figure 2 field to the index of the matching field in a student's struct.
 type shape map[string]int
 
-// readShape never guesses, since a field that is misread would accuse a right node. It returns what it could not read, in words.
+// readShape maps a student's struct to a Figure 2 message, and describes the fields that it could not map. It
+// never guesses, because a misread field could make a correct node fail.
 func readShape(structure reflect.Type, call string) (shape, []string) {
 	found, problems := shape{}, []string{}
 	if structure.Kind() != reflect.Struct {
-		return found, []string{fmt.Sprintf("%s is no struct", structure)}
+		return found, []string{fmt.Sprintf("%s is not a struct", structure)}
 	}
 	isTaken := map[int]bool{}
 	for _, part := range figure2[call] {
 		fields := candidates(structure, part, isTaken)
 		if len(fields) == 1 {
-			found[part.wire], isTaken[fields[0]] = fields[0], true
+			found[part.jsonName], isTaken[fields[0]] = fields[0], true
 		} else if len(fields) > 1 {
 			names := []string{}
 			for _, field := range fields {
 				isTaken[field] = true
 				names = append(names, fieldName(structure, field))
 			}
-			problems = append(problems, fmt.Sprintf("%s may be any of %s", part.wire, strings.Join(names, ", ")))
+			problems = append(problems, fmt.Sprintf("%s is ambiguous: it could be any of %s", part.jsonName, strings.Join(names, ", ")))
 		} else if !part.isOptional {
-			problems = append(problems, fmt.Sprintf("%s has no field for %s", structure.Name(), part.wire))
+			problems = append(problems, fmt.Sprintf("%s has no field for %s", structure.Name(), part.jsonName))
 		}
 	}
-	if strings.HasSuffix(call, "answer") {
-		return found, problems // the lab reads no other field of an answer; model.go fills them in
+	if strings.HasSuffix(call, "response") {
+		return found, problems // extra response fields are allowed; model.go fills them in
 	}
 	for i := 0; i < structure.NumField(); i++ {
 		name := fieldName(structure, i)
 		if hints[name] == "ignored" {
-			isOfUse[name] = true
+			usedHints[name] = true
 		} else if !isTaken[i] && structure.Field(i).PkgPath == "" {
-			problems = append(problems, "Figure 2 has nothing like "+name)
+			problems = append(problems, name+" matches no field of Figure 2")
 		}
 	}
 	return found, problems
 }
 
-// isOfUse marks each of the user's hints that named a field of the messages.
-var isOfUse = map[string]bool{}
+// usedHints records the user's hints that matched a message field.
+var usedHints = map[string]bool{}
 
-// candidates returns one field if it is certain, and otherwise all that come into question.
-func candidates(structure reflect.Type, part part, isTaken map[int]bool) (fields []int) {
+// candidates returns the single field that a hint or an exact name selects, or else all fields that match the
+// pattern.
+func candidates(structure reflect.Type, part fieldSpec, isTaken map[int]bool) (fields []int) {
 	names := regexp.MustCompile(part.names)
 	for i := 0; i < structure.NumField(); i++ {
 		field, name := structure.Field(i), strings.ToLower(strings.Replace(structure.Field(i).Name, "_", "", -1))
 		hint := hints[fieldName(structure, i)]
-		if hint == part.wire && part.holds(field.Type) {
-			isOfUse[fieldName(structure, i)] = true
+		if hint == part.jsonName && part.hasType(field.Type) {
+			usedHints[fieldName(structure, i)] = true
 			return []int{i}
 		}
-		if isTaken[i] || hint != "" || field.PkgPath != "" || !part.holds(field.Type) {
+		if isTaken[i] || hint != "" || field.PkgPath != "" || !part.hasType(field.Type) {
 			continue
 		}
-		if name == strings.ToLower(part.wire) {
+		if name == strings.ToLower(part.jsonName) {
 			return []int{i}
 		}
 		if names.MatchString(name) {
@@ -151,18 +155,19 @@ func fieldName(structure reflect.Type, field int) string {
 	return structure.Name() + "." + structure.Field(field).Name
 }
 
-// A method is one that peers call, with the structs that it takes, and their shapes.
+// A method describes an RPC handler of the student's Raft: its structs and their shapes.
 type method struct {
-	name, call               string // the call is empty if Figure 2 has none like it
+	name, call               string // call is the Figure 2 RPC, or empty if there is none
 	args, reply, entry       reflect.Type
 	inArgs, inReply, inEntry shape
-	isByValue                bool // takes the arguments themselves, and no pointer to them
+	isByValue                bool // the handler takes its arguments by value
 }
 
-// readMethods finds the calls of the student's Raft, and says what keeps the lab from speaking them.
+// readMethods finds the RPC handlers of the student's Raft, and lists the problems that prevent mapping them
+// to Figure 2.
 func readMethods(raft reflect.Type) (map[string]*method, []string) {
 	methods, problems := map[string]*method{}, []string{}
-	isThere := map[string]bool{}
+	hasMethod := map[string]bool{}
 	for i := 0; i < raft.NumMethod(); i++ {
 		handler := raft.Method(i).Type
 		if handler.NumIn() != 3 || handler.NumOut() != 0 || handler.In(2).Kind() != reflect.Ptr || pointedAt(handler.In(1)).Kind() != reflect.Struct {
@@ -172,16 +177,16 @@ func readMethods(raft reflect.Type) (map[string]*method, []string) {
 		m.isByValue = m.args == handler.In(1)
 		methods[m.name] = m
 		if m.call == "" {
-			problems = append(problems, fmt.Sprintf("Figure 2 has no call like %s", m.name))
+			problems = append(problems, fmt.Sprintf("the method %s matches no RPC of Figure 2", m.name))
 			continue
 		}
-		if isThere[m.call] {
-			problems = append(problems, fmt.Sprintf("there are several methods like %s", m.call))
+		if hasMethod[m.call] {
+			problems = append(problems, fmt.Sprintf("several methods match %s", m.call))
 		}
-		isThere[m.call] = true
+		hasMethod[m.call] = true
 		var ofArgs, ofReply, ofEntry []string
 		m.inArgs, ofArgs = readShape(m.args, m.call)
-		m.inReply, ofReply = readShape(m.reply, m.call+" answer")
+		m.inReply, ofReply = readShape(m.reply, m.call+" response")
 		if at, hasEntries := m.inArgs["entries"]; hasEntries {
 			m.entry = pointedAt(m.args.Field(at).Type.Elem())
 			m.inEntry, ofEntry = readShape(m.entry, "entry")
@@ -189,13 +194,13 @@ func readMethods(raft reflect.Type) (map[string]*method, []string) {
 		problems = append(append(append(problems, ofArgs...), ofReply...), ofEntry...)
 	}
 	for _, call := range []string{"RequestVote", "AppendEntries"} {
-		if !isThere[call] {
+		if !hasMethod[call] {
 			problems = append(problems, "there is no method "+call)
 		}
 	}
 	for name, part := range hints {
-		if !isOfUse[name] {
-			problems = append(problems, fmt.Sprintf("--hint says that %s is %s, and there is no such field, or it holds something else", name, part))
+		if !usedHints[name] {
+			problems = append(problems, fmt.Sprintf("--hint maps %s to %s, but that field does not exist or has an unsuitable type", name, part))
 		}
 	}
 	sort.Strings(problems)

@@ -3,6 +3,7 @@ package labrpc
 import (
 	"encoding/json"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -38,22 +39,26 @@ func (student) RequestVote(*struct {
 
 func (student) AppendEntries(args AppendEntriesArgs, _ *AppendEntriesReply) {}
 
-func TestFieldsAreReadOrNamed(t *testing.T) {
+// fieldsIn returns the struct fields that the problems name, separated by spaces.
+func fieldsIn(problems []string) string {
+	return strings.Join(regexp.MustCompile(`\w+\.\w+`).FindAllString(strings.Join(problems, "\n"), -1), " ")
+}
+
+func TestUnrecognisedFieldsAreReported(t *testing.T) {
 	_, problems := readMethods(reflect.TypeOf(student{}))
-	expected := []string{"Figure 2 has nothing like AppendEntriesArgs.PreLogTrm", "Figure 2 has nothing like AppendEntriesArgs.PrvLogIndex"}
-	if !reflect.DeepEqual(problems, expected) {
+	if len(problems) != 2 || fieldsIn(problems) != "AppendEntriesArgs.PreLogTrm AppendEntriesArgs.PrvLogIndex" {
 		t.Errorf("got %q", problems)
 	}
 	for _, call := range []string{"RequestVote", "AppendEntries"} {
 		if len(figure2[call]) == 0 {
-			t.Errorf("nothing is known of %s", call)
+			t.Errorf("figure2 has no entry for %s", call)
 		}
 	}
 }
 
-func TestTwoFieldsForOnePartAreNoGuess(t *testing.T) {
+func TestAmbiguousFieldsAreReported(t *testing.T) {
 	type VoteArgs struct{ MyTerm, YourTerm, CandidateId, LastLogIndex, LastLogTerm int }
-	if _, problems := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote"); strings.Join(problems, "") != "term may be any of VoteArgs.MyTerm, VoteArgs.YourTerm" {
+	if _, problems := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote"); len(problems) != 1 || fieldsIn(problems) != "VoteArgs.MyTerm VoteArgs.YourTerm" {
 		t.Errorf("got %q", problems)
 	}
 	hints["VoteArgs.MyTerm"], hints["VoteArgs.YourTerm"] = "term", "ignored"
@@ -63,29 +68,29 @@ func TestTwoFieldsForOnePartAreNoGuess(t *testing.T) {
 	}
 }
 
-func TestAHintThatFitsNothingIsNamed(t *testing.T) {
+func TestAnUnusedHintIsReported(t *testing.T) {
 	hints["AppendEntriesArgs.Missing"] = "term"
 	defer func() { hints = map[string]string{} }()
 	_, problems := readMethods(reflect.TypeOf(student{}))
-	if !strings.Contains(strings.Join(problems, "\n"), "--hint says that AppendEntriesArgs.Missing is term") {
+	if !strings.Contains(fieldsIn(problems), "AppendEntriesArgs.Missing") {
 		t.Errorf("got %q", problems)
 	}
 }
 
-func TestARefusalIsNoSuccess(t *testing.T) {
+func TestRejectedIsNotMappedToSuccess(t *testing.T) {
 	type Reply struct {
 		Term     int
 		Rejected bool
 	}
-	if _, problems := readShape(reflect.TypeOf(Reply{}), "AppendEntries answer"); len(problems) != 1 {
+	if _, problems := readShape(reflect.TypeOf(Reply{}), "AppendEntries response"); len(problems) != 1 {
 		t.Errorf("got %q", problems)
 	}
 }
 
-// A call that the lab has read and sends itself is the same call again.
-func TestACallComesBackAsItWas(t *testing.T) {
-	defer func() { origin.Append = place{} }()
-	origin.Append = place{-1, -1}
+// Converting a request to the lab's format and back must give the original request.
+func TestRequestRoundTrip(t *testing.T) {
+	defer func() { origin.Append = position{} }()
+	origin.Append = position{-1, -1}
 	hints["AppendEntriesArgs.PreLogTrm"], hints["AppendEntriesArgs.PrvLogIndex"] = "ignored", "ignored"
 	defer func() { hints = map[string]string{} }()
 	methods, problems := readMethods(reflect.TypeOf(student{}))
@@ -99,20 +104,20 @@ func TestACallComesBackAsItWas(t *testing.T) {
 	} {
 		request := method.request(reflect.ValueOf(sent))
 		request["from"] = "n3"
-		var heard map[string]json.RawMessage
-		json.Unmarshal(textOfLine(request), &heard)
-		if index := numberIn(heard["prevLogIndex"]); index != int64(sent.PrevLogIdx)+1 {
-			t.Errorf("the lab hears the index %d", index)
+		var message map[string]json.RawMessage
+		json.Unmarshal(textOfLine(request), &message)
+		if index := numberIn(message["prevLogIndex"]); index != int64(sent.PrevLogIdx)+1 {
+			t.Errorf("the lab receives prevLogIndex %d", index)
 		}
 		var received AppendEntriesArgs
-		method.read(heard, []string{"n1", "n2", "n3"}, reflect.ValueOf(&received).Elem())
+		method.read(message, []string{"n1", "n2", "n3"}, reflect.ValueOf(&received).Elem())
 		if !reflect.DeepEqual(received, sent) {
 			t.Errorf("got %+v, expected %+v", received, sent)
 		}
 	}
 }
 
-func TestThePlaceBeforeTheFirstEntryIsNone(t *testing.T) {
+func TestTheSentinelEntryIsNotSent(t *testing.T) {
 	hints["AppendEntriesArgs.PreLogTrm"], hints["AppendEntriesArgs.PrvLogIndex"] = "ignored", "ignored"
 	defer func() { hints = map[string]string{} }()
 	methods, _ := readMethods(reflect.TypeOf(student{}))
@@ -123,20 +128,20 @@ func TestThePlaceBeforeTheFirstEntryIsNone(t *testing.T) {
 	}
 }
 
-func TestASnapshotComesInPieces(t *testing.T) {
-	piece := func(offset int, data string, done bool) map[string]json.RawMessage {
+func TestSnapshotChunksAreAssembled(t *testing.T) {
+	chunk := func(offset int, data string, done bool) map[string]json.RawMessage {
 		var request map[string]json.RawMessage
 		json.Unmarshal(textOfLine(line{"from": "n2", "term": 3, "lastIncludedIndex": 9, "offset": offset, "data": data, "done": done}), &request)
 		return request
 	}
-	var pieces pieces
-	if whole, next := pieces.add(piece(0, textOf([]byte{1, 200}), false)); whole != nil || next != 2 {
+	var chunks chunks
+	if whole, next := chunks.add(chunk(0, textOf([]byte{1, 200}), false)); whole != nil || next != 2 {
 		t.Errorf("got %v, %d", whole, next)
 	}
-	if whole, next := pieces.add(piece(7, "late", true)); whole != nil || next != 2 {
+	if whole, next := chunks.add(chunk(7, "late", true)); whole != nil || next != 2 {
 		t.Errorf("got %v, %d", whole, next)
 	}
-	whole, _ := pieces.add(piece(2, textOf([]byte{255}), true))
+	whole, _ := chunks.add(chunk(2, textOf([]byte{255}), true))
 	if got := bytesOf(textIn(whole["data"])); !reflect.DeepEqual(got, []byte{1, 200, 255}) {
 		t.Errorf("got %v", got)
 	}

@@ -1,5 +1,5 @@
 package labrpc
 
-// hints has the meaning of fields that the lab cannot read by itself, as in "AppendEntriesArgs.Foo": "prevLogTerm". The builder writes those
-// of --hint here.
+// hints maps message fields that are not recognised automatically, as in "AppendEntriesArgs.Foo":
+// "prevLogTerm". The build replaces this file with the contents of --hint.
 var hints = map[string]string{}

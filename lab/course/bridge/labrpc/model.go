@@ -6,61 +6,63 @@ import (
 	"sync"
 )
 
-// models word the answers of the lab's followers. The lab answers by Figure 2 alone, and only the student's own follower knows what the student's
-// leader expects beside it: XTerm, ConflictIndex, the name of an error.
+// models complete the responses of the lab's fake followers, which have only the fields of Figure 2. A
+// student's leader may expect more, such as XTerm, ConflictIndex or an error name. Those values are taken
+// from a model: a separate instance of the student's Raft that acts as a follower.
 type models struct {
 	sync.Mutex
-	// Has an empty log, so that its refusals are always safe: send all from the beginning.
+	// A model with an empty log. Its rejections are always safe: they make the leader resend from the start.
 	empty reflect.Value
-	// The answer to an append that took the log to the index acceptedIndex.
+	// A model's response to an append that extended its log to acceptedIndex.
 	accepted reflect.Value
 }
 
 const acceptedIndex = 3
 
-// answered fills in the student's reply from the answer of a peer.
-func (s *Server) answered(m *method, text []byte, args reflect.Value, reply interface{}) bool {
-	var answer struct {
+// decodeResponse fills in the student's reply from a peer's response, and reports whether it could.
+func (s *Server) decodeResponse(m *method, text []byte, args reflect.Value, reply interface{}) bool {
+	var response struct {
 		Gob                  []byte
 		Term                 int64
 		VoteGranted, Success bool
 	}
-	if json.Unmarshal(text, &answer) != nil {
+	if json.Unmarshal(text, &response) != nil {
 		return false
 	}
-	if answer.Gob != nil {
-		return unpack(answer.Gob, reply)
+	if response.Gob != nil {
+		return unpack(response.Gob, reply)
 	}
 	if m.call == "" {
 		return false
 	}
 	to := reflect.New(m.reply).Elem()
-	if asked := number(args.Field(m.inArgs["term"])); answer.Term <= asked {
-		s.word(m, args, answer.Success, to)
+	if requestTerm := number(args.Field(m.inArgs["term"])); response.Term <= requestTerm {
+		s.fillFromModel(m, args, response.Success, to)
 	}
-	for wire, at := range m.inReply {
-		switch wire {
+	for jsonName, at := range m.inReply {
+		switch jsonName {
 		case "term":
-			setNumber(to.Field(at), answer.Term)
+			setNumber(to.Field(at), response.Term)
 		case "voteGranted":
-			to.Field(at).SetBool(answer.VoteGranted)
+			to.Field(at).SetBool(response.VoteGranted)
 		case "success":
-			to.Field(at).SetBool(answer.Success)
+			to.Field(at).SetBool(response.Success)
 		}
 	}
-	// As gob does it: what is zero leaves the student's own value there. Some keep notes in a reply.
+	// Round-trip through gob, so that zero values leave the caller's fields unchanged. Some solutions rely on
+	// that.
 	return unpack(packed(to.Interface()), reply)
 }
 
-func (s *Server) word(m *method, args reflect.Value, isSuccess bool, to reflect.Value) {
+func (s *Server) fillFromModel(m *method, args reflect.Value, isSuccess bool, to reflect.Value) {
 	s.models.Lock()
 	defer s.models.Unlock()
 	switch {
 	case m.call == "InstallSnapshot":
 		model := s.Model(nil)
-		defer end(model)
-		if worded := m.askModel(model, args); worded.IsValid() {
-			to.Set(worded)
+		defer stopModel(model)
+		if modelReply := m.callModel(model, args); modelReply.IsValid() {
+			to.Set(modelReply)
 		}
 	case m.call == "AppendEntries" && isSuccess:
 		s.accept(m, args, to)
@@ -71,17 +73,18 @@ func (s *Server) word(m *method, args reflect.Value, isSuccess bool, to reflect.
 		without := reflect.New(m.args).Elem()
 		without.Set(args)
 		without.Field(m.inArgs["entries"]).Set(reflect.Zero(args.Field(m.inArgs["entries"]).Type()))
-		if worded := m.askModel(s.models.empty, without); worded.IsValid() && !worded.Field(m.inReply["success"]).Bool() {
-			to.Set(worded)
+		if modelReply := m.callModel(s.models.empty, without); modelReply.IsValid() && !modelReply.Field(m.inReply["success"]).Bool() {
+			to.Set(modelReply)
 		}
 	}
 }
 
-// accept words an acknowledgement. Some leaders take the index from there, and not from their own request.
+// accept builds a successful AppendEntries reply, with its indexes adjusted to this request. Some leaders
+// take the match index from the reply instead of their own request.
 func (s *Server) accept(m *method, args reflect.Value, to reflect.Value) {
 	if !s.models.accepted.IsValid() {
 		model := s.Model(nil)
-		defer end(model)
+		defer stopModel(model)
 		first := reflect.New(m.args).Elem()
 		setNumber(first.Field(m.inArgs["prevLogIndex"]), origin.Append.Index)
 		setNumber(first.Field(m.inArgs["prevLogTerm"]), origin.Append.Term)
@@ -90,7 +93,7 @@ func (s *Server) accept(m *method, args reflect.Value, to reflect.Value) {
 		for i := 0; i < acceptedIndex; i++ {
 			m.setEntry(entries.Index(i), int64(i+1), 1, nil)
 		}
-		if s.models.accepted = m.askModel(model, first); !s.models.accepted.IsValid() {
+		if s.models.accepted = m.callModel(model, first); !s.models.accepted.IsValid() {
 			s.models.accepted = reflect.New(m.reply).Elem()
 		}
 	}
@@ -112,23 +115,24 @@ func moveIndexes(reply reflect.Value, last int64) {
 	}
 }
 
-// askModel asks in a term that is new to the model. A model that panics, or ends the goroutine, gives no answer.
-func (m *method) askModel(model, args reflect.Value) (reply reflect.Value) {
+// callModel sends a request to a model, in a term higher than the model's. The reply is invalid if the
+// handler panics or exits its goroutine.
+func (m *method) callModel(model, args reflect.Value) (reply reflect.Value) {
 	done := make(chan bool)
 	go func() {
 		defer close(done)
 		defer func() { recover() }()
-		asked := reflect.New(m.args)
-		asked.Elem().Set(args)
+		request := reflect.New(m.args)
+		request.Elem().Set(args)
 		term := model.MethodByName("GetState").Call(nil)[0]
-		setNumber(asked.Elem().Field(m.inArgs["term"]), number(term)+1000)
-		reply = call(model.MethodByName(m.name), m.pass(asked))
+		setNumber(request.Elem().Field(m.inArgs["term"]), number(term)+1000)
+		reply = call(model.MethodByName(m.name), m.pass(request))
 	}()
 	<-done
 	return reply
 }
 
-func end(model reflect.Value) {
+func stopModel(model reflect.Value) {
 	if kill := model.MethodByName("Kill"); kill.IsValid() {
 		kill.Call(nil)
 	}

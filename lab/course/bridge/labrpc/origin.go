@@ -8,48 +8,50 @@ import (
 	"time"
 )
 
-// A place in the log, as the student's code counts.
-type place struct{ Index, Term int64 }
+// A position is a log index and term, in the student's numbering.
+type position struct{ Index, Term int64 }
 
-// origin is the place before the first entry. On the wire it is 0 in term 0. Here it may be -1 in term -1, and not the same in every call.
+// origin is the position before the first entry. docs/rpc.md uses index 0 and term 0. A student may use -1
+// for either, and may do so in only one of the two RPCs.
 var origin Traits
 
-// Every student's Raft wins an election by then, if it can.
-const electionWithin = 5 * time.Second
+// The time limit for Learn. Any working Raft wins an election within it.
+const learnTimeout = 5 * time.Second
 
-// Traits are what the node has to know of a student's Raft before it can be asked anything.
+// Traits describe the conventions of a student's Raft, which are needed to translate its messages.
 type Traits struct {
-	Vote, Append place
-	// Unread is what keeps the lab from reading its messages.
+	Vote, Append position
+	// Unread lists the reasons why the lab cannot read its messages.
 	Unread []string
 }
 
 const traitsFile = "learned.json"
 
-// Learn lets a Raft with an empty log win an election and send its first entry, and writes down both places. It needs a process of its own, since
-// many students' Rafts cannot be stopped.
-func Learn(data string, makeRaft func(Answer) reflect.Value) error {
+// Learn lets a Raft with an empty log win an election and send its first entry, and saves the log positions
+// in those two requests as Traits. It must run in a separate process, because many students' Rafts cannot be
+// stopped.
+func Learn(data string, makeRaft func(FakeHandler) reflect.Value) error {
 	s, isRead := NewServer("", nil), make(chan bool)
-	votes, appends := make(chan place, 1), make(chan place, 1)
+	votes, appends := make(chan position, 1), make(chan position, 1)
 	raft := makeRaft(func(name string, args, reply reflect.Value) bool {
 		<-isRead
 		method := s.method(name)
 		switch method.call {
 		case "RequestVote":
-			offer(votes, method.place(args, "lastLog"))
+			offer(votes, method.position(args, "lastLog"))
 			setNumber(reply.Field(method.inReply["term"]), number(args.Field(method.inArgs["term"])))
 			reply.Field(method.inReply["voteGranted"]).SetBool(true)
 			return true
 		case "AppendEntries":
 			if args.Field(method.inArgs["entries"]).Len() > 0 {
-				offer(appends, method.place(args, "prevLog"))
+				offer(appends, method.position(args, "prevLog"))
 			}
 		}
 		return false
 	})
 	traits := Traits{Unread: append([]string{}, s.Use(raft)...)}
 	close(isRead)
-	for timeout := time.Now().Add(electionWithin); len(traits.Unread) == 0 && time.Now().Before(timeout); time.Sleep(10 * time.Millisecond) {
+	for timeout := time.Now().Add(learnTimeout); len(traits.Unread) == 0 && time.Now().Before(timeout); time.Sleep(10 * time.Millisecond) {
 		raft.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf("first")})
 		if len(appends) > 0 {
 			traits.Vote, traits.Append = <-votes, <-appends
@@ -63,26 +65,26 @@ func Learn(data string, makeRaft func(Answer) reflect.Value) error {
 	return err
 }
 
-// Recall is false if nothing was learned yet.
+// Recall loads the Traits that Learn saved. It returns false if there are none.
 func Recall(data string) bool {
 	text, err := os.ReadFile(filepath.Join(data, traitsFile))
 	return err == nil && json.Unmarshal(text, &origin) == nil
 }
 
-func (m *method) place(args reflect.Value, of string) place {
-	return place{number(args.Field(m.inArgs[of+"Index"])), number(args.Field(m.inArgs[of+"Term"]))}
+func (m *method) position(args reflect.Value, of string) position {
+	return position{number(args.Field(m.inArgs[of+"Index"])), number(args.Field(m.inArgs[of+"Term"]))}
 }
 
-func offer(places chan place, value place) {
+func offer(positions chan position, value position) {
 	select {
-	case places <- value:
+	case positions <- value:
 	default:
 	}
 }
 
-// originOf is the place that a part of a call counts from.
-func originOf(wire string) place {
-	if wire == "lastLogIndex" || wire == "lastLogTerm" {
+// originOf returns the origin that applies to a message field.
+func originOf(jsonName string) position {
+	if jsonName == "lastLogIndex" || jsonName == "lastLogTerm" {
 		return origin.Vote
 	}
 	return origin.Append

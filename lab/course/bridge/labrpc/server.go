@@ -10,33 +10,36 @@ import (
 	"time"
 )
 
-// A handler that takes longer than this is overtaken by the next request.
+// Requests on a connection are handled in order, unless a handler takes longer than this.
 const inOrderFor = 50 * time.Millisecond
 
 // Server lets peers call the methods of the student's Raft.
 type Server struct {
 	Me    string
-	peers []string // as the student's code numbers them
-	// Heard is told of the calls that were answered: from whom, and in which term.
-	Heard func(call, from string, term int)
-	// Term is the node's own.
+	peers []string // indexed by the student's peer numbers
+	// OnRequest is called for each request that gets a response, with its sender and term.
+	OnRequest func(call, from string, term int)
+	// Term returns the node's current term.
 	Term func() int
-	// Model makes another Raft of the student's, without entries and disk. Its calls go to answer.
-	Model func(answer Answer) reflect.Value
+	// Model creates another instance of the student's Raft, with an empty log and no disk. Its RPCs go to the
+	// handler.
+	Model func(handler FakeHandler) reflect.Value
 
-	ready   chan bool // closed when messages can be read
+	ready   chan bool // closed by Use
 	raft    reflect.Value
 	methods map[string]*method
-	pieces  pieces
+	chunks  chunks
 	models  models
 }
 
-// NewServer serves nobody yet, so that the ends of peers can be made first.
+// NewServer creates a server without a Raft, because the ClientEnds must exist before the student's Make is
+// called.
 func NewServer(me string, peers []string) *Server {
 	return &Server{Me: me, peers: peers, ready: make(chan bool)}
 }
 
-// Use says which Raft answers, and lets messages pass. It returns what keeps the lab from speaking with this node.
+// Use sets the Raft that handles requests, and unblocks RPCs. It returns the reasons why the lab cannot read
+// its messages.
 func (s *Server) Use(raft reflect.Value) []string {
 	defer close(s.ready)
 	s.raft = raft
@@ -47,13 +50,14 @@ func (s *Server) read(raft reflect.Value) (problems []string) {
 	s.methods, problems = readMethods(raft.Type())
 	if len(problems) > 0 {
 		for _, method := range s.methods {
-			method.call = "" // so that the lab reads none of them
+			method.call = "" // send all RPCs as opaque gob
 		}
 	}
 	return problems
 }
 
-// method may be one that is no call of Figure 2, or that the student's Make calls before Use.
+// method returns the named handler, or a placeholder if it is unknown or the student's Make sends an RPC
+// before Use.
 func (s *Server) method(name string) *method {
 	if found := s.methods[name]; found != nil {
 		return found
@@ -61,7 +65,7 @@ func (s *Server) method(name string) *method {
 	return &method{name: name}
 }
 
-// Serve accepts peers. It returns only if it cannot.
+// Serve accepts connections from peers. It returns only if it cannot listen.
 func (s *Server) Serve(address string) error {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
@@ -82,14 +86,14 @@ func (s *Server) serve(connection net.Conn) {
 		done := make(chan bool)
 		go func() {
 			defer close(done)
-			answer := s.answer(text)
-			if answer == nil {
+			response := s.respond(text)
+			if response == nil {
 				return
 			}
 			writing.Lock()
 			defer writing.Unlock()
-			connection.SetWriteDeadline(time.Now().Add(answerWithin))
-			if _, err := connection.Write(textOfLine(answer)); err != nil {
+			connection.SetWriteDeadline(time.Now().Add(responseTimeout))
+			if _, err := connection.Write(textOfLine(response)); err != nil {
 				connection.Close()
 			}
 		}()
@@ -100,37 +104,38 @@ func (s *Server) serve(connection net.Conn) {
 	}
 }
 
-// answer returns nil for what the student's Raft has no method for.
-func (s *Server) answer(text []byte) line {
+// respond handles one request line. It returns nil if the student's Raft has no handler for it.
+func (s *Server) respond(text []byte) line {
 	<-s.ready
-	var about struct {
+	var envelope struct {
 		Type, From, Method, GobFrom string
 		ID                          json.Number
 		Term                        int
 		Gob                         []byte
 	}
-	if json.Unmarshal(text, &about) != nil {
+	if json.Unmarshal(text, &envelope) != nil {
 		return nil
 	}
-	call, answer := about.Type, line{}
-	// The lab repeats a message with all its fields, but as another sender.
-	if about.Method != "" && about.GobFrom == about.From {
-		reply := s.handle(about.Method, about.Gob)
+	call, response := envelope.Type, line{}
+	// The lab may resend a captured message under another sender. Its gob payload is then out of date, so it
+	// is ignored.
+	if envelope.Method != "" && envelope.GobFrom == envelope.From {
+		reply := s.handle(envelope.Method, envelope.Gob)
 		if !reply.IsValid() {
 			return nil
 		}
-		answer = s.method(about.Method).answer(reply, about.Term, s.Term())
-		answer["gob"] = packed(reply.Interface())
-		call = callOf(about.Method)
-	} else if answer = s.answerLab(about.Type, text); answer == nil {
+		response = s.method(envelope.Method).encodeResponse(reply, envelope.Term, s.Term())
+		response["gob"] = packed(reply.Interface())
+		call = callOf(envelope.Method)
+	} else if response = s.respondToLab(envelope.Type, text); response == nil {
 		return nil
 	}
-	s.Heard(call, about.From, about.Term)
-	answer["re"] = about.ID
-	return answer
+	s.OnRequest(call, envelope.From, envelope.Term)
+	response["re"] = envelope.ID
+	return response
 }
 
-// handle runs the student's method with arguments as its own kind sends them.
+// handle calls the student's method with gob-encoded arguments from another student node.
 func (s *Server) handle(name string, packed []byte) reflect.Value {
 	method := s.raft.MethodByName(name)
 	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Ptr {
@@ -149,27 +154,28 @@ func call(method, args reflect.Value) reflect.Value {
 	return reply.Elem()
 }
 
-func (s *Server) answerLab(kind string, text []byte) line {
+func (s *Server) respondToLab(kind string, text []byte) line {
 	var request map[string]json.RawMessage
 	json.Unmarshal(text, &request)
 	if kind != "InstallSnapshot" {
-		return s.ask(kind, request)
+		return s.dispatch(kind, request)
 	}
-	whole, nextOffset := s.pieces.add(request)
+	whole, nextOffset := s.chunks.add(request)
 	if whole != nil {
-		return s.ask(kind, whole)
+		return s.dispatch(kind, whole)
 	}
-	// The student's Raft knows only whole snapshots. Until then it hears that the leader is there.
-	answer := s.ask("AppendEntries", map[string]json.RawMessage{
+	// The student's Raft accepts only whole snapshots. Until the last chunk arrives, send it heartbeats
+	// instead.
+	response := s.dispatch("AppendEntries", map[string]json.RawMessage{
 		"from": request["from"], "term": request["term"], "prevLogIndex": request["lastIncludedIndex"], "prevLogTerm": request["lastIncludedTerm"],
 	})
-	if answer == nil {
+	if response == nil {
 		return nil
 	}
-	return line{"term": answer["term"], "nextOffset": nextOffset}
+	return line{"term": response["term"], "nextOffset": nextOffset}
 }
 
-func (s *Server) ask(kind string, request map[string]json.RawMessage) line {
+func (s *Server) dispatch(kind string, request map[string]json.RawMessage) line {
 	for _, method := range s.methods {
 		if method.call != kind {
 			continue
@@ -177,12 +183,12 @@ func (s *Server) ask(kind string, request map[string]json.RawMessage) line {
 		args := reflect.New(method.args)
 		method.read(request, s.peers, args.Elem())
 		reply := call(s.raft.MethodByName(method.name), method.pass(args))
-		return method.answer(reply, int(numberIn(request["term"])), s.Term())
+		return method.encodeResponse(reply, int(numberIn(request["term"])), s.Term())
 	}
 	return nil
 }
 
-// pass turns a pointer to the arguments into what the method takes.
+// pass dereferences the arguments if the handler takes them by value.
 func (m *method) pass(args reflect.Value) reflect.Value {
 	if m.isByValue {
 		return args.Elem()
@@ -190,27 +196,29 @@ func (m *method) pass(args reflect.Value) reflect.Value {
 	return args
 }
 
-// answer is what the lab hears of a reply. Many reply with the term from before the request, or with none, and the wire wants the node's own.
-func (m *method) answer(reply reflect.Value, asked, own int) line {
-	answer := line{"term": int64(0)}
-	m.inReply.write(reply, answer)
-	if answer["voteGranted"] == true || answer["success"] == true {
-		answer["term"] = asked
-	} else if answer["term"].(int64) < int64(own) {
-		answer["term"] = own
+// encodeResponse converts a student's reply to the lab's format. It corrects the term: many solutions reply
+// with their term from before the request, or with none, but docs/rpc.md requires the current term.
+func (m *method) encodeResponse(reply reflect.Value, requestTerm, own int) line {
+	response := line{"term": int64(0)}
+	m.inReply.write(reply, response)
+	if response["voteGranted"] == true || response["success"] == true {
+		response["term"] = requestTerm
+	} else if response["term"].(int64) < int64(own) {
+		response["term"] = own
 	}
-	return answer
+	return response
 }
 
-// The lab sends a snapshot in pieces, the course in one.
-type pieces struct {
+// chunks assembles a snapshot. The lab sends snapshots in chunks, but course code expects a single message.
+type chunks struct {
 	sync.Mutex
 	of   string
 	data strings.Builder
 }
 
-// add returns the request with the whole snapshot, or the offset of the next piece.
-func (p *pieces) add(request map[string]json.RawMessage) (map[string]json.RawMessage, int) {
+// add stores a chunk. It returns a request with the whole snapshot if that is complete, or else the next
+// expected offset.
+func (p *chunks) add(request map[string]json.RawMessage) (map[string]json.RawMessage, int) {
 	p.Lock()
 	defer p.Unlock()
 	offset := int(numberIn(request["offset"]))

@@ -6,21 +6,22 @@ import (
 	"strings"
 )
 
-// A line is a message of docs/rpc.md. Calls that Figure 2 lacks are only for nodes of this kind: they read the field "gob".
+// A line is a message of docs/rpc.md. RPCs outside Figure 2 are understood only by other student nodes, which
+// read the field "gob".
 type line map[string]interface{}
 
-// isIndex is true for the parts that name a place in the log.
-func isIndex(wire string) bool {
-	return strings.HasSuffix(wire, "Index") || wire == "index" || wire == "leaderCommit"
+// isIndex reports whether a message field holds a log index.
+func isIndex(jsonName string) bool {
+	return strings.HasSuffix(jsonName, "Index") || jsonName == "index" || jsonName == "leaderCommit"
 }
 
-// request is what the lab hears of a call.
+// request converts a student's RPC arguments to the lab's format.
 func (m *method) request(args reflect.Value) line {
 	if m.call == "" {
 		return line{"type": "Raft." + m.name}
 	}
 	request := line{"type": m.call, "term": 0}
-	switch m.call { // what an unfinished Raft does not send yet
+	switch m.call { // defaults for fields that an unfinished Raft does not send yet
 	case "RequestVote":
 		request["lastLogIndex"], request["lastLogTerm"] = 0, 0
 	case "AppendEntries":
@@ -30,11 +31,11 @@ func (m *method) request(args reflect.Value) line {
 	}
 	m.inArgs.write(args, request)
 	if m.call == "InstallSnapshot" {
-		request["offset"], request["done"] = 0, true // the course sends it whole
+		request["offset"], request["done"] = 0, true // course code sends a snapshot in one message
 	}
 	if at, hasEntries := m.inArgs["entries"]; hasEntries {
 		entries := []line{}
-		// Some send what stands before the first entry, as if it were one.
+		// Skip the sentinel before the first entry, which some solutions send like a real entry.
 		first := origin.Append.Index - number(args.Field(m.inArgs["prevLogIndex"]))
 		for i := int(atLeastZero(first)); i < args.Field(at).Len(); i++ {
 			entry := line{"term": 0, "command": nil}
@@ -46,54 +47,54 @@ func (m *method) request(args reflect.Value) line {
 	return request
 }
 
-// write adds the parts that the lab knows too.
+// write copies the Figure 2 fields of a student's struct into a message.
 func (s shape) write(from reflect.Value, to line) {
-	for wire, at := range s {
-		switch field := from.Field(at); wire {
+	for jsonName, at := range s {
+		switch field := from.Field(at); jsonName {
 		case "from", "index", "commandValid", "entries":
 		case "command":
-			to[wire] = field.Interface()
+			to[jsonName] = field.Interface()
 			if text, isText := field.Interface().(string); isText && strings.HasPrefix(text, "{") && json.Valid([]byte(text)) {
-				to[wire] = json.RawMessage(text)
+				to[jsonName] = json.RawMessage(text)
 			}
 		case "data":
-			to[wire] = textOf(field.Bytes())
+			to[jsonName] = textOf(field.Bytes())
 		default:
 			switch {
 			case field.Kind() == reflect.Bool:
-				to[wire] = field.Bool()
-			case isIndex(wire):
-				to[wire] = atLeastZero(number(field) - originOf(wire).Index)
+				to[jsonName] = field.Bool()
+			case isIndex(jsonName):
+				to[jsonName] = atLeastZero(number(field) - originOf(jsonName).Index)
 			default:
-				to[wire] = atLeastZero(number(field))
+				to[jsonName] = atLeastZero(number(field))
 			}
 		}
 	}
 }
 
-// read fills in the student's arguments from a call of the lab.
+// read fills in the student's RPC arguments from a request in the lab's format.
 func (m *method) read(request map[string]json.RawMessage, peers []string, args reflect.Value) {
-	for wire, at := range m.inArgs {
-		switch field := args.Field(at); wire {
+	for jsonName, at := range m.inArgs {
+		switch field := args.Field(at); jsonName {
 		case "from":
 			for i, name := range peers {
-				if name == textIn(request[wire]) {
+				if name == textIn(request[jsonName]) {
 					setNumber(field, int64(i))
 				}
 			}
 		case "data":
-			field.SetBytes(bytesOf(textIn(request[wire])))
+			field.SetBytes(bytesOf(textIn(request[jsonName])))
 		case "entries":
 			m.readEntries(request, field)
 		case "offset":
 		case "done":
 			field.SetBool(true)
 		default:
-			value := numberIn(request[wire])
-			if isIndex(wire) {
-				value += originOf(wire).Index
-			} else if index := strings.Replace(wire, "Term", "Index", 1); wire != "term" && numberIn(request[index]) == 0 {
-				value = originOf(wire).Term
+			value := numberIn(request[jsonName])
+			if isIndex(jsonName) {
+				value += originOf(jsonName).Index
+			} else if index := strings.Replace(jsonName, "Term", "Index", 1); jsonName != "term" && numberIn(request[index]) == 0 {
+				value = originOf(jsonName).Term
 			}
 			setNumber(field, value)
 		}
@@ -107,7 +108,7 @@ func (m *method) readEntries(request map[string]json.RawMessage, to reflect.Valu
 	}
 	json.Unmarshal(request["entries"], &entries)
 	if len(entries) == 0 {
-		return // nil, as gob makes it: some take that for a heartbeat
+		return // leave the slice nil, as gob does: some solutions detect heartbeats that way
 	}
 	to.Set(reflect.MakeSlice(to.Type(), len(entries), len(entries)))
 	for i, entry := range entries {
@@ -120,8 +121,8 @@ func (m *method) setEntry(to reflect.Value, index, term int64, command interface
 		to.Set(reflect.New(m.entry))
 		to = to.Elem()
 	}
-	for wire, at := range m.inEntry {
-		switch field := to.Field(at); wire {
+	for jsonName, at := range m.inEntry {
+		switch field := to.Field(at); jsonName {
 		case "term":
 			setNumber(field, term)
 		case "index":
@@ -136,7 +137,7 @@ func (m *method) setEntry(to reflect.Value, index, term int64, command interface
 	}
 }
 
-// commandOf is the command as Start was given it: a text. A no-op of the student's own is nil.
+// commandOf converts a command back to the string that was passed to Start. A no-op is nil.
 func commandOf(raw json.RawMessage) interface{} {
 	if len(raw) == 0 || string(raw) == "null" {
 		return nil
@@ -162,7 +163,7 @@ func setNumber(value reflect.Value, number int64) {
 	}
 }
 
-// atLeastZero is for those who say -1 before the first entry.
+// atLeastZero clamps the -1 that some solutions use for the position before the first entry.
 func atLeastZero(number int64) int64 {
 	if number < 0 {
 		return 0
@@ -180,7 +181,7 @@ func textIn(raw json.RawMessage) (text string) {
 	return text
 }
 
-// textOf makes each byte one character, as docs/rpc.md has it.
+// textOf encodes each byte as one character, as docs/rpc.md specifies.
 func textOf(bytes []byte) string {
 	text := make([]rune, len(bytes))
 	for i, b := range bytes {

@@ -5,7 +5,8 @@ import (
 	"os"
 )
 
-// applyOrder checks the order in which applyCh delivers entries. It fails nothing that the course's tester accepts.
+// applyOrder checks the order in which applyCh delivers entries. It accepts everything that the course's
+// tester accepts.
 type applyOrder struct {
 	previous   int // the index of the last entry or snapshot that was delivered
 	covered    int // the highest index of any snapshot that was delivered, or restored at the start
@@ -13,7 +14,8 @@ type applyOrder struct {
 	warn, fail func(problem string)
 }
 
-// snapshot notes a snapshot. After an older one the tester expects the entries that follow it again.
+// snapshot records a delivered snapshot. After an older snapshot, the tester expects the entries that follow
+// it to be delivered again.
 func (o *applyOrder) snapshot(index int) {
 	o.previous = index
 	if index > o.covered {
@@ -21,8 +23,8 @@ func (o *applyOrder) snapshot(index int) {
 	}
 }
 
-// admits reports whether an entry is the next one for a state machine that has applied all up to applied.
-// If isStrict, a repeated entry is a failure unless a snapshot covers it; otherwise it is a warning.
+// admits reports whether an entry is the next one for a state machine whose last applied index is applied. If
+// isStrict, a repeated entry is a failure unless a snapshot covers it; otherwise it is a warning.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
 	o.previous = index
@@ -42,7 +44,7 @@ func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 // printWarning prints the line that lab/check/notes/apply-order.ts reads.
 func printWarning(problem string) { fmt.Printf("warning: %s\n", problem) }
 
-// exitWith ends the node in the words of Go's runtime, which the lab quotes in its verdict.
+// exitWith exits with a message in the format of Go's fatal errors, which the lab quotes in its verdict.
 func exitWith(problem string) {
 	fmt.Fprintf(os.Stderr, "fatal error: apply out of order: %s; deliver each entry once, in the order of the log\n", problem)
 	os.Exit(1)

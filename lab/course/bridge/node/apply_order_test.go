@@ -26,12 +26,12 @@ func TestApplyOrder(t *testing.T) {
 		{"twice for a lenient tester", false, []int{-2, 3, 3, 4}, "warn", 4},
 		{"a gap", false, []int{1, 3}, "fail", 1},
 	} {
-		var said []string
+		var events []string
 		s := newService("n1", 0)
 		s.student = student{raft: reflect.ValueOf(struct{}{}), hasStrictTester: c.isStrict}
 		close(s.made)
-		s.order.warn = func(string) { said = append(said, "warn") }
-		s.order.fail = func(string) { said = append(said, "fail") }
+		s.order.warn = func(string) { events = append(events, "warn") }
+		s.order.fail = func(string) { events = append(events, "fail") }
 		for _, index := range c.delivered {
 			if index > 0 {
 				s.applyCommand(index, "{}")
@@ -44,7 +44,7 @@ func TestApplyOrder(t *testing.T) {
 				SnapshotIndex int
 			}{pack(registers), -index})})
 		}
-		if got := strings.Join(said, " "); got != c.expected || s.registers.Applied != c.applied {
+		if got := strings.Join(events, " "); got != c.expected || s.registers.Applied != c.applied {
 			t.Errorf("%s: got %q at index %d, expected %q at %d", c.name, got, s.registers.Applied, c.expected, c.applied)
 		}
 	}

@@ -1,7 +1,8 @@
 package main
 
-// hasSnapshots is false for a Raft whose Snapshot has nothing in it yet. The builder looks, and writes this file anew.
+// hasSnapshots is false if the student has not implemented Snapshot yet. The build generates this file.
 const hasSnapshots = true
 
-// countsFromZero is true if the course says where the log begins. Otherwise the node has to learn it.
+// countsFromZero is true if the course fixes the log's origin at index 0, as TinyKV does. Otherwise
+// labrpc.Learn detects it.
 const countsFromZero = false

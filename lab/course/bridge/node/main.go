@@ -17,13 +17,13 @@ import (
 	"bridge/labrpc"
 )
 
-// Between two looks at the term, by which a request learns that its leader was deposed.
-const lookEvery = 10 * time.Millisecond
+// How often to poll GetState, which is how pending requests find out that the leader was deposed.
+const pollInterval = 10 * time.Millisecond
 
 func main() {
 	data := os.Getenv("RAFT_DATA")
 	if len(os.Args) > 1 && os.Args[1] == "learn" {
-		orDie(labrpc.Learn(data, func(answer labrpc.Answer) reflect.Value { return modelOf(3, 0, answer) }))
+		orDie(labrpc.Learn(data, func(handler labrpc.FakeHandler) reflect.Value { return modelOf(3, 0, handler) }))
 		return
 	}
 	me := os.Getenv("RAFT_ID")
@@ -31,17 +31,18 @@ func main() {
 	sort.Strings(voters)
 	number := sort.SearchStrings(voters, me)
 	if number == len(voters) || voters[number] != me {
-		log.Fatal("raft-lab: the course has no way to add a server later")
+		log.Fatal("raft-lab: this node is not in RAFT_VOTERS, and course code does not support membership changes")
 	}
 	snapshotEvery, _ := strconv.Atoi(os.Getenv("RAFT_SNAPSHOT_ENTRIES"))
 	service := newService(me, snapshotEvery)
 	server := labrpc.NewServer(me, voters)
-	server.Heard = service.heard
-	server.Term = func() int { term, _ := service.look(); return term }
-	server.Model = func(answer labrpc.Answer) reflect.Value { return modelOf(len(voters), number, answer) }
+	server.OnRequest = service.onRequest
+	server.Term = func() int { term, _ := service.pollState(); return term }
+	server.Model = func(handler labrpc.FakeHandler) reflect.Value { return modelOf(len(voters), number, handler) }
 
 	if !countsFromZero && !labrpc.Recall(data) {
-		// Its output is not the node's. If it fails, so does the node.
+		// Output and errors are discarded: a Raft that crashes here will also crash below, where it is
+		// reported.
 		exec.Command(os.Args[0], "learn").Run()
 		labrpc.Recall(data)
 	}
@@ -60,13 +61,13 @@ func main() {
 	}
 	close(service.made)
 	handler := contract.Handler{
-		Node: service, Token: os.Getenv("RAFT_CLUSTER_TOKEN"), Orders: map[string]contract.Order{"snapshot": service.orderSnapshot},
+		Node: service, Token: os.Getenv("RAFT_CLUSTER_TOKEN"), AdminRoutes: map[string]contract.AdminHandler{"snapshot": service.requestSnapshot},
 	}
 
 	go func() { orDie(server.Serve(os.Getenv("RAFT_LISTEN_PEER"))) }()
 	go func() { orDie(http.ListenAndServe(os.Getenv("RAFT_LISTEN_CLIENT"), handler)) }()
-	for ; ; time.Sleep(lookEvery) {
-		service.look()
+	for ; ; time.Sleep(pollInterval) {
+		service.pollState()
 	}
 }
 
@@ -76,7 +77,7 @@ func orDie(err error) {
 	}
 }
 
-// endsOf dials each voter at its address in RAFT_PEERS.
+// endsOf creates a ClientEnd for each voter, with its address from RAFT_PEERS.
 func endsOf(voters []string, server *labrpc.Server) []*labrpc.ClientEnd {
 	addresses := map[string]string{}
 	for _, peer := range strings.Split(os.Getenv("RAFT_PEERS"), ",") {

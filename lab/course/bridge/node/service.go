@@ -16,7 +16,7 @@ import (
 	"bridge/contract"
 )
 
-// The service keeps the registers by what applyCh brings, as the course's key-value server does.
+// The service applies the entries from applyCh to the registers, like the course's key-value server.
 type service struct {
 	me            string
 	snapshotEvery int
@@ -28,21 +28,21 @@ type service struct {
 	made    chan bool // closed when the student's Make has returned
 	student student
 
-	lock       sync.Mutex // of all that follows
+	lock       sync.Mutex // guards the fields below
 	registers  *contract.Registers
 	waiters    map[string]waiter // by the command's ID
 	order      applyOrder
 	snapshotAt int
 	installed  int
-	term       int // as GetState said last
+	term       int // from the latest GetState
 	leads      bool
-	leader     string // of leaderTerm
+	leader     string // the leader of leaderTerm
 	leaderTerm int
 }
 
 type waiter struct {
-	term   int                  // in which Start took the command; 0 until it returns
-	answer chan json.RawMessage // nil: it is not known whether it takes effect
+	term     int                  // the term in which Start accepted the command; 0 until Start returns
+	response chan json.RawMessage // receives nil if the outcome is unknown
 }
 
 func newService(me string, snapshotEvery int) *service {
@@ -53,16 +53,16 @@ func newService(me string, snapshotEvery int) *service {
 	}
 }
 
-// Submit puts a command through the log.
+// Submit appends a command to the log, and waits until it is applied.
 func (s *service) Submit(command contract.Command) (json.RawMessage, error) {
 	if !s.isMade() {
 		return nil, s.refusal()
 	}
 	command.ID = s.idPrefix + strconv.FormatInt(atomic.AddInt64(&s.lastID, 1), 36)
-	answer := make(chan json.RawMessage, 1)
+	response := make(chan json.RawMessage, 1)
 	// The entry can be applied before Start returns.
 	s.lock.Lock()
-	s.waiters[command.ID] = waiter{0, answer}
+	s.waiters[command.ID] = waiter{0, response}
 	s.lock.Unlock()
 	term, leads := s.student.start(string(contract.TextOf(command)))
 	s.lock.Lock()
@@ -72,10 +72,10 @@ func (s *service) Submit(command contract.Command) (json.RawMessage, error) {
 		return nil, s.refusal()
 	}
 	if _, isWaiting := s.waiters[command.ID]; isWaiting {
-		s.waiters[command.ID] = waiter{term, answer}
+		s.waiters[command.ID] = waiter{term, response}
 	}
 	s.lock.Unlock()
-	if text := <-answer; text != nil {
+	if text := <-response; text != nil {
 		return text, nil
 	}
 	return nil, contract.Maybe()
@@ -96,7 +96,8 @@ func (s *service) refusal() error {
 	return contract.NotLeader(s.me, s.knownLeader())
 }
 
-// knownLeader is another node. It is called with the lock held.
+// knownLeader returns the leader of the current term if that is another node, or else nil. The caller holds
+// the lock.
 func (s *service) knownLeader() *string {
 	if leader := s.leader; leader != "" && s.leaderTerm == s.term && leader != s.me {
 		return &leader
@@ -104,8 +105,8 @@ func (s *service) knownLeader() *string {
 	return nil
 }
 
-// heard is told of the calls of peers.
-func (s *service) heard(call, from string, term int) {
+// onRequest learns the current leader from incoming RPCs.
+func (s *service) onRequest(call, from string, term int) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	if (call == "AppendEntries" || call == "InstallSnapshot") && term > s.leaderTerm {
@@ -113,17 +114,18 @@ func (s *service) heard(call, from string, term int) {
 	}
 }
 
-// orderSnapshot is the call POST /snapshot.
-func (s *service) orderSnapshot(*http.Request) (int, error) {
+// requestSnapshot serves POST /snapshot.
+func (s *service) requestSnapshot(*http.Request) (int, error) {
 	select {
 	case s.snapshotNow <- true:
-	default: // one is due already
+	default: // a snapshot is already pending
 	}
 	return 202, nil
 }
 
-// look asks the student's Raft for its state. An entry of an earlier leadership may never be applied, so nobody waits for one.
-func (s *service) look() (int, bool) {
+// pollState calls GetState, and releases the requests that were accepted under a leadership that has ended,
+// because their entries may never be applied.
+func (s *service) pollState() (int, bool) {
 	term, leads := s.student.state()
 	s.lock.Lock()
 	defer s.lock.Unlock()
@@ -132,14 +134,14 @@ func (s *service) look() (int, bool) {
 	}
 	for id, waiter := range s.waiters {
 		if waiter.term != 0 && (waiter.term < term || waiter.term == term && !leads) {
-			waiter.answer <- nil
+			waiter.response <- nil
 			delete(s.waiters, id)
 		}
 	}
 	return term, leads
 }
 
-// apply reads applyCh, and takes snapshots, since the course calls Snapshot from there.
+// apply consumes applyCh. It also takes the snapshots, because the course calls Snapshot from this goroutine.
 func (s *service) apply(applyCh reflect.Value) {
 	for {
 		which, received, _ := reflect.Select([]reflect.SelectCase{
@@ -158,7 +160,7 @@ func (s *service) apply(applyCh reflect.Value) {
 	}
 }
 
-// applyCommand says whether a snapshot is due.
+// applyCommand applies an entry, and reports whether a snapshot is due.
 func (s *service) applyCommand(index int, text string) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
@@ -166,9 +168,9 @@ func (s *service) applyCommand(index int, text string) bool {
 	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
 	}
-	command, answer := s.registers.Apply(index, text)
+	command, response := s.registers.Apply(index, text)
 	if waiter, isWaiting := s.waiters[command.ID]; isWaiting {
-		waiter.answer <- answer
+		waiter.response <- response
 		delete(s.waiters, command.ID)
 	}
 	return s.snapshotEvery > 0 && index-s.snapshotAt >= s.snapshotEvery
@@ -183,7 +185,7 @@ func (s *service) install(message message) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	if last := s.registers.Applied; index != 0 && index < last {
-		fmt.Printf("raft-lab: applyCh brought a snapshot up to entry %d after entry %d\n", index, last)
+		fmt.Printf("raft-lab: applyCh delivered a snapshot up to entry %d after entry %d\n", index, last)
 		s.order.snapshot(index)
 		return
 	}
@@ -206,7 +208,8 @@ func (s *service) compact() {
 	s.lock.Unlock()
 }
 
-// pack gives a snapshot the form of the course's tester, since some students look inside: the index, then a list.
+// pack encodes a snapshot like the course's tester (the index, then a list), because some solutions decode
+// it.
 func pack(registers *contract.Registers) []byte {
 	var data bytes.Buffer
 	encoder := gob.NewEncoder(&data)
@@ -215,7 +218,7 @@ func pack(registers *contract.Registers) []byte {
 	return data.Bytes()
 }
 
-// restore is called with the lock held, or before anything runs.
+// restore loads a snapshot. The caller holds the lock, or no other goroutine has started yet.
 func (s *service) restore(data []byte) {
 	if len(data) == 0 {
 		return
@@ -225,17 +228,18 @@ func (s *service) restore(data []byte) {
 	next := contract.NewRegisters()
 	decoder := gob.NewDecoder(bytes.NewReader(data))
 	if decoder.Decode(&index) != nil || decoder.Decode(&list) != nil || len(list) != 1 || json.Unmarshal([]byte(list[0].(string)), next) != nil {
-		log.Fatal("raft-lab: the snapshot is not the one that Snapshot was given")
+		log.Fatal("raft-lab: the snapshot cannot be decoded; Raft must return the bytes passed to Snapshot unchanged")
 	}
 	s.registers, s.snapshotAt = next, next.Applied
 	s.order.snapshot(next.Applied)
 }
 
-// Status is what the node says of itself. Only its own entries have an index that it knows.
+// Status serves GET /status. The course's API does not expose the commit index, so the applied index is
+// reported for it.
 func (s *service) Status() interface{} {
-	snapshotIndex := 0 // on disk, where some put it only at their next save
+	snapshotIndex := 0 // read from disk, because some solutions persist a snapshot only with their next save
 	if s.isMade() {
-		s.look()
+		s.pollState()
 		gob.NewDecoder(bytes.NewReader(savedSnapshot(s.student.persister))).Decode(&snapshotIndex)
 	}
 	s.lock.Lock()

@@ -7,14 +7,15 @@ import (
 	"bridge/raft"
 )
 
-// A student is somebody's Raft, with the persister that it was given. Each year of the course has other types, in other packages: hence the reflection.
+// A student wraps a student's Raft and its persister. It uses reflection, because the types and packages
+// differ between years of the course.
 type student struct {
 	raft, persister reflect.Value
-	// Whether the course's snapshot tests fail an entry that is applied again. They do since 2022.
+	// Whether the course's snapshot tests reject an entry that is applied twice, as they have since 2022.
 	hasStrictTester bool
 }
 
-// makeStudent calls Make(peers, me, persister, applyCh). A persister that forgets keeps nothing on disk.
+// makeStudent calls Make(peers, me, persister, applyCh). Any further parameters get zero values.
 func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.Value) student {
 	makeRaft := reflect.ValueOf(raft.Make)
 	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), persister, messages}
@@ -25,7 +26,8 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	// Code with CondInstallSnapshot may be from 2021, and code without SnapshotValid is older. TinyKV counts from zero.
+	// Code with CondInstallSnapshot may be from 2021, and code without SnapshotValid is older. countsFromZero
+	// identifies TinyKV.
 	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
 	return student{made, persister, isStrict}
 }
@@ -34,23 +36,23 @@ func hasField(of reflect.Type, name string) bool {
 	if of.Kind() == reflect.Ptr {
 		of = of.Elem()
 	}
-	_, isThere := of.FieldByName(name)
-	return isThere
+	_, ok := of.FieldByName(name)
+	return ok
 }
 
 func newPersister() reflect.Value {
 	return reflect.New(reflect.TypeOf(raft.Make).In(2).Elem())
 }
 
-func newApplyCh(room int) reflect.Value {
-	return reflect.MakeChan(reflect.ChanOf(reflect.BothDir, reflect.TypeOf(raft.Make).In(3).Elem()), room)
+func newApplyCh(capacity int) reflect.Value {
+	return reflect.MakeChan(reflect.ChanOf(reflect.BothDir, reflect.TypeOf(raft.Make).In(3).Elem()), capacity)
 }
 
-// modelOf makes a Raft beside the node's own, which reaches nobody and keeps nothing.
-func modelOf(peers, me int, answer labrpc.Answer) reflect.Value {
+// modelOf creates an extra instance of the student's Raft, without network or disk (see labrpc/model.go).
+func modelOf(peers, me int, handler labrpc.FakeHandler) reflect.Value {
 	ends := make([]*labrpc.ClientEnd, peers)
 	for i := range ends {
-		ends[i] = labrpc.Pretend(answer)
+		ends[i] = labrpc.NewFakeEnd(handler)
 	}
 	persister, messages := newPersister(), newApplyCh(0)
 	persister.MethodByName("Forget").Call(nil)
@@ -67,7 +69,7 @@ func (s student) state() (term int, leads bool) {
 	return int(results[0].Int()), results[1].Bool()
 }
 
-// start returns the term in which a leader took the command.
+// start calls Start, and returns the term and whether this node accepted the command as leader.
 func (s student) start(command string) (term int, leads bool) {
 	results := s.raft.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(command)})
 	return int(results[1].Int()), results[2].Bool()
@@ -79,20 +81,21 @@ func (s student) snapshot(index int, data []byte) {
 	s.raft.MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
 }
 
-// takesSnapshot asks, in the years 2021 and 2022, whether nothing newer was applied since.
+// takesSnapshot reports whether to install a snapshot. In the skeletons of 2021 and 2022, CondInstallSnapshot
+// decides that.
 func (s student) takesSnapshot(m message) bool {
-	ask := s.raft.MethodByName("CondInstallSnapshot")
-	return !ask.IsValid() || ask.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
+	condInstall := s.raft.MethodByName("CondInstallSnapshot")
+	return !condInstall.IsValid() || condInstall.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
 }
 
 func savedSnapshot(persister reflect.Value) []byte {
 	return persister.MethodByName("ReadSnapshot").Call(nil)[0].Bytes()
 }
 
-// A message is what applyCh brings, whatever the year calls its type.
+// A message wraps a value from applyCh, whose type differs between years.
 type message struct{ value reflect.Value }
 
-// field returns a zero if no field has any of the names.
+// field returns the first of the named fields that exists, or the integer 0.
 func (m message) field(names ...string) reflect.Value {
 	for _, name := range names {
 		if field := reflect.Indirect(m.value).FieldByName(name); field.IsValid() {
@@ -109,7 +112,7 @@ func (m message) snapshot() []byte {
 	return nil
 }
 
-// command returns the index 0 for a message that brings none.
+// command returns the message's index and command. The index is 0 if the message has no command.
 func (m message) command() (index int, text string) {
 	if valid := m.field("CommandValid"); valid.Kind() == reflect.Bool && !valid.Bool() {
 		return 0, ""

@@ -1,4 +1,5 @@
-// Package raft stands where the builder puts a student's, so that the other packages can be checked. It is right as long as it is alone.
+// Package raft is a placeholder for the student's package, so that the bridge can be compiled and tested
+// alone. It is correct only in a cluster of one node.
 package raft
 
 import (

@@ -1,4 +1,4 @@
-// Package raftapi stands in for the course's, where a student's folder came without it.
+// Package raftapi replaces the course's package of that name if the student's folder does not include it.
 package raftapi
 
 type Raft interface {

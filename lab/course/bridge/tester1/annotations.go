@@ -2,7 +2,8 @@ package tester
 
 import "fmt"
 
-// The course's tester draws annotations into its picture of a run. Here they go to the node's output.
+// The course's tester shows annotations in its visualisation of a run. Here they are printed to the node's
+// output.
 
 func Annotate(tag, short, details string) { fmt.Println("annotation:", tag, short, details) }
 

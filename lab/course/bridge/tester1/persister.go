@@ -10,13 +10,14 @@ import (
 	"sync"
 )
 
-// Persister is the course's, with a disk. Two files take turns: each save writes the older one and flushes it, so that a power cut leaves the
-// other. State and snapshot share a file, and change at one moment.
+// Persister implements the course's Persister on a real disk. Saves alternate between two files and are
+// flushed, so a power cut during a save leaves the previous one intact. State and snapshot share a file, so
+// they change atomically.
 type Persister struct {
 	lock     sync.Mutex
 	isOpen   bool
 	forgets  bool
-	number   uint64 // of the last save
+	number   uint64 // sequence number of the last save
 	state    []byte
 	snapshot []byte
 	files    [2]*os.File
@@ -24,15 +25,15 @@ type Persister struct {
 
 const (
 	checksumBytes = 4
-	headBytes     = checksumBytes + 8 + 8 // then the number, the length of the state, the state and the snapshot
+	headBytes     = checksumBytes + 8 + 8 // checksum, sequence number, state length; the state and snapshot follow
 )
 
 func MakePersister() *Persister { return &Persister{} }
 
-// Forget leaves the disk alone, as the course's persister does.
+// Forget keeps all data in memory only, like the course's own Persister.
 func (p *Persister) Forget() { p.isOpen, p.forgets = true, true }
 
-// Save is the course's since 2023. The older names follow.
+// Save is the method's name since 2023. The methods below are from older skeletons.
 func (p *Persister) Save(state []byte, snapshot []byte) {
 	p.lock.Lock()
 	defer p.lock.Unlock()
@@ -56,7 +57,7 @@ func (p *Persister) SaveSnapshot(snapshot []byte) {
 	p.save(p.state, snapshot)
 }
 
-// ReadRaftState never returns nil, as in the course: some return early where they find nil.
+// ReadRaftState never returns nil, as in the course. Some solutions return early on nil.
 func (p *Persister) ReadRaftState() []byte {
 	p.lock.Lock()
 	defer p.lock.Unlock()
@@ -88,14 +89,14 @@ func (p *Persister) open() {
 		data, err := os.ReadFile(file.Name())
 		orDie(err)
 		if len(data) < headBytes || crc32.ChecksumIEEE(data[checksumBytes:]) != binary.LittleEndian.Uint32(data) {
-			continue // the power was cut while it was written
+			continue // empty, or torn by a power cut
 		}
 		if number := binary.LittleEndian.Uint64(data[checksumBytes:]); number > p.number {
 			length := binary.LittleEndian.Uint64(data[checksumBytes+8:])
 			p.number, p.state, p.snapshot = number, data[headBytes:headBytes+length], data[headBytes+length:]
 		}
 	}
-	directory, err := os.Open(folder) // so that the new files have their names after a power cut
+	directory, err := os.Open(folder) // flush the directory, so that the new files survive a power cut
 	orDie(err)
 	directory.Sync()
 	directory.Close()
@@ -103,7 +104,7 @@ func (p *Persister) open() {
 
 func (p *Persister) save(state, snapshot []byte) {
 	if p.number > 0 && bytes.Equal(state, p.state) && bytes.Equal(snapshot, p.snapshot) {
-		return // many save at every message
+		return // many solutions save on every message, even if nothing changed
 	}
 	p.number++
 	data := make([]byte, headBytes, headBytes+len(state)+len(snapshot))

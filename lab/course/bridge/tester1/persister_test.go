@@ -24,7 +24,7 @@ func TestTheLastWholeSaveSurvives(t *testing.T) {
 		}
 	}
 	expect("two", "snapshot")
-	// The power is cut while the second save is written.
+	// Simulate a power cut during the second save.
 	if err := os.Truncate(filepath.Join(folder, "raft-0"), headBytes+1); err != nil {
 		t.Fatal(err)
 	}

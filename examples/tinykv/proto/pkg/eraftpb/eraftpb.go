@@ -1,4 +1,4 @@
-// Package eraftpb has the messages of TinyKV's Raft, without what protobuf generates for them.
+// Package eraftpb defines TinyKV's Raft messages as plain structs, without protobuf's generated code.
 package eraftpb
 
 type MessageType int32
@@ -38,7 +38,7 @@ type HardState struct{ Term, Vote, Commit uint64 }
 type Message struct {
 	MsgType        MessageType
 	To, From, Term uint64
-	LogTerm, Index uint64 // of the entry before Entries; the last one of a candidate; how far a follower agrees
+	LogTerm, Index uint64 // the entry before Entries, a candidate's last entry, or a follower's match index
 	Entries        []*Entry
 	Commit         uint64
 	Snapshot       *Snapshot

@@ -2,13 +2,13 @@ import { expect, test } from '@jest/globals';
 import { runWorkload, startCluster } from 'raft-lab/jest';
 import { nodeUnderTest } from './node-under-test.ts';
 
-test('what a leader acknowledges while it is cut off is not lost', async () => {
+test('writes that an isolated leader acknowledges are not lost', async () => {
   await using cluster = await startCluster({ ...nodeUnderTest, nodes: 3 });
   const history = await runWorkload(cluster, {
-    // A client that reads at a leader without a majority waits: the more clients, the more writes reach it
-    // before all of them do.
+    // Clients block when they read from an isolated leader. With more clients, more writes reach that leader
+    // before all of them are blocked.
     concurrency: 30,
-    // The more registers, the fewer are written again before a read could see that a write was lost.
+    // With many keys, a lost write is less likely to be overwritten before a read detects it.
     keys: 100,
     async during() {
       await cluster.sleep(500);

@@ -1,26 +1,26 @@
-// Lays beside the submissions of this folder those that git cannot carry: node lay-odd-folders.mjs CLASS
+// Creates the submissions that Git cannot store. Usage: node create-odd-folders.mjs CLASS
 import { execFileSync } from 'node:child_process';
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const [directory] = process.argv.slice(2);
 if (directory === undefined) {
-  console.error('usage: node lay-odd-folders.mjs CLASS');
+  console.error('usage: node create-odd-folders.mjs CLASS');
   process.exit(64);
 }
 
 const latin1 = (path) => Buffer.from(path, 'latin1');
-const lay = (id, name) => {
+const create = (id, name) => {
   mkdirSync(join(directory, id));
   if (name !== undefined)
     writeFileSync(join(directory, id, 'raft-lab.json'), JSON.stringify({ name, reference: true }));
   return join(directory, id);
 };
 
-writeFileSync(latin1(`${lay('odd-file-name', 'Odd file name')}/caf\xe9.txt`), '');
-lay(`odd "folder" #1? 100% <é>`, 'Odd folder name');
+writeFileSync(latin1(`${create('odd-file-name', 'Odd file name')}/caf\xe9.txt`), '');
+create(`odd "folder" #1? 100% <é>`, 'Odd folder name');
 mkdirSync(latin1(`${directory}/odd-jos\xe9`));
-execFileSync('mkfifo', [join(lay('odd-pipe'), 'raft-lab.json')]);
-const file = openSync(join(lay('odd-size', 'Odd size'), 'core'), 'w');
+execFileSync('mkfifo', [join(create('odd-pipe'), 'raft-lab.json')]);
+const file = openSync(join(create('odd-size', 'Odd size'), 'core'), 'w');
 ftruncateSync(file, 3 * 2 ** 30);
 closeSync(file);

@@ -1,4 +1,4 @@
-"""A submission that starts, takes connections, and never says anything."""
+"""A submission that starts and accepts connections, but never responds."""
 
 import os
 import socket

@@ -1,18 +1,21 @@
-/** Bugs that students' solutions had, each as a small change to the right one in this folder. */
+/** Bugs seen in students' solutions, each as a small patch to the correct solution in this folder. */
 
-export interface Mistake {
-  /** A file, and for each passage of it what stands there instead. */
+export interface Bug {
+  /** The file to patch. Each change replaces the first occurrence of `from` with `to`. */
   readonly file: string;
   readonly changes: readonly (readonly [from: string, to: string])[];
 }
 
-export const mistakes = {
+export const bugs = {
   'vote-not-saved': {
     file: 'election.go',
     changes: [['rf.votedFor = args.CandidateId\n\trf.persist()', 'rf.votedFor = args.CandidateId']],
   },
-  /** After a call the goroutine goes on with `currentTerm` as it is now, and does not ask whether it still leads. */
-  'speaks-in-later-term': {
+  /**
+   * The goroutine retries a failed RPC with the latest `currentTerm`, without checking that it is still the
+   * leader.
+   */
+  'sends-in-later-term': {
     file: 'replication.go',
     changes: [
       [
@@ -22,7 +25,7 @@ export const mistakes = {
       ['&args, &reply) {\n', '&args, &reply) {\n\t\trf.replicate(peer, term)\n'],
     ],
   },
-  /** After a restart the log begins at the snapshot, and `lastApplied` before it. */
+  /** After a restart the log starts at the snapshot, but `lastApplied` starts at 0. */
   'applies-from-zero': {
     file: 'raft.go',
     changes: [
@@ -41,7 +44,10 @@ export const mistakes = {
     file: 'snapshot.go',
     changes: [['\t\trf.compact(args.', '\t\trf.log = rf.log[:1]\n\t\trf.compact(args.']],
   },
-  /** Heartbeats are empty, and a refusal is answered with the next write. */
+  /**
+   * Heartbeats carry no entries and their rejections are ignored, so a follower catches up only on the next
+   * write.
+   */
   'catches-up-with-next-write': {
     file: 'election.go',
     changes: [
@@ -58,7 +64,10 @@ export const mistakes = {
       ],
     ],
   },
-  /** The service calls `Snapshot` before it takes the next message, and `Snapshot` waits for the lock. */
+  /**
+   * Deadlock: the service calls `Snapshot` before it receives the next message, and `Snapshot` waits for the
+   * lock.
+   */
   'applies-with-lock': {
     file: 'raft.go',
     changes: [['\t\trf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()\n', '\t\tapplyCh <- message\n']],
@@ -67,7 +76,9 @@ export const mistakes = {
     file: 'raft.go',
     changes: [['\t\tapplyCh <- message\n', '\t\tapplyCh <- message\n\t\tapplyCh <- message\n']],
   },
-  /** The course's tester of 2021 had no more in its snapshots. */
+  /**
+   * Keeps only the first number of a snapshot, which is all that the snapshots of the 2021 tester contained.
+   */
   'snapshot-is-a-number': {
     file: 'snapshot.go',
     changes: [
@@ -84,4 +95,4 @@ export const mistakes = {
       ],
     ],
   },
-} as const satisfies Readonly<Record<string, Mistake>>;
+} as const satisfies Readonly<Record<string, Bug>>;

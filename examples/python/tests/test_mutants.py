@@ -1,4 +1,5 @@
-"""A simulation that finds nothing proves nothing, unless it finds planted mistakes: here the core is broken, one rule at a time."""
+"""Mutation tests: injects one bug at a time into the core, and expects the simulation to detect it.
+"""
 
 from typing import Any
 from unittest import mock
@@ -11,7 +12,7 @@ from test_simulation import Scenario
 SEEDS = 100
 
 
-class Bites(Scenario):
+class Mutants(Scenario):
     def finds(self, *broken: Any) -> None:
         for patch in broken:
             patch.start()
@@ -21,7 +22,7 @@ class Bites(Scenario):
                 self.run_seed(seed)
             except (AssertionError, KeyError, IndexError):
                 return
-        self.fail(f"the simulation saw nothing wrong in {SEEDS} seeds")
+        self.fail(f"the simulation detected no violation in {SEEDS} seeds")
 
     def test_votes_are_given_twice(self) -> None:
         on_vote_request = Raft.on_vote_request
@@ -33,7 +34,7 @@ class Bites(Scenario):
 
         self.finds(
             mock.patch.object(Raft, "on_vote_request", forgetful),
-            mock.patch.object(Raft, "hears_leader", lambda _: False),
+            mock.patch.object(Raft, "has_live_leader", lambda _: False),
         )
 
     def test_any_log_is_up_to_date(self) -> None:
@@ -54,17 +55,17 @@ class Bites(Scenario):
 
         add = Raft.add_to_log
         self.finds(
-            mock.patch.object(Raft, "cut_log_from", lambda *_: None), mock.patch.object(Raft, "add_to_log", keeps)
+            mock.patch.object(Raft, "truncate_log_from", lambda *_: None), mock.patch.object(Raft, "add_to_log", keeps)
         )
 
-    def test_reads_ask_nobody(self) -> None:
+    def test_reads_skip_the_quorum(self) -> None:
         def at_once(raft: Raft) -> None:
             raft.effects.reads += raft.waiting_reads
             raft.waiting_reads = []
 
         self.finds(mock.patch.object(Raft, "begin_read_round", at_once))
 
-    def test_a_snapshot_lacks_the_registers(self) -> None:
+    def test_a_snapshot_loses_the_hash(self) -> None:
         load = Registers.load
 
         def forgets(registers: Registers, data: str) -> None:
@@ -73,7 +74,7 @@ class Bites(Scenario):
 
         self.finds(mock.patch.object(Registers, "load", forgets))
 
-    def test_compaction_forgets_where_the_log_begins(self) -> None:
+    def test_compaction_forgets_the_base_term(self) -> None:
         def wrong(log: Log, index: int, term: int) -> None:
             compact(log, index, term)
             log.base_term = 0

@@ -1,0 +1,77 @@
+/** Writes the sample solution into a folder in the layout of a given course year, optionally with a bug. */
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { bugs, type Bug } from './bugs.ts';
+
+/**
+ * The first year of each skeleton layout. 2018 uses GOPATH packages. 2021 is a module in which the Raft
+ * package defines `Persister` and `ApplyMsg`. In 2025 they moved to the `tester1` and `raftapi` packages.
+ */
+export const skeletonYears = [2018, 2021, 2025] as const;
+
+interface SolutionOptions {
+  readonly year?: (typeof skeletonYears)[number];
+  readonly bug?: keyof typeof bugs;
+}
+
+const parts = ['raft.go', 'election.go', 'replication.go', 'snapshot.go'];
+
+const applyMsg = `
+type ApplyMsg struct {
+	CommandValid bool
+	Command      interface{}
+	CommandIndex int
+
+	SnapshotValid bool
+	Snapshot      []byte
+	SnapshotTerm  int
+	SnapshotIndex int
+}
+`;
+/** Always accepting is safe, because the applier delivers snapshots and entries in order. */
+const condInstallSnapshot = `
+func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool { return true }
+`;
+
+/** Resolves with the folder of `raft.go`. */
+export async function writeSolution(
+  folder: string,
+  { year = 2025, bug }: SolutionOptions = {},
+): Promise<string> {
+  const files = new Map<string, string>();
+  for (const name of parts) files.set(name, await readFile(join(import.meta.dirname, name), 'utf8'));
+  if (bug !== undefined) injectBug(bugs[bug], files);
+
+  const raft = year === 2025 ? 'src/raft1' : 'src/raft';
+  const output = new Map([...files].map(([name, text]) => [`${raft}/${name}`, forYear(year, name, text)]));
+  if (year === 2021) output.set('src/go.mod', 'module 6.824\n\ngo 1.15\n');
+  if (year === 2025) output.set('src/go.mod', 'module 6.5840\n\ngo 1.22\n');
+  for (const [path, text] of output) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), text);
+  }
+  return join(folder, raft);
+}
+
+function injectBug({ file, changes }: Bug, files: Map<string, string>): void {
+  for (const [from, to] of changes) {
+    const text = files.get(file) ?? '';
+    if (!text.includes(from)) throw new Error(`${file} no longer has: ${from}`);
+    files.set(
+      file,
+      text.replace(from, () => to),
+    );
+  }
+}
+
+function forYear(year: SolutionOptions['year'], name: string, text: string): string {
+  if (year === 2025) return text;
+  const older = text
+    .replaceAll(/\t"6\.5840\/(?:raftapi|tester1)"\n/g, '')
+    .replaceAll('6.5840/', year === 2018 ? '../' : '6.824/')
+    .replace(') raftapi.Raft {', ') *Raft {')
+    .replaceAll(/\b(?:raftapi|tester)\.(?=[A-Z])/g, '')
+    .replace('persister.Save(', 'persister.SaveStateAndSnapshot(');
+  if (name === 'raft.go') return older + applyMsg;
+  return name === 'snapshot.go' && year === 2021 ? older + condInstallSnapshot : older;
+}
