@@ -43,8 +43,7 @@ class Calls:
         return line
 
     def read_response(self, line: Line) -> Optional[Line]:
-        """Returns the response with its request attached, or None if it is a duplicate or too late.
-        """
+        """Returns the response with its request attached, or None if it is a duplicate or too late."""
         check_numbers(line, ["term", *({"matchIndex", "nextIndex", "nextOffset"} & line.keys())])
         request = self.pending.pop(line["re"], None)
         return None if request is None else {**line, "request": request}

@@ -25,7 +25,9 @@ class Contract:
         try:
             return await self.route(request)
         except NotLeader as error:
-            raise Problem(503, "not-leader", f"{self.driver.settings.id} is not the leader", leader=error.leader) from None
+            raise Problem(
+                503, "not-leader", f"{self.driver.settings.id} is not the leader", leader=error.leader
+            ) from None
         except Maybe:
             raise Problem(504, "maybe", "the request may or may not take effect") from None
 
@@ -135,12 +137,12 @@ class Contract:
             return await self.membership(request)
         if outcome == "in-progress":
             raise Problem(
-                409, "change-in-progress", "another change is in progress, or this leader has not committed anything yet"
+                409,
+                "change-in-progress",
+                "another change is in progress, or this leader has not committed anything yet",
             )
         if outcome == "stale":
-            raise Problem(
-                412, "stale-configuration", f'the current configuration is "{self.driver.raft.config_index}"'
-            )
+            raise Problem(412, "stale-configuration", f'the current configuration is "{self.driver.raft.config_index}"')
         raise Maybe()  # leadership was lost, or the new voter did not catch up
 
     def names_of(self, body: dict[str, Any], part: str) -> list[str]:

@@ -234,8 +234,7 @@ class Driver:
             trace(kind, **fields)
 
     def trace_match(self, term: int, match: int) -> None:
-        """Traces an acknowledgement, unless it repeats an earlier one, as heartbeat responses do.
-        """
+        """Traces an acknowledgement, unless it repeats an earlier one, as heartbeat responses do."""
         if (term, match) > self.traced_match:
             self.traced_match = (term, match)
             trace("ack", term=term, index=match)

@@ -19,7 +19,16 @@ DIAL_S = 0.4
 # Reconnect if pending requests get no response for this long.
 SILENCE_S = 3.0
 # Errors caused by a closed connection or a malformed message.
-CONNECTION_ERRORS = (OSError, asyncio.TimeoutError, EOFError, ValueError, KeyError, TypeError, AttributeError, RecursionError)
+CONNECTION_ERRORS = (
+    OSError,
+    asyncio.TimeoutError,
+    EOFError,
+    ValueError,
+    KeyError,
+    TypeError,
+    AttributeError,
+    RecursionError,
+)
 
 
 class Peer:

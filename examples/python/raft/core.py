@@ -37,8 +37,7 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
             self.tick_election()
 
     def receive(self, sender: str, message: Message) -> None:
-        """Handles a request or a response (docs/rpc.md). A response carries its original `request`.
-        """
+        """Handles a request or a response (docs/rpc.md). A response carries its original `request`."""
         request = message.get("request")
         if request is None:
             handlers = {

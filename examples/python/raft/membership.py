@@ -185,8 +185,7 @@ class Membership(State):
     # ---- Leadership transfer (thesis §3.10).
 
     def transfer_to(self, peer: str) -> bool:
-        """Starts transferring leadership to `peer`, and returns False if that is not possible now.
-        """
+        """Starts transferring leadership to `peer`, and returns False if that is not possible now."""
         if (
             self.role != "leader"
             or self.transfer is not None

@@ -42,7 +42,9 @@ class Replication(State):
         (thesis §6.2).
         """
         self.quorum_elapsed = 0
-        has_active_quorum = has_quorum(self.config, lambda voter: voter == self.me or self.progress[voter].recently_active)
+        has_active_quorum = has_quorum(
+            self.config, lambda voter: voter == self.me or self.progress[voter].recently_active
+        )
         for progress in self.progress.values():
             progress.recently_active = False
         if not has_active_quorum:
@@ -66,7 +68,13 @@ class Replication(State):
         previous = max(first - 1, 0)
         entries = self.log.slice(first, count)
         position = {"prevLogIndex": previous, "prevLogTerm": self.log.term_at(previous) if previous > 0 else 0}
-        request = {"type": "AppendEntries", "term": self.term, **position, "entries": entries, "leaderCommit": self.commit}
+        request = {
+            "type": "AppendEntries",
+            "term": self.term,
+            **position,
+            "entries": entries,
+            "leaderCommit": self.commit,
+        }
         self.send(peer, {**request, "round": self.round})  # the heartbeat round, used by reads.py
         return len(entries)
 

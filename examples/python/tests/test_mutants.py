@@ -1,5 +1,4 @@
-"""Mutation tests: injects one bug at a time into the core, and expects the simulation to detect it.
-"""
+"""Mutation tests: injects one bug at a time into the core, and expects the simulation to detect it."""
 
 from typing import Any
 from unittest import mock

@@ -63,9 +63,7 @@ class Scenario(unittest.TestCase):
             cluster.heal()
         self.recovers(cluster)
         for (_, _, committed), node, applied, _ in cluster.served:
-            self.assertGreaterEqual(
-                applied, committed, f"{node} served a stale read (seed {seed})"
-            )
+            self.assertGreaterEqual(applied, committed, f"{node} served a stale read (seed {seed})")
         return cluster
 
     def recovers(self, cluster: Cluster) -> None:

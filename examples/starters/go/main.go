@@ -35,7 +35,7 @@ var (
 	// In milliseconds, such as "50" and "150-300". Pick each election timeout at random from that range.
 	heartbeat = os.Getenv("RAFT_HEARTBEAT_MS")
 	election  = os.Getenv("RAFT_ELECTION_MS")
-	// Compact the log after envelope this number of entries.
+	// Compact the log after about this many entries.
 	snapshotEntries = os.Getenv("RAFT_SNAPSHOT_ENTRIES")
 )
 
@@ -283,8 +283,8 @@ func (d *Disk) Append(values ...any) error {
 
 // ---- Chapter 5: elections (Raft §5.2, §5.4.1). Your task.
 //
-// Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a random timeout
-// from the range in election:
+// Keep the current term, the vote and the role. Start an election if no message from a leader arrives within a
+// random timeout from the range in the variable election:
 //
 //	var response VoteResponse
 //	ok := peers["n2"].Call("RequestVote", VoteRequest{Term: 5, LastLogIndex: 12, LastLogTerm: 4}, &response)
