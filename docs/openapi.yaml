@@ -2,10 +2,10 @@ openapi: 3.1.0
 info:
   title: Raft Lab node
   version: '1'
-  summary: The HTTP calls that a node serves to clients and to the lab
+  summary: The HTTP API that a node serves to clients and to the lab
   description: >-
-    The machine-readable part of the node contract. The prose in contract.md explains the calls, the start of a node, and the
-    promise of each answer: a 4xx or 503 with a listed type means that the request did not happen and never will.
+    The machine-readable part of the node contract. The prose in contract.md explains the requests, how a node starts, and the
+    guarantee of each response: a 4xx or 503 with a listed type means that the request did not take effect and never will.
   license:
     name: MIT
     identifier: MIT
@@ -22,7 +22,7 @@ tags:
   - name: cluster
     description: Configuration and leadership
   - name: status
-    description: The node's state by its own account
+    description: The state that the node reports about itself
 
 paths:
   /registers/{key}:
@@ -60,7 +60,7 @@ paths:
               empty: { value: { value: '' } }
       responses:
         '200':
-          description: Committed and applied
+          description: The write is committed and applied
           content:
             application/json:
               schema: { $ref: '#/components/schemas/WriteAnswer' }
@@ -78,7 +78,7 @@ paths:
     post:
       operationId: compareAndSetRegister
       tags: [registers]
-      summary: Write `to` if the register holds `from`
+      summary: Write `to` if the register contains `from`
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -91,7 +91,7 @@ paths:
               create: { value: { from: null, to: one } }
       responses:
         '200':
-          description: The comparison was made, and matched or not
+          description: The comparison was executed; `swapped` reports whether it matched
           content:
             application/json:
               schema: { $ref: '#/components/schemas/CasAnswer' }
@@ -109,10 +109,10 @@ paths:
     get:
       operationId: readStatus
       tags: [status]
-      summary: The state of this node by its own account, from local state
+      summary: Get this node's status, from local state
       responses:
         '200':
-          description: One consistent picture
+          description: The status, with all fields read atomically
           content:
             application/json:
               schema: { $ref: '#/components/schemas/Status' }
@@ -141,21 +141,21 @@ paths:
     get:
       operationId: readMembership
       tags: [cluster]
-      summary: The configuration in force on this node, from local state (feature `membership`)
+      summary: Get this node's active configuration, from local state (feature `membership`)
       responses:
         '200': { $ref: '#/components/responses/Membership' }
         '501': { $ref: '#/components/responses/Unsupported' }
     put:
       operationId: changeMembership
       tags: [cluster]
-      summary: Ask for a configuration; answered once it is committed (feature `membership`)
+      summary: Change the configuration; responds once the change is committed (feature `membership`)
       security:
         - clusterToken: []
       parameters:
         - name: If-Match
           in: header
           required: true
-          description: The ETag of the configuration to be replaced; 428 without it
+          description: The ETag of the configuration to be replaced; the response is 428 if the header is missing
           schema: { $ref: '#/components/schemas/EntityTag' }
           example: '"12"'
       requestBody:
@@ -195,7 +195,7 @@ paths:
     post:
       operationId: transferLeadership
       tags: [cluster]
-      summary: Hand leadership over; answered when the other leads (feature `transfer`)
+      summary: Transfer leadership; responds once the target is the leader (feature `transfer`)
       security:
         - clusterToken: []
       requestBody:
@@ -206,7 +206,7 @@ paths:
             examples:
               transfer: { value: { to: n2 } }
       responses:
-        '200': { description: The named node leads }
+        '200': { description: The target is the leader }
         '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '415': { $ref: '#/components/responses/UnsupportedMediaType' }
@@ -232,7 +232,7 @@ components:
       name: Idempotency-Key
       in: header
       required: false
-      description: Client and request number (feature `idempotency`)
+      description: The client name and request number (feature `idempotency`)
       schema:
         type: string
         pattern: '^[A-Za-z0-9._-]{1,64}/(0|[1-9][0-9]{0,15})$'
@@ -247,7 +247,7 @@ components:
       type: string
       pattern: '^(?!\.{1,2}$)[A-Za-z0-9._-]{1,256}$'
     Value:
-      description: At most 65,536 bytes of UTF-8 (which JSON Schema cannot count; it has no more characters than bytes)
+      description: At most 65,536 bytes of UTF-8 (JSON Schema cannot count bytes, so the schema limits characters instead)
       type: string
       maxLength: 65536
     Index:
@@ -371,7 +371,7 @@ components:
         - out-of-space
         - maybe
     Problem:
-      description: RFC 9457, with a type that the contract lists
+      description: An RFC 9457 problem document with a type that the contract lists
       type: object
       required: [type]
       properties:
@@ -400,7 +400,7 @@ components:
 
   responses:
     Membership:
-      description: The configuration in force
+      description: The active configuration
       headers:
         ETag:
           required: true
@@ -419,8 +419,8 @@ components:
                 joint: { outgoing: [n1, n2, n3] }
     BadRequest:
       description: >-
-        Not JSON, a field that is missing, unknown or of the wrong type, a bad key. If the path holds an escape that cannot be decoded, such as
-        %zz, any body will do, or none.
+        The body is not JSON; a field is missing, unknown or of the wrong type; or the key is invalid. If the path contains an escape that cannot be decoded, such as
+        %zz, the response may have any body, or none.
       content:
         application/problem+json:
           schema:
@@ -450,7 +450,7 @@ components:
           examples:
             route: { value: { type: not-found, status: 404 } }
     MethodNotAllowed:
-      description: The route exists, the method does not
+      description: The route exists but does not support the method
       content:
         application/problem+json:
           schema:
@@ -460,7 +460,7 @@ components:
           examples:
             method: { value: { type: method-not-allowed, status: 405 } }
     ChangeInProgress:
-      description: Another membership change is open, or another snapshot
+      description: Another membership change or snapshot is in progress
       content:
         application/problem+json:
           schema:
@@ -470,7 +470,7 @@ components:
           examples:
             open: { value: { type: change-in-progress, status: 409 } }
     StaleConfiguration:
-      description: If-Match does not name the configuration in force
+      description: If-Match does not match the active configuration
       content:
         application/problem+json:
           schema:
@@ -480,7 +480,7 @@ components:
           examples:
             stale: { value: { type: stale-configuration, status: 412 } }
     TooLarge:
-      description: A value above 64 KiB
+      description: A value is larger than 64 KiB
       content:
         application/problem+json:
           schema:
@@ -490,7 +490,7 @@ components:
           examples:
             value: { value: { type: too-large, status: 413 } }
     UnsupportedMediaType:
-      description: A body that is not application/json
+      description: The body is not application/json
       content:
         application/problem+json:
           schema:
@@ -500,7 +500,7 @@ components:
           examples:
             text: { value: { type: unsupported-media-type, status: 415 } }
     PreconditionRequired:
-      description: PUT /membership without If-Match
+      description: PUT /membership was sent without If-Match
       content:
         application/problem+json:
           schema:
@@ -510,7 +510,7 @@ components:
           examples:
             missing: { value: { type: precondition-required, status: 428 } }
     Unsupported:
-      description: A feature this node does not have
+      description: The request needs a feature that this node does not have
       content:
         application/problem+json:
           schema:
@@ -520,7 +520,7 @@ components:
           examples:
             feature: { value: { type: unsupported, status: 501 } }
     Unavailable:
-      description: Not served, not appended, and it never will be
+      description: The request was not served or appended to the log, and never will be
       content:
         application/problem+json:
           schema:
@@ -533,7 +533,7 @@ components:
             noLeader: { value: { type: no-leader, status: 503 } }
             outOfSpace: { value: { type: out-of-space, status: 503 } }
     Maybe:
-      description: Leadership was lost, or time ran out, while the request was in the log; the outcome is unknown
+      description: The node lost its leadership or timed out while the request was in the log; the outcome is unknown
       content:
         application/problem+json:
           schema:
