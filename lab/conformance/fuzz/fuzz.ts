@@ -61,8 +61,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const { seed, voters } = failing;
   const first = { scenario: failing, result: failing.result };
   const shrunk = await shrink(first, {
-    ...replayWith(runner, withCauses(failing.result.rule), supply),
-    concurrency: atATime,
+    ...replayWith(runner, withCauses(failing.result.rule), supply, atATime),
     stop: AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]),
   });
   // A failure that does not reproduce reliably is still a failure, so it is reported unshrunk.

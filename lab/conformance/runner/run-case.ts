@@ -21,7 +21,7 @@ export interface RepeatOptions {
 /** A failed or inconclusive result is final when two attempts agree, which takes at most three. */
 const attemptsMax = 3;
 const agreeingAttempts = 2;
-const noStall = 'the lab runs without stalling';
+export const noStall = 'the lab runs without stalling';
 
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,

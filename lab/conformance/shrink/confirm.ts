@@ -8,21 +8,23 @@ import { reproduces, type SearchOptions } from './search.ts';
  * replay in five gets through 1 % of the time.
  */
 export const confirmingReplays = 20;
-/** How many replays may be repeated because overload made them inconclusive. */
-const overloadedReplaysMax = 10;
 
-/** Returns whether every replay reproduces the violation. Returns at the first one that does not, and ignores `stop`. */
-export async function failsReliably(scenario: Scenario, options: SearchOptions): Promise<boolean> {
-  let overloaded = 0;
-  const findCounterexample = async (_: number, cancelled: AbortSignal): Promise<true | undefined> => {
-    for (;;) {
+/** Returns true if every replay reproduces the violation. Returns false at the first that does not, or on `abandoned`. */
+export async function failsReliably(
+  scenario: Scenario,
+  options: SearchOptions,
+  abandoned: AbortSignal,
+): Promise<boolean> {
+  let failures = 0;
+  await race(
+    Array.from({ length: confirmingReplays }, () => scenario),
+    async (_, cancelled) => {
       const result = await options.replay(scenario, cancelled, 'confirm');
-      if (reproduces(result, options)) return undefined;
-      if (result.outcome !== 'inconclusive' || !result.wasOverloaded || cancelled.aborted) return true;
-      overloaded += 1;
-      if (overloaded > overloadedReplaysMax) return true;
-    }
-  };
-  const replays = Array.from({ length: confirmingReplays }, (_, index) => index);
-  return (await race(replays, findCounterexample, { concurrency: options.concurrency })) === undefined;
+      if (!reproduces(result, options)) return result;
+      failures += 1;
+      return undefined;
+    },
+    { concurrency: options.concurrency, signal: abandoned },
+  );
+  return failures === confirmingReplays;
 }

@@ -31,9 +31,14 @@ const namesOf = (steps: readonly Step[]) =>
   steps.map((step) => (step.do === 'question' ? step.name : step.do));
 
 /** Returns the names of the reproducer's steps, or the summary of a search that found none. */
-async function search(groups: Candidate[][], node: FakeNode, stop = new AbortController().signal) {
+async function search(
+  groups: Candidate[][],
+  node: FakeNode,
+  stop = new AbortController().signal,
+  graceMs = 60_000,
+) {
   const outcome = await findReproducer(groups, {
-    ...{ violations: ['log-remembered'], concurrency: 4, stop },
+    ...{ violations: ['log-remembered'], concurrency: 4, stop, graceMs },
     async replay({ steps }, cancelled) {
       await setImmediate();
       return cancelled.aborted ? inconclusive(false) : node(namesOf(steps), cancelled);
@@ -106,14 +111,12 @@ test.each([
   ['passes', passed],
   ['is inconclusive', inconclusive(false)],
 ])('rejects a candidate that %s in one replay of ten', async (_, exception) => {
-  expect(await search([[testCase('a')]], failsExceptEvery(10, exception))).toMatchObject({ flaky: 1 });
+  expect(await search([[testCase('a')]], failsExceptEvery(10, exception))).toMatchObject({ unconfirmed: 1 });
 });
 
-test('repeats replays that overload made inconclusive, but only a few', async () => {
-  expect(await search([[testCase('a')]], failsExceptEvery(10, inconclusive(true)))).toEqual(['a']);
-  expect(await search([[testCase('a')]], failsExceptEvery(2, inconclusive(true)))).toMatchObject({
-    flaky: 1,
-  });
+test('reports overload if it prevented a confirmation', async () => {
+  const outcome = await search([[testCase('a')]], failsExceptEvery(15, inconclusive(true)));
+  expect(outcome).toMatchObject({ unconfirmed: 1, overloadedReplays: 1 });
 });
 
 test('after a flaky candidate, continues with those that it had cancelled', async () => {
@@ -159,6 +162,20 @@ test('does not wait for slow candidates once another one has failed', async () =
 test('the time limit cancels running replays', async () => {
   const outcome = await search([[long]], (_, cancelled) => hangs(cancelled), AbortSignal.timeout(20));
   expect(outcome).toMatchObject({ wasStopped: true, tried: 0 });
+});
+
+test('a confirmation that outlasts the grace period after the stop yields no reproducer', async () => {
+  const stop = new AbortController();
+  let replays = 0;
+  const node: FakeNode = (_, cancelled) => {
+    if ((replays += 1) < confirmingReplays) return failed(1);
+    stop.abort();
+    return hangs(cancelled);
+  };
+  expect(await search([[testCase('a')]], node, stop.signal, 20)).toMatchObject({
+    wasStopped: true,
+    unconfirmed: 1,
+  });
 });
 
 test('an error in one replay cancels the others and is rethrown', async () => {

@@ -14,13 +14,15 @@ export interface Found extends FailingScenario {
 
 /** What became of the candidates of a search that found no reproducer. */
 export interface NotFound {
-  /** True if the search was stopped before it had tried every candidate. */
+  /** True if the time limit or Ctrl-C stopped the search. */
   readonly wasStopped: boolean;
-  /** The number of candidates that were replayed to their end. The other fields describe some of these. */
+  /** The number of candidates that were replayed to their end.  */
   readonly tried: number;
-  /** How many reproduced the violation, but not in every replay. */
-  readonly flaky: number;
+  /** How many of them showed the violation, but were then not confirmed. */
+  readonly unconfirmed: number;
   readonly inconclusive: number;
+  /** The number of replays, including those for confirmation, that stayed inconclusive because of overload. */
+  readonly overloadedReplays: number;
   /** The violations that candidates showed instead of the wanted ones. */
   readonly otherViolations: readonly CheckName[];
   /** Why disk faults could not be injected, if a candidate needed them. */
@@ -30,9 +32,16 @@ export interface NotFound {
 /** @param groups a group is tried only if the earlier ones yield no reproducer */
 export async function findReproducer(
   groups: readonly (readonly Candidate[])[],
-  options: SearchOptions,
+  given: SearchOptions,
 ): Promise<Found | NotFound> {
-  const { replay, concurrency, stop } = options;
+  const { concurrency, stop } = given;
+  let overloadedReplays = 0;
+  const replay: SearchOptions['replay'] = async (...call) => {
+    const result = await given.replay(...call);
+    if (result.outcome === 'inconclusive' && result.wasOverloaded) overloadedReplays += 1;
+    return result;
+  };
+  const options = { ...given, replay };
   const results = new Map<Candidate, TestResult<CheckName>>();
   const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
@@ -50,21 +59,20 @@ export async function findReproducer(
       const smallest = await shrink(found, options);
       if (smallest !== undefined) return { ...smallest, candidate: found.candidate };
     }
-  return summarize([...results.values()], groups.flat().length, options);
+  return { ...summarize([...results.values()], options), overloadedReplays };
 }
 
 function summarize(
   results: readonly TestResult<CheckName>[],
-  candidates: number,
   options: SearchOptions,
-): NotFound {
+): Omit<NotFound, 'overloadedReplays'> {
   const failed = results.filter((result) => result.outcome === 'failed');
   const rules = failed.filter(({ testCase }) => testCase.isAdvice !== true).map(({ rule }) => rule);
   const skipped = results.filter((result) => result.outcome === 'skipped');
   return {
-    wasStopped: results.length < candidates,
+    wasStopped: options.stop.aborted,
     tried: results.length,
-    flaky: failed.filter((result) => reproduces(result, options)).length,
+    unconfirmed: failed.filter((result) => reproduces(result, options)).length,
     inconclusive: results.filter(({ outcome }) => outcome === 'inconclusive').length,
     otherViolations: [...new Set(rules.filter((rule) => !options.violations.includes(rule)))],
     skippedDiskFaults: skipped.find(({ skipCause }) => skipCause === 'disk-faults')?.skipped,

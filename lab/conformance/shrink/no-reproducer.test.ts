@@ -4,14 +4,15 @@ import type { NotFound } from './find-reproducer.ts';
 import { describeNoReproducer, type NoReproducer } from './no-reproducer.ts';
 
 const stopped: NotFound = {
-  ...{ wasStopped: true, tried: 12, flaky: 0, inconclusive: 0 },
+  ...{ wasStopped: true, tried: 12, unconfirmed: 0, overloadedReplays: 0, inconclusive: 0 },
   ...{ otherViolations: [], skippedDiskFaults: undefined },
 };
 const exhausted: NotFound = {
   ...{
     wasStopped: false,
     tried: 80,
-    flaky: 2,
+    unconfirmed: 2,
+    overloadedReplays: 4,
     inconclusive: 3,
     otherViolations: ['one-vote-a-term', 'runs-on'],
   },

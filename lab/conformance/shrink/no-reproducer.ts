@@ -1,6 +1,7 @@
 /** Explains why a run has no reproducer. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
+import { confirmingReplays } from './confirm.ts';
 import type { Unshrinkable } from './failed-run.ts';
 import type { NotFound } from './find-reproducer.ts';
 
@@ -29,11 +30,14 @@ export function describeNoReproducer(outcome: NoReproducer): string {
 }
 
 function detailsOf([main]: readonly CheckName[], search: NotFound): readonly string[] {
-  const { tried, flaky, inconclusive, otherViolations, skippedDiskFaults } = search;
+  const { tried, unconfirmed, inconclusive, overloadedReplays, otherViolations, skippedDiskFaults } = search;
   return [
     `Candidates replayed in search of "${main}": ${tried}.`,
-    flaky > 0 && `Showed the violation, but not in every replay: ${flaky}.`,
+    unconfirmed > 0 &&
+      `Showed the violation, but not in ${confirmingReplays} further replays in a row: ${unconfirmed}.`,
     inconclusive > 0 && `Inconclusive: ${inconclusive}.`,
+    overloadedReplays > 0 &&
+      `Replays lost to overload: ${overloadedReplays}. Try again when the machine is less busy.`,
     otherViolations.length > 0 &&
       `Other violations were seen, which the "rules" command may show: ${otherViolations.join(', ')}.`,
     skippedDiskFaults !== undefined && `Some were skipped: ${describeSkip(skippedDiskFaults)}`,

@@ -16,6 +16,8 @@ export interface SearchOptions {
   readonly concurrency: number;
   /** Aborted by the time limit or by Ctrl-C. The best scenario so far is still confirmed after that. */
   readonly stop: AbortSignal;
+  /** How long that confirmation may take after `stop`. Default: 30 s. */
+  readonly graceMs?: number;
 }
 
 /** A scenario with the result of its latest replay. */

@@ -24,7 +24,7 @@ export interface ShrinkRunOptions {
   readonly record: NodeRecord | undefined;
   /** Stops the search, as the time limit does. */
   readonly signal: AbortSignal;
-  /** Limits the search. Confirming the best scenario found by then takes a few seconds more. */
+  /** Limits the search. Confirming the best scenario found by then may take up to 30 s more. */
   readonly timeLimitMs: number;
 }
 
@@ -50,8 +50,7 @@ export async function shrinkCandidates(
   await using nodes = await LoneNodes.prepare(node);
   await using runner = new TestRunner(nodes);
   const search = await findReproducer(groups, {
-    ...replayWith(runner, violations, commonSupply(groups.flat())),
-    concurrency: nodesAtATime(node),
+    ...replayWith(runner, violations, commonSupply(groups.flat()), nodesAtATime(node)),
     stop: AbortSignal.any([signal, AbortSignal.timeout(timeLimitMs)]),
   });
   if ('scenario' in search) {

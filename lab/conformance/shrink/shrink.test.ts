@@ -20,8 +20,7 @@ async function failedRunOf(mutant: string, load = {}): Promise<FailedRun> {
 async function search(groups: readonly (readonly Candidate[])[], { violations }: FailedRun, mutant: string) {
   await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 2, mutant: mutantNamed(mutant) }) });
   return await findReproducer(groups, {
-    ...replayWith(runner, violations, commonSupply(groups.flat())),
-    concurrency: 1,
+    ...replayWith(runner, violations, commonSupply(groups.flat()), 1),
     stop: new AbortController().signal,
   });
 }

@@ -9,8 +9,8 @@ type Steps = readonly Step[];
 
 /** A smaller scenario must fail this often in a row. One lucky failure would lead the search to flaky scenarios. */
 const failuresInARow = 2;
-/** How many scenarios may still be rejected as flaky once the search has been stopped. */
-const rejectionsAfterStopMax = 2;
+/** How long confirmation may continue after the search has been stopped. It normally takes a third of this. */
+const graceMsDefault = 30_000;
 /** The lengths of the suffixes that are tried first. */
 const suffixLengths = [2, 4, 8, 16, 32];
 
@@ -22,24 +22,36 @@ export async function shrink(
   first: FailingScenario,
   options: SearchOptions,
 ): Promise<FailingScenario | undefined> {
-  const shrinker = new Shrinker(first, options);
+  const { stop, graceMs = graceMsDefault } = options;
+  const abandoned = new AbortController();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const startGrace = (): void => {
+    timer = setTimeout(() => abandoned.abort(), graceMs);
+  };
+  if (stop.aborted) startGrace();
+  else stop.addEventListener('abort', startGrace);
+  try {
+    for (const failing of (await minimize(first, options)).toReversed())
+      if (await failsReliably(failing.scenario, options, abandoned.signal)) return failing;
+    return undefined;
+  } finally {
+    stop.removeEventListener('abort', startGrace);
+    clearTimeout(timer);
+  }
+}
+
+/** Returns every scenario that was the smallest at some time, in that order. */
+async function minimize(first: FailingScenario, options: SearchOptions): Promise<readonly FailingScenario[]> {
   // A handwritten test case cannot be shrunk.
-  if (first.scenario.steps[0]?.do !== 'question') {
-    await shrinker.keepSuffix();
-    await shrinker.removeSteps();
-    await shrinker.simplifySteps();
-  }
-  let rejectionsAfterStop = 0;
-  for (const failing of shrinker.history.toReversed()) {
-    if (await failsReliably(failing.scenario, options)) return failing;
-    if (options.stop.aborted) rejectionsAfterStop += 1;
-    if (rejectionsAfterStop === rejectionsAfterStopMax) break;
-  }
-  return undefined;
+  if (first.scenario.steps[0]?.do === 'question') return [first];
+  const shrinker = new Shrinker(first, options);
+  await shrinker.keepSuffix();
+  await shrinker.removeSteps();
+  await shrinker.simplifySteps();
+  return shrinker.history;
 }
 
 class Shrinker {
-  /** Every scenario that was the smallest at some time, in that order. */
   readonly history: FailingScenario[];
   readonly #options: SearchOptions;
   /** The step lists that did not reproduce the violation, as JSON. They are not replayed again. */
