@@ -13,11 +13,6 @@ export function replayCommand(path: string): string {
   return `${labCommand} replay ${shellWord(path)}`;
 }
 
-/** Returns the command that replays a reproducer file. */
-export function againCommand(file: string): string {
-  return replayCommand(file);
-}
-
 /** Returns the command line that the user typed, with `flags` added and `--cluster` removed. */
 export function commandLineWith(flags: Readonly<Record<string, string>>): string {
   const typed = process.argv
