@@ -20,14 +20,18 @@ const call = [{ voters: 3, snapshotEntries: 8, steps: [] }, new AbortController(
 /** Runs 40 replays on a machine that stalls if more than `capacity` run at once. */
 async function replayOnMachine(capacity: number) {
   let [running, peak] = [0, 0];
-  const replay = throttled(async () => {
-    running += 1;
-    peak = Math.max(peak, running);
-    const result = running > capacity ? stalled : passed;
-    await setImmediate();
-    running -= 1;
-    return result;
-  }, 10);
+  const replay = throttled(
+    async () => {
+      running += 1;
+      peak = Math.max(peak, running);
+      const result = running > capacity ? stalled : passed;
+      await setImmediate();
+      running -= 1;
+      return result;
+    },
+    10,
+    60_000,
+  );
   const results = await Promise.all(Array.from({ length: 40 }, () => replay(...call)));
   return { peak, outcomes: [...new Set(results.map(({ outcome }) => outcome))] };
 }
@@ -44,4 +48,14 @@ test('gives up on a replay that stalls every time', async () => {
   const attempt = jest.fn(() => Promise.resolve(stalled));
   expect(await throttled(attempt, 10)(...call)).toBe(stalled);
   expect(attempt).toHaveBeenCalledTimes(5);
+});
+
+test('a replay that waits for a long time does not block the others', async () => {
+  const slow = Promise.withResolvers<TestResult>();
+  const results = [slow.promise, Promise.resolve(passed)];
+  const replay = throttled(() => results.shift() ?? Promise.resolve(stalled), 1, 10);
+  const first = replay(...call);
+  expect(await replay(...call)).toBe(passed);
+  slow.resolve(passed);
+  await first;
 });
