@@ -1,10 +1,10 @@
 /** The part of a checked run from which a reproducer is made. */
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { exchangesOf } from './exchanges.ts';
 import type { CapturedExchange } from './steps-of-messages.ts';
 import { sameViolations } from './same-violation.ts';
 
@@ -41,7 +41,7 @@ export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
   const lastNs = Math.max(...events.map(({ time }) => time));
   return {
     facts,
-    exchanges: exchangesOf(facts.messages),
+    exchanges: MessageIndex.of(facts.messages).exchanges,
     violations,
     rule: evidence?.rule,
     untilNs: culprit?.atNs ?? (events.length === 0 ? Infinity : lastNs),

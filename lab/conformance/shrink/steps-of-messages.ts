@@ -1,5 +1,5 @@
 /** Derives the steps that one node went through from the captured messages of a run. */
-import type { Exchange } from './exchanges.ts';
+import type { Exchange } from '../../check/invariants/messages/message-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
 import { lastIndexIn, isPreVote, isVoteRequest } from '../harness/calls.ts';
