@@ -1,4 +1,4 @@
-/** contract.md and openapi.yaml say the same, and the JSON that contract.md shows is valid. */
+/** Checks that contract.md agrees with openapi.yaml, and that its JSON examples match their schemas. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { apiDocument, compileSchema } from './testing/api-document.ts';
@@ -17,13 +17,13 @@ describe('contract.md', () => {
     expect(validate.errors ?? []).toEqual([]);
   });
 
-  test('every problem type stands in both', () => {
+  test('lists the same problem types as openapi.yaml', () => {
     const inPage = [...page.matchAll(/^\| (\d{3}) +\| `([a-z-]+)` /gm)].map(([, , type]) => type);
     const { ProblemType } = apiDocument.components.schemas as { ProblemType: { enum: string[] } };
     expect(inPage).toEqual(ProblemType.enum);
   });
 
-  test('every field of the status stands in both', () => {
+  test('lists the same status fields as openapi.yaml', () => {
     const table = page.slice(page.indexOf('| field '), page.indexOf('A node that has just started'));
     const inPage = table
       .split('\n')
@@ -32,7 +32,7 @@ describe('contract.md', () => {
     expect(inPage.sort()).toEqual(Object.keys(Status.properties).sort());
   });
 
-  test('every path stands in both', () => {
+  test('mentions every path of openapi.yaml', () => {
     for (const path of Object.keys(apiDocument.paths)) expect(page).toContain(path);
   });
 });

@@ -1,6 +1,4 @@
-/**
- * The samples in the pages about grading are the lab's own: the submission, the rubric, and the points of the default one.
- */
+/** Checks the examples and the table of points in the grading pages against the code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -14,18 +12,18 @@ const pages = ['grading.md', 'grading-reference.md'];
 const page = pages.map((name) => readFileSync(new URL(name, import.meta.url), 'utf8')).join('\n');
 const fences = (language: string) => pages.flatMap(fencesIn).filter((fence) => fence.language === language);
 
-test('its submission is one', () => {
+test('the example raft-lab.json is valid, and every field is documented', () => {
   for (const { text } of fences('json'))
     expect(manifestSchema.safeParse(JSON.parse(text))).toHaveProperty('success', true);
   for (const field of Object.keys(manifestSchema.shape)) expect(page).toContain(`\`${field}\``);
 });
 
-test('its rubric is one', () => {
+test('the example rubric is valid', () => {
   const [rubric] = fences('yaml');
   expect(rubricFileSchema.safeParse(parse(rubric?.text ?? ''))).toHaveProperty('success', true);
 });
 
-test('its parts and points are those of the default rubric', async () => {
+test('the table of parts and points matches the default rubric', async () => {
   const { parts } = await readRubric(join(import.meta.dirname, '../lab/grade/rubric/default/rubric.yaml'));
   const section = page.slice(page.indexOf('## The rubric that comes')).split('\n## ')[0] ?? '';
   const rows = [...section.matchAll(/^\| ([a-z-]+) +\| (\d+) +\|/gm)].map(([, name, points]) => [

@@ -1,4 +1,4 @@
-/** Every example in history.md is a line that the lab itself would accept, and no kind of line lacks one. */
+/** Checks that every example in history.md is a valid event, and that every kind of event has an example. */
 import { expect, test } from '@jest/globals';
 import {
   historyEventSchema,
@@ -17,7 +17,7 @@ test.each(lines)('%s', (line) => {
   expect(parsed.error?.issues ?? []).toEqual([]);
 });
 
-test('the examples are numbered like a history, in order', () => {
+test('the examples have consecutive indices and ascending times', () => {
   const events = lines.map((line) => JSON.parse(line) as { index: number; time: number });
   expect(events.map(({ index }) => index)).toEqual(events.map((_, position) => position));
   expect(events.map(({ time }) => time)).toEqual(events.map(({ time }) => time).sort((a, b) => a - b));
@@ -26,7 +26,7 @@ test('the examples are numbered like a history, in order', () => {
 test('every kind of line has an example', () => {
   const shown = new Set(lines.map((line) => (JSON.parse(line) as { f: string }).f));
   const observed = observerEventSchema.options.flatMap((option) => [...option.shape.f.values]);
-  const asked = operatorEventSchema.options.flatMap((option) => [...option.shape.f.values]);
+  const requested = operatorEventSchema.options.flatMap((option) => [...option.shape.f.values]);
   const faults = faultSchema.options.flatMap((option) => [...option.shape.kind.values]);
-  expect([...shown].sort()).toEqual(['read', 'write', 'cas', ...observed, ...asked, ...faults].sort());
+  expect([...shown].sort()).toEqual(['read', 'write', 'cas', ...observed, ...requested, ...faults].sort());
 });

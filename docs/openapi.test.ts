@@ -1,7 +1,4 @@
-/**
- * The OpenAPI document is well-formed, and every example in it is valid against the schema that it
- * illustrates.
- */
+/** Checks that openapi.yaml is well-formed, and that every example in it matches its schema. */
 import { describe, expect, test } from '@jest/globals';
 import * as z from 'zod';
 import { statusSchema } from '../lab/formats/history/history.ts';
@@ -16,19 +13,19 @@ interface MediaType {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Everything that has a schema and an example beside it: media types, parameters, headers. */
-function* illustrated(value: unknown, path: string): Generator<readonly [path: string, MediaType]> {
+/** Yields every object that has a schema and may have examples: media types, parameters and headers. */
+function* schemaOwners(value: unknown, path: string): Generator<readonly [path: string, MediaType]> {
   if (Array.isArray(value)) {
-    for (const [position, item] of value.entries()) yield* illustrated(item, `${path}/${position}`);
+    for (const [position, item] of value.entries()) yield* schemaOwners(item, `${path}/${position}`);
   } else if (isObject(value)) {
     if ('schema' in value) yield [path, value as unknown as MediaType];
     for (const [name, member] of Object.entries(value)) {
-      if (name !== 'schema' && name !== 'schemas') yield* illustrated(member, `${path}/${name}`);
+      if (name !== 'schema' && name !== 'schemas') yield* schemaOwners(member, `${path}/${name}`);
     }
   }
 }
 
-const examples = [...illustrated(apiDocument, '')].flatMap(([path, media]) => [
+const examples = [...schemaOwners(apiDocument, '')].flatMap(([path, media]) => [
   ...(media.example === undefined ? [] : [{ path, schema: media.schema, example: media.example }]),
   ...Object.entries(media.examples ?? {}).map(([name, { value }]) => ({
     path: `${path}/examples/${name}`,
@@ -38,7 +35,7 @@ const examples = [...illustrated(apiDocument, '')].flatMap(([path, media]) => [
 ]);
 
 describe('openapi.yaml', () => {
-  test('every reference leads somewhere', () => {
+  test('every $ref resolves', () => {
     const pointers = pointersOf(apiDocument);
     expect(pointers.length).toBeGreaterThan(50);
     for (const pointer of pointers) expect(resolvePointer(pointer)).toBeDefined();
@@ -52,13 +49,13 @@ describe('openapi.yaml', () => {
   });
 
   test('every body has an example', () => {
-    for (const [path, media] of illustrated(apiDocument, '')) {
+    for (const [path, media] of schemaOwners(apiDocument, '')) {
       if (!path.includes('/content/')) continue;
       expect({ path, examples: Object.keys(media.examples ?? {}).length }).not.toEqual({ path, examples: 0 });
     }
   });
 
-  test('the lab reads a status of the fields that it describes', () => {
+  test('the Status schema has the same fields as the status parser of the lab', () => {
     const described = apiDocument.components.schemas.Status as { properties: object; required: string[] };
     const read = z.toJSONSchema(statusSchema);
     expect(Object.keys(described.properties).toSorted()).toEqual(
@@ -85,7 +82,7 @@ describe('openapi.yaml', () => {
     ['Status', { id: 'n1', role: 'follower', term: '1', leader: null, features: [] }],
     ['NotLeader', { type: 'not-leader' }],
     ['Problem', { type: 'about:blank' }],
-  ])('%s refuses %j', (name, value) => {
+  ])('%s rejects %j', (name, value) => {
     expect(compileSchema({ $ref: `#/components/schemas/${name}` })(value)).toBe(false);
   });
 

@@ -1,4 +1,4 @@
-/** The pages about results name every property, every field of results.json, and every exit code. */
+/** Checks that the results pages list every property, every field of results.json and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { drawPlan } from '../lab/formats/plan/draw-plan.ts';
@@ -9,9 +9,7 @@ const page = ['results.md', 'results-reference.md']
   .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
   .join('\n');
 
-/**
- * The names in the first column of the table below a heading, without the head of the table.
- */
+/** Returns the names in the first column of the table below a heading, without the header rows. */
 function firstColumnUnder(heading: string): string[] {
   const section = page.slice(page.indexOf(`## ${heading}\n`)).split(/\n## /)[0] ?? '';
   return [...section.matchAll(/^\| `?([\w-]+)`? +\|/gm)].map(([, name = '']) => name).slice(2);
@@ -23,7 +21,7 @@ const run = {
 };
 const judgement = judge(run);
 
-describe('the pages about results', () => {
+describe('the results documentation', () => {
   test('lists the properties', () => {
     const names = [...judgement.properties, ...judgement.notJudged].map(({ name }) => name);
     expect(firstColumnUnder('Properties').sort()).toEqual(names.sort());

@@ -1,4 +1,4 @@
-/** Every line that trace.md shows is one that the lab would accept, and no kind of line lacks one. */
+/** Checks that every example in trace.md is a valid trace line, and that every kind of line has an example. */
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { traceKinds, traceProblem } from '../lab/formats/history/trace.ts';
