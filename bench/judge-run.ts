@@ -1,4 +1,7 @@
-/** Judges the stored run in a folder, writes its reports, and prints the CPU seconds of that, without loading the lab. */
+/**
+ * Checks a stored run and writes its reports, then prints the CPU seconds that took, excluding module
+ * loading.
+ */
 import { join } from 'node:path';
 import { storedInfo } from '../lab/cli/report.ts';
 import { readHistory } from '../lab/formats/history/read-history.ts';

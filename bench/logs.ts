@@ -1,7 +1,7 @@
 /**
- * `make bench-logs`: the CPU time to judge a stored run and write its reports, with node logs of two sizes. Exit code 1 if ten
- * times the size takes more than twelve times as long. Arguments: the larger size of all logs together in MiB, and part of a
- * shape's name.
+ * `make bench-logs`: measures the CPU time to check a stored run and write its reports, with node logs of two
+ * sizes. Exits with code 1 if ten times the size takes more than twelve times as long. Arguments: the larger
+ * total log size in MiB, and a substring that selects log shapes by name.
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,14 +14,14 @@ const sizeRatio = 10;
 const timeRatioMax = 12;
 const repeats = 3;
 const nodes = ['n1', 'n2', 'n3'];
-/** A run that failed, so that its report quotes the logs. */
+/** A failed run, so that its report quotes the logs. */
 const storedRun = join(home, 'docs/released/testdata/6d462f2c/runs/sim-stale-read');
 const judge = fileURLToPath(new URL('judge-run.ts', import.meta.url));
 const directory = temporaryDirectory('raft-lab-bench-logs');
 
 function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {
   cpSync(storedRun, directory, { recursive: true });
-  // With the simulator's own finding in it, the cause would not be looked for in the traces.
+  // With the simulator's own violation in results.json, the traces would not be searched for the cause.
   rmSync(join(directory, 'results.json'));
   mkdirSync(join(directory, 'nodes'), { recursive: true });
   for (const node of nodes)

@@ -1,10 +1,10 @@
-/** The surroundings of every measurement: other programs, a directory that goes with the process, and its results. */
+/** Helpers for all benchmarks: running programs, temporary directories, and writing results. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
-/** The repository. */
+/** The repository root. */
 export const home = resolve(import.meta.dirname, '..');
 
 export const machine = {
@@ -19,11 +19,11 @@ export function run(command: string, argv: readonly string[]): string {
   if (error !== undefined) {
     throw new Error(`${command} could not be run (${error.message}): it must be installed and on the path.`);
   }
-  if (status !== 0) throw new Error(`${command} ${argv.join(' ')} ended with ${status}: ${stderr}`);
+  if (status !== 0) throw new Error(`${command} ${argv.join(' ')} exited with ${status}: ${stderr}`);
   return stdout;
 }
 
-/** A new directory, removed when this process ends, however it ends. */
+/** Creates a temporary directory that is removed when this process exits, including on a signal. */
 export function temporaryDirectory(name: string): string {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1));
   const directory = mkdtempSync(join(tmpdir(), `${name}-`));

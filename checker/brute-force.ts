@@ -1,11 +1,12 @@
-/** The oracle: tries every order, remembers nothing, and is short enough to be believed. */
+/** The test oracle: tries every order without memoization, and is short enough to verify by reading. */
 import type { Model, ModelState } from './model.ts';
 import { deadline, type Operation } from './operation.ts';
 import { validateOperations } from './validate.ts';
 
 /**
- * True iff some order of all `ok` operations and any of the `info` operations explains every answer. Ignores
- * `partition`. @throws HistoryError
+ * Returns whether some order of all `ok` operations and any subset of the `info` operations is a
+ * linearization. Ignores `model.partition`.
+ * @throws HistoryError if the history is invalid.
  */
 export function bruteForce<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,

@@ -1,6 +1,6 @@
 /**
- * Compiles the package into `dist/`, or the folder named: the ES modules with their types, the same in one file for `require`, and the
- * program in one file, which starts in two thirds of the time.
+ * Compiles the package into `dist/` or the given folder: ES modules with type declarations, a CommonJS bundle
+ * for `require`, and a bundle of the CLI, which cuts its start-up time by a third.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, writeFileSync } from 'node:fs';

@@ -4,28 +4,36 @@ import { checkOperations } from './check.ts';
 import { seededDraw } from './testing/draw.ts';
 import { simulate } from './testing/simulated-history.ts';
 import { casRegister } from './models/register.ts';
+import { goldenFile } from './testing/golden.ts';
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'certificate');
 const model = casRegister<number>({ initial: 0 });
 const history = simulate(seededDraw(5), { operations: 200, clients: 4, infoPercent: 10, failPercent: 10 });
 const order = checkOperations(model, history).partitions[0]?.order ?? [];
 
+/** Expects a rejection that names the operation, and compares its wording with the golden file. */
+function expectRejected(problem: string | undefined, id: number | undefined): void {
+  expect(problem).toMatch(`operation ${id} `);
+  expectGolden(problem);
+}
+
 describe('a certificate', () => {
-  test('of the checker is accepted', () => {
+  test('from the checker is accepted', () => {
     expect(verifyOrder(model, history, order)).toBeUndefined();
   });
 
-  test('is refused when an operation is missing, repeated or unknown', () => {
-    expect(verifyOrder(model, history, order.slice(0, -1))).toMatch(/is missing/);
-    expect(verifyOrder(model, history, [...order, order[0] ?? 0])).toMatch(/occurs twice/);
-    expect(verifyOrder(model, history, [...order, 1_000_000])).toMatch(/is unknown/);
+  test('is rejected if an operation is missing, repeated or unknown', () => {
+    expectRejected(verifyOrder(model, history, order.slice(0, -1)), order.at(-1));
+    expectRejected(verifyOrder(model, history, [...order, order[0] ?? 0]), order[0]);
+    expectRejected(verifyOrder(model, history, [...order, 1_000_000]), 1_000_000);
   });
 
-  test('is refused when it counts a refused operation', () => {
+  test('is rejected if it includes a failed operation', () => {
     const refused = history.find(({ outcome }) => outcome === 'fail');
-    expect(verifyOrder(model, history, [...order, refused?.id ?? 0])).toMatch(/was refused/);
+    expectRejected(verifyOrder(model, history, [...order, refused?.id ?? 0]), refused?.id);
   });
 
-  test('is refused when an answer does not follow', () => {
+  test('is rejected if a response is impossible in its state', () => {
     const key = 'x';
     const base = { process: 1, outcome: 'ok', return: 9 } as const;
     const operations = [
@@ -33,10 +41,10 @@ describe('a certificate', () => {
       { ...base, id: 2, call: 2, input: { f: 'read', key }, output: { value: 5 } },
     ] as const;
     expect(verifyOrder(model, operations, [1, 2])).toBeUndefined();
-    expect(verifyOrder(model, operations, [2, 1])).toMatch(/answer of operation 2 does not follow/);
+    expectRejected(verifyOrder(model, operations, [2, 1]), 2);
   });
 
-  test('is refused when it turns time around', () => {
+  test('is rejected if it violates the real-time order', () => {
     const key = 'x';
     const base = { process: 1, outcome: 'ok', output: {} } as const;
     const operations = [
@@ -44,6 +52,6 @@ describe('a certificate', () => {
       { ...base, id: 2, call: 3, return: 4, input: { f: 'write', key, value: 6 } },
     ] as const;
     expect(verifyOrder(model, operations, [1, 2])).toBeUndefined();
-    expect(verifyOrder(model, operations, [2, 1])).toMatch(/operation 1 ended before/);
+    expectRejected(verifyOrder(model, operations, [2, 1]), 1);
   });
 });

@@ -1,14 +1,14 @@
-/** Verifies a linearization independently: it trusts the model's `step` and nothing of the engines. */
+/** Verifies a linearization independently of the engines, relying only on the model's `step`. */
 import type { Model, ModelState } from './model.ts';
 import { deadline, type Operation } from './operation.ts';
 import { validateOperations } from './validate.ts';
 
 /**
- * Names the first mistake in `order`, ids of `operations` of one partition, as a linearization of them;
- * `undefined` if there is none. Every `ok` operation must occur once, `info` ones at most once, `fail` ones
- * never; no operation may come after one that it precedes in time; and each answer must follow from the
- * state. O(n).
- * @throws HistoryError if the operations are no history.
+ * Checks that `order`, a list of operation ids of one partition, is a linearization. Returns a description of
+ * the first problem, or `undefined` if there is none. Every `ok` operation must occur once, `info` operations
+ * at most once, and `fail` operations never. The order must respect real time, and the model must allow each
+ * response. O(n).
+ * @throws HistoryError if the history is invalid.
  */
 export function verifyOrder<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
@@ -22,11 +22,12 @@ export function verifyOrder<State extends ModelState, Input, Output>(
   for (const id of order) {
     const operation = pending.get(id);
     if (operation === undefined) return `operation ${id} is unknown, or occurs twice`;
-    if (operation.outcome === 'fail') return `operation ${id} was refused and cannot have taken effect`;
-    if (deadline(operation) < latestCall) return `operation ${id} ended before one that the order puts first`;
+    if (operation.outcome === 'fail') return `operation ${id} failed and cannot have taken effect`;
+    if (deadline(operation) < latestCall)
+      return `operation ${id} returned before an earlier one in the order was invoked`;
     const output = operation.outcome === 'ok' ? operation.output : undefined;
     const next = model.step(state, operation.input, output);
-    if (next === undefined) return `the answer of operation ${id} does not follow from the state before it`;
+    if (next === undefined) return `the response of operation ${id} is impossible in the state before it`;
     state = next;
     latestCall = Math.max(latestCall, operation.call);
     pending.delete(id);

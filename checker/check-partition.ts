@@ -1,10 +1,10 @@
 /**
- * Decides one partition of a history. Registers with unique values go through the block algorithm, which
- * takes linear time; everything else is searched, which takes exponential time at worst.
+ * Checks one partition of a history. Registers with unique values use the block algorithm, which takes linear
+ * time. Models with their own `decide` use that. Everything else is searched, in exponential time at worst.
  */
 import { checkRegister } from './blocks/check-blocks.ts';
 import { verifyOrder } from './certificate.ts';
-import { breakingEnd } from './explain/breaking-end.ts';
+import { findIllegalReturn } from './explain/breaking-end.ts';
 import { explainStuck } from './explain/stuck.ts';
 import type { Decision, Model } from './model.ts';
 import type { Operation } from './operation.ts';
@@ -12,7 +12,7 @@ import type { PartitionResult } from './result.ts';
 import { Allowance } from './search/budget.ts';
 import { orderOf, search, type SearchResult } from './search/search.ts';
 
-/** @param operations of one key, by call. */
+/** @param operations the operations on one key, sorted by call time. */
 export function checkPartition(
   model: Model,
   key: string,
@@ -32,7 +32,10 @@ export function checkPartition(
   return resultOfSearch(engine === 'search' ? searchable : model, key, operations, searched);
 }
 
-/** Decides a history in one look at it, if the model can, and nothing in it is unusual. */
+/**
+ * Fast path: validates and checks a history in a single pass. Returns `undefined` if the model cannot do
+ * that.
+ */
 export function checkAtOnce(model: Model, operations: readonly Operation[]): PartitionResult | undefined {
   const { decideAtOnce, partition: keyOf = () => '' } = model;
   const [first] = operations;
@@ -43,7 +46,10 @@ export function checkAtOnce(model: Model, operations: readonly Operation[]): Par
     : resultOfDecision(model, keyOf(first.input), operations, decision);
 }
 
-/** The order is made when somebody asks. One that a model gives is handed out only if the model's steps agree. */
+/**
+ * The linearization is computed lazily. One that the model supplies is returned only if `verifyOrder` accepts
+ * it.
+ */
 function resultOfDecision(
   model: Model,
   key: string,
@@ -69,10 +75,10 @@ function resultOfDecision(
   };
 }
 
-/** An explanation may take longer than the verdict, and is made when somebody asks for it, with steps of its own. */
+/** Step budget for an explanation, which is computed lazily and may take longer than the verdict. */
 const explanationSteps = 500_000;
 
-/** The result in full, from the operations that were searched. */
+/** Converts a search result into a `PartitionResult`, whose violation is explained lazily. */
 export function resultOfSearch(
   model: Model,
   key: string,
@@ -86,7 +92,7 @@ export function resultOfSearch(
       return { key, verdict: 'undecided', engine: 'search', reason: searched.reason };
     case 'illegal': {
       const stuck = once(() =>
-        explainStuck(model, key, operations, searched.completing ?? whereBroken(model, operations)),
+        explainStuck(model, key, operations, searched.completing ?? findFirstIllegal(model, operations)),
       );
       return {
         key,
@@ -103,11 +109,14 @@ export function resultOfSearch(
   }
 }
 
-/** A search with foresight does not know at which answer the history broke. */
-function whereBroken(model: Model, operations: readonly Operation[]): number | undefined {
+/**
+ * Finds the first operation whose response made the history illegal. A search that used `foresee` cannot
+ * tell.
+ */
+function findFirstIllegal(model: Model, operations: readonly Operation[]): number | undefined {
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');
   const allowance = new Allowance({ budget: { steps: explanationSteps } });
-  const { operation } = breakingEnd(model, possible, allowance);
+  const { operation } = findIllegalReturn(model, possible, allowance);
   return operation === undefined ? undefined : operations.indexOf(operation);
 }
 

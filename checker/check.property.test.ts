@@ -12,7 +12,7 @@ import { casRegister } from './models/register.ts';
 const model = casRegister<number>({ initial: initialNumber });
 
 describe('on small histories', () => {
-  test('every engine agrees with brute force, and its evidence holds', () => {
+  test('every engine agrees with brute force, and its evidence is valid', () => {
     fc.assert(
       fc.property(fc.gen(), (generate) => {
         const operations = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
@@ -23,13 +23,13 @@ describe('on small histories', () => {
   });
 });
 
-describe('with more operations open at once than a number has bits', () => {
+describe('with more than 32 concurrent operations', () => {
   const crowd = Array.from({ length: 40 }, (_, index) => ({
     id: 1_000 + index,
     process: 1_000 + index,
     input: { f: 'read', key: 'x' } as const,
     output: { value: initialNumber },
-    // They can all be explained before anything happens, so they change no verdict.
+    // These reads can all be linearized before any other operation, so they do not affect the verdict.
     call: -1,
     return: 1_000,
     outcome: 'ok' as const,
@@ -54,13 +54,13 @@ describe('with more operations open at once than a number has bits', () => {
 
 describe('on long histories', () => {
   const shapes: readonly (SimulationOptions & { readonly name: string })[] = [
-    // Beyond 16,384 operations keys that were packed into one number once ran over.
+    // Regression test: keys that were packed into one number used to overflow beyond 16,384 operations.
     { name: 'five clients', operations: 20_000, clients: 5 },
     { name: 'unknown outcomes', operations: 2_000, clients: 5, infoPercent: 5, failPercent: 5 },
     { name: 'twenty clients', operations: 1_000, clients: 20 },
     { name: 'mostly compare-and-set', operations: 2_000, clients: 8, readPercent: 20, casPercent: 90 },
   ];
-  test.each(shapes)('both engines accept a real register: $name', (shape) => {
+  test.each(shapes)('both engines accept a correct register: $name', (shape) => {
     const history = simulate(seededDraw(shape.operations + shape.clients), shape);
     for (const engine of ['best', 'search'] as const) {
       const [result] = checkOperations(model, history, { engine }).partitions;
@@ -72,7 +72,7 @@ describe('on long histories', () => {
     }
   });
 
-  test('both engines find the one read that is wrong', () => {
+  test('both engines find a single stale read', () => {
     const history = simulate(seededDraw(7), { operations: 3_000, clients: 5 });
     const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
     const [first, last] = [reads[10], reads.at(-10)];
@@ -82,7 +82,7 @@ describe('on long histories', () => {
     }
   });
 
-  test('repeated values go to the search, which decides them', () => {
+  test('histories with repeated values are decided by the search', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const history = simulate(seededDraw(seed), {
         operations: 300,

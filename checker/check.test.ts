@@ -5,12 +5,14 @@ import { simulate } from './testing/simulated-history.ts';
 import { casRegister, register } from './models/register.ts';
 import type { Model } from './model.ts';
 import { HistoryError, type Operation } from './operation.ts';
+import { goldenFile } from './testing/golden.ts';
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'check');
 const registers = register<number>({ initial: 0 });
 const ok = { process: 1, outcome: 'ok' } as const;
 
 describe('partitions', () => {
-  test('are decided apart from each other, and one that is illegal decides', () => {
+  test('are checked independently, and one illegal partition makes the history illegal', () => {
     const result = checkOperations(registers, [
       { ...ok, id: 1, call: 1, return: 2, input: { f: 'write', key: 'a', value: 5 }, output: {} },
       { ...ok, id: 2, call: 3, return: 4, input: { f: 'read', key: 'b' }, output: { value: 0 } },
@@ -38,31 +40,31 @@ describe('budgets', () => {
   const model = casRegister<number>({ initial: 0 });
   const history = simulate(seededDraw(3), { operations: 3_000, clients: 20 });
 
-  test('of steps and of bytes end in undecided, with the reason, and always at the same point', () => {
+  test('of steps and bytes give a deterministic undecided verdict with a reason', () => {
     for (const budget of [{ steps: 100 }, { bytes: 200_000 }]) {
       const result = checkOperations(model, history, { engine: 'search', budget });
       expect(result).toMatchObject({ verdict: 'undecided', partitions: [{ verdict: 'undecided' }] });
-      expect(result.reason).toMatch(/key x: the search ended .* a larger budget\.(steps|bytes)/);
+      expect(result.reason).toMatch(new RegExp(`^key x: .*budget\\.${Object.keys(budget).join()}`));
+      expectGolden(result.reason);
       expect(checkOperations(model, history, { engine: 'search', budget })).toEqual(result);
     }
   });
 
-  test('a signal ends the check in undecided, in the midst of a search too', () => {
-    expect(checkOperations(model, history, { signal: AbortSignal.abort() })).toMatchObject({
-      verdict: 'undecided',
-      reason: 'key x: the caller stopped the search; more time would decide it',
-    });
-    let looks = 0;
+  test('an aborted signal gives an undecided verdict, even during a search', () => {
+    const { verdict, reason } = checkOperations(model, history, { signal: AbortSignal.abort() });
+    expect(verdict).toBe('undecided');
+    expectGolden(reason);
+    let polls = 0;
     const signal = {
       get aborted() {
-        return ++looks > 2;
+        return ++polls > 2;
       },
     };
     expect(checkOperations(model, history, { engine: 'search', signal }).verdict).toBe('undecided');
   });
 });
 
-describe('what is no history', () => {
+describe('an invalid history', () => {
   const base = { ...ok, input: { f: 'read', key: 'a' }, output: { value: 0 } } as const;
   test.each([
     ['bad-position', [{ ...base, id: 1, call: 3, return: 2 }]],
@@ -71,7 +73,7 @@ describe('what is no history', () => {
     ['repeated-id', [{ ...base, id: 1, call: 1, return: 2 }, { ...base, id: 1, call: 3, return: 4 }]], // prettier-ignore
     ['bad-output', [{ ...base, id: 1, call: 1, return: 2, output: {} }]],
     ['bad-output', [{ ...base, id: 1, call: 1, return: 2, output: undefined }]],
-  ])('is refused with %s', (code, operations) => {
+  ])('is rejected with %s', (code, operations) => {
     let caught: unknown;
     try {
       checkOperations(registers, operations);
@@ -101,7 +103,7 @@ describe('touching intervals', () => {
     expect(verdict(2.5)).toBe('illegal');
   });
 
-  test.each(['best', 'search'] as const)('may have no length (%s)', (engine) => {
+  test.each(['may have zero length (%s)', 'search'] as const)('may have no length (%s)', (engine) => {
     const operations = [
       { ...write, call: 2, return: 2 },
       { ...read, call: 2, return: 2 },
@@ -132,7 +134,7 @@ describe('values that are easily mixed up', () => {
   });
 });
 
-describe('a model of the user', () => {
+describe('a user-defined model', () => {
   interface Counter {
     readonly count: number;
   }
@@ -160,7 +162,7 @@ describe('a model of the user', () => {
     });
   });
 
-  test('or by its own equality, with and without a hash', () => {
+  test('can define its own equality, with or without a hash', () => {
     const equal = (a: Counter, b: Counter) => a.count === b.count;
     expect(checkOperations({ ...counter, equal }, operations).verdict).toBe('linearizable');
     const hash = (state: Counter) => state.count % 2;

@@ -1,4 +1,7 @@
-/** The checks of the public API: each splits a history by key, checks each part, and combines the results. */
+/**
+ * The public check functions. Each partitions a history by key, checks the partitions, and combines the
+ * results.
+ */
 import { checkAtOnce, checkPartition } from './check-partition.ts';
 import { type OperationEvent, toOperations } from './events.ts';
 import { anyModel, type Model, type ModelState } from './model.ts';
@@ -9,20 +12,21 @@ import type { CheckResult, PartitionResult, VerboseResult } from './result.ts';
 import { Allowance, type Budget, type StopSignal } from './search/budget.ts';
 
 export interface CheckOptions {
-  /** `search` searches registers too, to compare the search with the linear algorithm. */
+  /** `search` forces the search even for registers, in order to compare it with the linear algorithm. */
   readonly engine?: 'best' | 'search';
-  /** Whether the first key that is illegal ends the check: the others may then be undecided. */
+  /** Whether to stop at the first illegal key. The remaining keys may then be undecided. */
   readonly stopAtIllegal?: boolean;
   /** Limits of the search; the linear algorithm for registers needs none. Default: `defaultBudget`. */
   readonly budget?: Partial<Budget>;
-  /** Asked before each key and every thousand steps; a check that it ends is undecided. */
+  /** Polled before each key and about every thousand steps. A check that it aborts is undecided. */
   readonly signal?: StopSignal;
 }
 
 /**
- * Decides whether a history is linearizable. Exact for every outcome: `ok` operations must have taken effect
- * between call and return, `info` ones may have at any time after their call, `fail` ones must not.
- * @throws HistoryError if the operations are no history, or an output does not fit its input.
+ * Decides whether a history is linearizable. `ok` operations must have taken effect between call and return,
+ * `info` operations may have taken effect at any time after their call, and `fail` operations must have had
+ * no effect.
+ * @throws HistoryError if the history is invalid, or an output does not match its input.
  */
 export function checkOperations<State extends ModelState, Input, Output>(
   typedModel: Model<State, Input, Output>,
@@ -39,8 +43,8 @@ export function checkOperations<State extends ModelState, Input, Output>(
 }
 
 /**
- * The same for a history as a list of calls and returns, in the order in which they were recorded.
- * @throws HistoryError as `checkOperations`, and if calls and returns do not pair.
+ * Like `checkOperations`, for a history given as calls and returns in recording order.
+ * @throws HistoryError if the history is invalid, or calls and returns do not pair up.
  */
 export function checkEvents<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
@@ -51,9 +55,9 @@ export function checkEvents<State extends ModelState, Input, Output>(
 }
 
 /**
- * As `checkOperations`, and finds the longest linearizable prefix of every key, not only of the illegal ones:
- * `drawHistory` shows with it at which answer a history broke. It costs a second pass over the keys that are
- * illegal, out of the same budget.
+ * Like `checkOperations`, but also finds the longest linearizable prefix of every key, which
+ * `visualizeHistory` uses to mark the response that made the history illegal. This costs a second pass over
+ * the illegal keys, from the same budget.
  */
 export function checkOperationsVerbose<State extends ModelState, Input, Output>(
   typedModel: Model<State, Input, Output>,
@@ -64,16 +68,16 @@ export function checkOperationsVerbose<State extends ModelState, Input, Output>(
   const allowance = new Allowance(options);
   const partitions = splitByKey(model, operations);
   return combineResults(
-    checkKeys(model, partitions, allowance, options).map((result, place) => {
-      const [, its = []] = partitions[place] ?? [];
-      const prefix = longestPrefix(model, its, result, allowance);
-      // The result keeps its explanation unmade.
+    checkKeys(model, partitions, allowance, options).map((result, index) => {
+      const [, keyOperations = []] = partitions[index] ?? [];
+      const prefix = longestPrefix(model, keyOperations, result, allowance);
+      // `Object.assign` instead of a spread, which would evaluate the lazy `violation` getter.
       return prefix === undefined ? result : Object.assign(result, { prefix });
     }),
   );
 }
 
-/** As `checkOperationsVerbose`, for a list of calls and returns. Positions are indices of `events`. */
+/** Like `checkOperationsVerbose`, for a list of calls and returns. Positions are indices into `events`. */
 export function checkEventsVerbose<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   events: readonly OperationEvent<Input, Output>[],
@@ -82,10 +86,10 @@ export function checkEventsVerbose<State extends ModelState, Input, Output>(
   return checkOperationsVerbose(model, toOperations(events), options);
 }
 
-/** The steps that each key has at first. Most keys need none, or a few. */
+/** Search steps for each key in the first pass. Most keys need none, or only a few. */
 const stepsAtFirst = 50_000;
 
-/** Checks the keys of a history, so that a hard one does not keep the others waiting. */
+/** Checks all keys. A hard key is deferred to a second pass, so that it does not delay the others. */
 function checkKeys(
   model: Model,
   partitions: readonly Partition[],
@@ -95,7 +99,7 @@ function checkKeys(
   let isOver = false;
   const check = ([key, operations]: Partition, steps: number): PartitionResult => {
     if (isOver) return { key, verdict: 'undecided', engine: 'search', reason: 'another key is illegal' };
-    allowance.putOffAfter(steps);
+    allowance.deferAfter(steps);
     const result = checkPartition(model, key, operations, allowance, engine);
     isOver = stopAtIllegal && result.verdict === 'illegal';
     return result;
@@ -103,7 +107,7 @@ function checkKeys(
   const steps = partitions.length === 1 ? Infinity : stepsAtFirst;
   const firstResults = partitions.map((partition) => {
     const result = check(partition, steps);
-    return result.verdict === 'undecided' && allowance.isPutOff ? undefined : result;
+    return result.verdict === 'undecided' && allowance.isDeferred ? undefined : result;
   });
-  return partitions.map((partition, place) => firstResults[place] ?? check(partition, Infinity));
+  return partitions.map((partition, index) => firstResults[index] ?? check(partition, Infinity));
 }

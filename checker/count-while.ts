@@ -1,4 +1,4 @@
-/** Counts the items that fit. They must all stand before those that do not: this is a binary search. */
+/** Counts the leading items that satisfy `fits`, by binary search. No later item may satisfy it. */
 export function countWhile<Item>(items: ArrayLike<Item>, fits: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {

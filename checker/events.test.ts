@@ -2,7 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import { checkEvents, checkEventsVerbose } from './check.ts';
 import { type OperationEvent, toOperations } from './events.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
+import { goldenFile } from './testing/golden.ts';
 
+const { expectError } = goldenFile(import.meta.dirname, 'events');
 const key = 'x';
 const events: readonly OperationEvent<RegisterInput<number>, RegisterOutput<number>>[] = [
   { kind: 'call', id: 7, process: 1, input: { f: 'write', key, value: 1 } },
@@ -18,15 +20,15 @@ const events: readonly OperationEvent<RegisterInput<number>, RegisterOutput<numb
 const model = register<number>({ initial: 0 });
 
 describe('calls and returns', () => {
-  test('become operations at their positions; what never returns is unknown', () => {
-    const told = toOperations(events).map((each) => [
+  test('become operations at their positions, and a call without a return has an unknown outcome', () => {
+    const summaries = toOperations(events).map((each) => [
       each.id,
       each.process,
       each.call,
       each.return,
       each.outcome,
     ]);
-    expect(told).toEqual([
+    expect(summaries).toEqual([
       [7, 1, 0, 2, 'ok'],
       [3, 2, 1, Infinity, 'info'],
       [4, 1, 3, 4, 'fail'],
@@ -35,7 +37,7 @@ describe('calls and returns', () => {
     ]); // prettier-ignore
   });
 
-  test('are checked as operations are', () => {
+  test('are checked like operations', () => {
     expect(checkEvents(model, events.slice(0, 7)).verdict).toBe('linearizable');
     expect(checkEvents(model, events)).toMatchObject({
       verdict: 'illegal',
@@ -47,11 +49,13 @@ describe('calls and returns', () => {
     });
   });
 
-  test.each<[string, readonly OperationEvent<RegisterInput<number>, RegisterOutput<number>>[], string]>([
-    ['a second call', events.slice(0, 1).concat(events.slice(0, 1)), 'Event 1 calls operation 7 again'],
-    ['a return without a call', events.slice(2, 3), 'Event 0 returns operation 7, which is not open'],
-    ['a second return', events.slice(0, 3).concat(events.slice(2, 3)), 'Event 3 returns operation 7'],
-  ])('are refused with %s', (_name, wrong, message) => {
-    expect(() => checkEvents(model, wrong)).toThrow(message);
+  test.each<
+    [string, readonly OperationEvent<RegisterInput<number>, RegisterOutput<number>>[], string, RegExp]
+  >([
+    ['a second call', events.slice(0, 1).concat(events.slice(0, 1)), 'repeated-id', /^Event 1 .* 7/],
+    ['a return without a call', events.slice(2, 3), 'bad-position', /^Event 0 .* 7/],
+    ['a second return', events.slice(0, 3).concat(events.slice(2, 3)), 'bad-position', /^Event 3 .* 7/],
+  ])('are rejected with %s', (_name, invalid, code, details) => {
+    expectError(() => checkEvents(model, invalid), code, details);
   });
 });

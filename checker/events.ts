@@ -1,10 +1,10 @@
-/** A history as Porcupine's events: calls and returns in the order of the recording. */
+/** A history as Porcupine-style events: calls and returns in recording order. */
 import { HistoryError, openOperation, type Operation, type Outcome, withEnd } from './operation.ts';
 import { isOutcome, wrongOutcome } from './validate.ts';
 
 export interface CallEvent<Input> {
   readonly kind: 'call';
-  /** Unique in the history; the operation's return has the same. */
+  /** Unique per operation. The matching return event has the same id. */
   readonly id: number;
   readonly process: number;
   readonly input: Input;
@@ -22,15 +22,15 @@ export interface ReturnEvent<Output> {
 export type OperationEvent<Input, Output> = CallEvent<Input> | ReturnEvent<Output>;
 
 /**
- * Operations by call, with indices of events as positions. A call without a return is `info`.
- * @throws HistoryError if an id is called twice or returns without having been called, or an event is neither
- * a call nor a return.
+ * Pairs events into operations, sorted by call, with event indices as positions. A call without a return is
+ * `info`.
+ * @throws HistoryError if an id is called twice or returns without a call, or an event has an invalid kind.
  */
 export function toOperations<Input, Output>(
   events: readonly OperationEvent<Input, Output>[],
 ): Operation<Input, Output>[] {
   const operations: Operation<Input, Output>[] = [];
-  /** By id: the operation's index, and whether it has returned. */
+  /** Maps each id to the operation's index and whether it has returned. */
   const places = new Map<number, { readonly at: number; returned: boolean }>();
   for (const [index, event] of events.entries()) {
     const place = places.get(event.id);

@@ -1,5 +1,5 @@
-/** Any value as text for a person, also one that JSON has no words for. */
-export function inWords(value: unknown): string {
+/** Formats any value for a message, including values that JSON cannot represent. */
+export function formatValue(value: unknown): string {
   if (value === undefined || typeof value === 'function' || typeof value === 'symbol') return String(value);
   if (typeof value === 'bigint') return String(value);
   try {

@@ -78,8 +78,16 @@ export { type Budget, defaultBudget, type StopSignal } from './search/budget.ts'
 export { timeLimit } from './time-limit.ts';
 export {
   type Annotation,
-  type DescribedDrawing,
-  drawHistory,
-  type Drawing,
-  type DrawingOptions,
+  type DescribedVisualization,
+  /** @deprecated Use `DescribedVisualization`. */
+  type DescribedVisualization as DescribedDrawing,
+  type Visualization,
+  /** @deprecated Use `Visualization`. */
+  type Visualization as Drawing,
+  type VisualizationOptions,
+  /** @deprecated Use `VisualizationOptions`. */
+  type VisualizationOptions as DrawingOptions,
+  visualizeHistory,
+  /** @deprecated Use `visualizeHistory`. */
+  visualizeHistory as drawHistory,
 } from './visualize/draw.ts';

@@ -1,93 +1,102 @@
-/** A sequential specification: the behaviour of a correct object under one operation at a time. */
+/** A sequential specification: how a correct object behaves when operations run one at a time. */
 import type { RegisterView } from './blocks/register-view.ts';
 import type { Operation } from './operation.ts';
 
-/** Any value but `undefined`, which is how `step` says no. */
+/** Any value except `undefined`, which `step` returns to reject an operation. */
 export type ModelState = string | number | bigint | boolean | symbol | object | null;
 
 /**
- * Whether an order explains every answer; `undefined` if only a search can tell. In the place of true there may be a
- * function that returns the ids in such an order.
+ * Whether a history is linearizable; `undefined` if a search is needed. Instead of true, it may be a function
+ * that returns the operation ids in linearization order.
  */
 export type Decision = boolean | undefined | (() => readonly number[] | undefined);
 
 /**
- * A sequential specification, as in Porcupine. All functions are pure: `step` never changes the state it is
- * given, and the same arguments always give equal results.
+ * A sequential specification, as in Porcupine. All functions must be pure: `step` never mutates its state,
+ * and equal arguments always give equal results.
  */
 export interface Model<State extends ModelState = ModelState, Input = unknown, Output = unknown> {
-  /** Named in messages. */
+  /** Used in error messages. */
   readonly name: string;
-  /** The values of `f`, for models whose inputs have one: a history with any other is refused. */
+  /**
+   * The supported values of `input.f`, if inputs have that field. A history with any other value is rejected.
+   */
   readonly knows?: readonly string[];
-  /** Whether an output is an answer to this input at all, right or wrong: a history with any other is refused. */
+  /** Whether an output has the right shape for this input. A history with a malformed output is rejected. */
+  readonly isValidOutput?: (input: Input, output: Output) => boolean;
+  /** @deprecated Use `isValidOutput`. If both are set, this one is used. */
   readonly isAnswer?: (input: Input, output: Output) => boolean;
-  /** The state before anything happened. */
+  /** Returns the initial state. */
   readonly init: () => State;
   /**
-   * The state after `input` was answered with `output`, or `undefined` if that answer is impossible in
-   * `state`. Without an answer `output` is `undefined`: then any is allowed, and the step gives the state
-   * after the operation took effect.
+   * Returns the state after `input` returned `output`, or `undefined` if that response is impossible in
+   * `state`. For a pending operation `output` is `undefined`: allow any response, and return the state after
+   * the operation took effect.
    */
   readonly step: (state: State, input: Input, output: Output | undefined) => State | undefined;
-  /** Whether two states are the same for every future step. By default states are compared as plain data. */
+  /**
+   * Whether two states behave identically in all future steps. By default they are compared as plain data.
+   */
   readonly equal?: (a: State, b: State) => boolean;
-  /** Equal states have equal hashes. Give it with `equal`, which alone compares with every earlier state. */
+  /**
+   * Equal states must have equal hashes. Define it with `equal`, or each state is compared with all earlier
+   * ones.
+   */
   readonly hash?: (state: State) => string | number;
-  /** Operations with different keys never influence each other; each key is checked on its own. */
+  /**
+   * Returns the partition key. Operations with different keys must be independent; each key is checked alone.
+   */
   readonly partition?: (input: Input) => string;
   /**
-   * True for inputs whose step gives back an equal state or refuses, perhaps only with this output. This
-   * promise saves much work, and it is checked: an operation is taken early only if its step gave an equal
-   * state.
+   * Whether the operation, perhaps only with this output, never changes the state. This speeds up the search
+   * a lot. It is verified: an operation is linearized early only if its step returned an equal state.
    */
   readonly readOnly?: (input: Input, output?: Output) => boolean;
   /**
-   * Which component of its key's object an operation touches, or `undefined` for one that may touch all of
-   * it. Operations on different components never see nor change each other's, as those on different elements
-   * of a set. If every operation names one, each component is searched by itself.
+   * Returns the component of its key's object that an operation touches, or `undefined` if it may touch all.
+   * Operations on different components must be independent, like those on different elements of a set. If
+   * every operation has a component, each component is searched separately.
    */
   readonly component?: (input: Input) => string | number | undefined;
   /**
-   * Reads a key's whole history before the search, and returns the same operations with less left open: an
-   * unknown outcome that other answers reveal, a shorter interval, equal inputs for operations that no answer
-   * tells apart. The same orders must explain both; `undefined` if no order does. Inputs and outputs are the
-   * model's, though the type is wider, so that a model with more inputs can serve as one with fewer.
+   * Preprocesses a key's history before the search, and returns the same operations with less uncertainty:
+   * unknown outcomes resolved from other responses, narrower intervals, equal inputs for indistinguishable
+   * operations. Both histories must have the same linearizations. Returns `undefined` if there are none. The
+   * return type is wider than the model's operations, so that a model with more inputs is assignable to one
+   * with fewer.
    */
   readonly settle?: (operations: readonly Operation<Input, Output>[]) => readonly Operation[] | undefined;
   /**
-   * Reads a key's whole history beforehand, and gives a predicate: false for a state after which some answer
-   * is impossible, in any order of the remaining operations. The search never enters a state for which it is
-   * false, so it is asked only of states that follow from accepted ones. If it cannot tell, it is true.
+   * Analyzes a key's history before the search, and returns a pruning predicate. The predicate is false for a
+   * state from which some response is impossible in every order of the remaining operations, and true if in
+   * doubt. The search never enters a rejected state, so it tests only successors of accepted states.
    */
   readonly foresee?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /**
-   * Reads a key's whole history beforehand, and gives a predicate: false for a state after which no operation
-   * of unknown outcome can come next, in any order that explains every answer. The search then tries none.
+   * Analyzes a key's history before the search, and returns a predicate that is false for a state in which no
+   * pending operation can come next in any linearization. The search then tries none in that state.
    */
   readonly admitUnknown?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
-  /** Decides the whole history of a key faster than a search. */
+  /** Checks the history of one key with a specialized algorithm that is faster than the search. */
   readonly decide?: (operations: readonly Operation<Input, Output>[]) => Decision;
   /**
-   * Decides a whole history in the only look at it. `undefined` as well if an operation is invalid, or does not come
-   * after the one before it, or has another key.
+   * Validates and checks a whole history in a single pass. Must also return `undefined` if an operation is
+   * invalid, is out of order, or has a different key.
    */
   readonly decideAtOnce?: (
     operations: readonly Operation<Input, Output>[],
     keyOf: (input: never) => string,
   ) => Decision;
-  /** The same object with states that are quicker to copy and to compare: only a search sees them. */
+  /** An equivalent model whose states are cheaper to copy and compare. Only the search uses it. */
   readonly compact?: Model<ModelState, Input, Output>;
-  /**
-   * Operations in the terms of a register. With it, histories of unique values are decided in linear time.
-   */
+  /** Maps operations to register actions, so that histories with unique values are checked in linear time. */
   readonly register?: RegisterView<Input, Output>;
   readonly describeOperation?: (input: Input, output: Output | undefined) => string;
   /** By default a state is described as plain data. */
   readonly describeState?: (state: State) => string;
 }
 
-/** The engines only hand a model's states, inputs and outputs back to that model, so they need none of its types. */
+/** Erases a model's types. The engines only pass states, inputs and outputs back to the same model. */
 export function anyModel<State extends ModelState, Input, Output>(model: Model<State, Input, Output>): Model {
   return model as unknown as Model;
 }

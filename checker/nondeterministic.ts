@@ -1,20 +1,22 @@
-/** Nondeterministic objects, checked as one object whose state is the set of the possible states. */
+/** Checks a nondeterministic object as a deterministic one whose state is the set of possible states. */
 import type { Model, ModelState } from './model.ts';
 import { structuralKey } from './search/structural-key.ts';
 
-/** As `Model`, but `init` and `step` give every possible state, or none. States are plain data. */
+/** Like `Model`, but `init` and `step` return all possible states, or none. States must be plain data. */
 export interface NondeterministicModel<State extends ModelState, Input, Output> {
   readonly name: string;
   readonly init: () => readonly State[];
   readonly step: (state: State, input: Input, output: Output | undefined) => readonly State[];
   readonly partition?: (input: Input) => string;
-  /** True for inputs that never change the state, though their answer may narrow down the possible states. */
+  /**
+   * True for inputs that never change the state, although their response may rule out some possible states.
+   */
   readonly readOnly?: (input: Input) => boolean;
   readonly describeOperation?: (input: Input, output: Output | undefined) => string;
   readonly describeState?: (state: State) => string;
 }
 
-/** The power-set construction: a deterministic model that allows exactly the answers that `model` allows. */
+/** The power-set construction: returns a deterministic model that allows exactly the same responses. */
 export function determinize<State extends ModelState, Input, Output>(
   model: NondeterministicModel<State, Input, Output>,
 ): Model<readonly State[], Input, Output> {
@@ -33,7 +35,7 @@ export function determinize<State extends ModelState, Input, Output>(
   };
 }
 
-/** Without repetition, in an order that depends on the content alone. */
+/** Deduplicates the states and sorts them by content. */
 function canonical<State>(states: readonly State[]): readonly State[] {
   const byKey = new Map(states.map((state) => [structuralKey(state), state]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, state]) => state);

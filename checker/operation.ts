@@ -3,35 +3,43 @@
  */
 
 /**
- * How an operation ended. `ok`: it took effect, and its output was seen. `info`: unknown, it may take effect
- * at any time after its call, or never. `fail`: it certainly had no effect.
+ * The outcome of an operation, as in Jepsen. `ok`: it took effect and returned a response. `info`: unknown;
+ * the operation is pending, and may take effect at any time after its call, or never. `fail`: it certainly
+ * had no effect.
  */
 export type Outcome = 'ok' | 'info' | 'fail';
 
 export interface Operation<Input = unknown, Output = unknown> {
-  /** The caller's name for this operation, unique in the history; results speak of operations by it. */
+  /** Unique within the history. Results refer to operations by this id. */
   readonly id: number;
-  /** The client, thread or connection that ran it. It appears in explanations and decides nothing. */
+  /**
+   * The client, thread or connection that ran the operation. Used in explanations; does not affect the
+   * verdict.
+   */
   readonly process: number;
   readonly input: Input;
-  /** The answer; `undefined` unless the outcome is `ok`. */
+  /** The response; `undefined` unless the outcome is `ok`. */
   readonly output: Output | undefined;
   /**
-   * When it began: a position in the recording, or a time. An operation precedes another iff its `return` is
-   * less than the other's `call`; equal positions count as concurrent.
+   * The call time: a timestamp or a position in the recording. An operation precedes another iff its `return`
+   * is less than the other's `call`. Equal positions count as concurrent.
    */
   readonly call: number;
-  /** When it ended, at or after `call`; `Infinity` if it never did. Read only if the outcome is `ok`. */
+  /**
+   * The return time, at or after `call`; `Infinity` if it never returned. Ignored unless the outcome is `ok`.
+   */
   readonly return: number;
   readonly outcome: Outcome;
 }
 
-/** When an operation must have taken effect at the latest. Only an `ok` operation has a deadline. */
+/**
+ * Returns the latest time at which an operation can take effect. Only `ok` operations have a finite deadline.
+ */
 export function deadline(operation: Operation): number {
   return operation.outcome === 'ok' ? operation.return : Infinity;
 }
 
-/** An operation that was called and has not ended. */
+/** Creates an operation that has been invoked and has not returned. */
 export function openOperation<Input>(
   id: number,
   process: number,
@@ -41,7 +49,10 @@ export function openOperation<Input>(
   return { id, process, input, output: undefined, call, return: Infinity, outcome: 'info' };
 }
 
-/** Names all fields: objects made by spreading take more memory, and histories have millions of them. */
+/**
+ * Completes an operation. Avoids object spread, which uses more memory, since histories have millions of
+ * them.
+ */
 export function withEnd<Input, Output>(
   { id, process, input, call }: Operation<Input>,
   outcome: Outcome,
@@ -51,7 +62,7 @@ export function withEnd<Input, Output>(
   return { id, process, input, output, call, return: end, outcome };
 }
 
-/** The same operation as if it had never ended: it may take effect at any time after its call, or never. */
+/** Returns the operation as a pending one, which may take effect at any time after its call, or never. */
 export function withoutEnd<Input, Output>(operation: Operation<Input, Output>): Operation<Input, Output> {
   return { ...operation, outcome: 'info', output: undefined, return: Infinity };
 }
@@ -59,7 +70,7 @@ export function withoutEnd<Input, Output>(operation: Operation<Input, Output>): 
 export type HistoryErrorCode =
   'bad-position' | 'repeated-id' | 'bad-outcome' | 'bad-output' | 'bad-input' | 'bad-format';
 
-/** The history is not one: the caller's to mend. */
+/** The history is malformed, and the caller must fix it. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly code: HistoryErrorCode;
@@ -70,7 +81,7 @@ export class HistoryError extends Error {
   }
 }
 
-/** The operations by call, in place order if calls are equal; the given array if it is sorted already. */
+/** Sorts operations by call time (stably). Returns the same array if it is already sorted. */
 export function sortedByCall<Op extends Operation>(operations: readonly Op[]): readonly Op[] {
   let previous = -Infinity;
   for (const { call } of operations) {

@@ -1,4 +1,4 @@
-/** The package in a browser: its main entry needs nothing of Node, and gives the same results. */
+/** The main entry point must not depend on Node, and must give the same results in a browser. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
@@ -6,9 +6,9 @@ import type { Browser } from 'playwright-core';
 import { describeInBrowser, launchBrowser } from '../lab/results/report/testdata/browser.ts';
 import { seededDraw } from './testing/draw.ts';
 import { simulate } from './testing/simulated-history.ts';
-import { casRegister, checkOperationsVerbose, drawHistory } from './index.ts';
+import { casRegister, checkOperationsVerbose, visualizeHistory } from './index.ts';
 
-/** The main entry as a page sees it, under the name porcupine. Fails if a module imports one of Node's. */
+/** Bundles the main entry point as the global `porcupine`. Fails if any module imports a Node built-in. */
 async function bundled(): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(new URL('index.ts', import.meta.url))],
@@ -22,7 +22,7 @@ async function bundled(): Promise<string> {
   return outputFiles.map(({ text }) => text).join('\n');
 }
 
-test('needs no module of Node', async () => {
+test('bundles without Node built-ins', async () => {
   expect(await bundled()).toContain('checkOperations');
 });
 
@@ -33,7 +33,7 @@ describeInBrowser('in a browser', () => {
   });
   afterAll(() => browser.close());
 
-  test('a history gets the same verdict, explanation and picture as in Node', async () => {
+  test('a history gets the same verdict, explanation and visualization as in Node', async () => {
     const history = simulate(seededDraw(1), { operations: 300, clients: 4 }).map((each) =>
       each.id === 200 ? { ...each, input: { f: 'read', key: 'x' } as const, output: { value: -1 } } : each,
     );
@@ -42,11 +42,11 @@ describeInBrowser('in a browser', () => {
     const there = await page.evaluate<string>(`{
       const model = porcupine.casRegister({ initial: 0 });
       const history = ${JSON.stringify(history)};
-      porcupine.drawHistory({ model, history, result: porcupine.checkOperationsVerbose(model, history) });
+      porcupine.visualizeHistory({ model, history, result: porcupine.checkOperationsVerbose(model, history) });
     }`);
     const model = casRegister<number>({ initial: 0 });
     const result = checkOperationsVerbose(model, history);
     expect(result.partitions[0]?.violation?.anomaly).toBe('phantom');
-    expect(there).toBe(drawHistory({ model, history, result }));
+    expect(there).toBe(visualizeHistory({ model, history, result }));
   });
 });

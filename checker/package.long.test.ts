@@ -1,4 +1,6 @@
-/** The package as others get it: built, packed, installed into an empty project, and used as README says. */
+/**
+ * Tests the published package: built, packed, installed into an empty project, and used as the README shows.
+ */
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -28,7 +30,7 @@ beforeAll(() => {
   const staged = join(directory, 'staged');
   const leftOut = ['node_modules', 'dist'];
   cpSync(home, staged, { recursive: true, filter: (source) => !leftOut.includes(basename(source)) });
-  // Built where it is packed, so that nothing older is packed with it.
+  // Build into the staging folder, so that no stale build output is packed.
   run(process.execPath, [join(home, 'build.mjs'), join(staged, 'dist')], home);
   const [pack] = JSON.parse(
     run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', directory], staged),
@@ -43,7 +45,7 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('the package', () => {
-  test('holds the program, its sources and its documents, and nothing of the tests', () => {
+  test('contains the build, the sources and the docs, but no tests', () => {
     expect(packed).toEqual(
       expect.arrayContaining([
         'README.md',
@@ -56,12 +58,12 @@ describe('the package', () => {
     expect(packed.filter((path) => /test|tsbuildinfo/.test(path))).toEqual([]);
   });
 
-  test('brings nothing else along', () => {
+  test('has no dependencies', () => {
     const lock = JSON.parse(readFileSync(join(project, 'package-lock.json'), 'utf8')) as { packages: object };
     expect(Object.keys(lock.packages)).toEqual(['', 'node_modules/porcupine-ts']);
   });
 
-  test('has nothing to complain of for publint', async () => {
+  test('passes publint', async () => {
     const { buffer } = new Uint8Array(readFileSync(tarball));
     const { messages, pkg } = await publint({ pack: { tarball: buffer }, strict: true });
     expect(messages.map((message) => formatMessage(message, pkg, { color: false }))).toEqual([]);
@@ -69,10 +71,10 @@ describe('the package', () => {
 
   test('has types that resolve wherever it can be imported or required', async () => {
     const checked = await checkPackage(createPackageFromTarballData(new Uint8Array(readFileSync(tarball))));
-    if (!checked.types) throw new Error('The package has no types.');
+    if (!checked.types) throw new Error('Missing type declarations.');
     expect(Object.keys(checked.entrypoints)).toEqual(['.', './workers']);
-    // The threads need an ES module, and a resolution older than "exports" finds no second entry: both are
-    // meant so.
+    // Expected problems: `./workers` is ESM only, and module resolution that predates "exports" cannot find
+    // it.
     const isMeant = (problem: object) =>
       'entrypoint' in problem &&
       problem.entrypoint === './workers' &&
@@ -103,9 +105,9 @@ describe.each(nodes)('on $name, the package', ({ node }) => {
     return run(node, [name], project);
   };
 
-  test('checks, explains and draws', () => {
+  test('checks, explains and visualizes a history', () => {
     const code = `
-      import { checkOperationsVerbose, drawHistory, register } from 'porcupine-ts';
+      import { checkOperationsVerbose, register, visualizeHistory } from 'porcupine-ts';
       const model = register({ initial: 0 });
       const key = 'x';
       const history = [
@@ -114,7 +116,7 @@ describe.each(nodes)('on $name, the package', ({ node }) => {
       ];
       const result = checkOperationsVerbose(model, history);
       const [{ violation, prefix }] = result.partitions;
-      console.log(violation.anomaly, violation.core, prefix.order, drawHistory({ model, history, result }).slice(0, 15));
+      console.log(violation.anomaly, violation.core, prefix.order, visualizeHistory({ model, history, result }).slice(0, 15));
     `;
     expect(runCode('draws.js', code)).toBe('stale read [ 1, 2 ] [ 1 ] <!doctype html>\n');
   });
@@ -140,7 +142,7 @@ describe.each(nodes)('on $name, the package', ({ node }) => {
     expect(runCode('threads.js', code)).toBe('linearizable 2\n');
   });
 
-  test('has its command', () => {
+  test('installs its command', () => {
     const bin = join(project, 'node_modules', '.bin', 'porcupine-ts');
     const events = ['invoke', 'ok'].map((type) =>
       JSON.stringify({ process: 1, type, f: 'write', key: 'x', value: 'a' }),

@@ -1,7 +1,7 @@
 /**
- * A history key by key. Linearizability is local (Herlihy and Wing 1990): a history is linearizable iff the
- * operations on each object are, by themselves. Horn and Kroening call it P-compositionality; it keeps
- * searches short, since their cost grows fastest with the number of operations open at once.
+ * Partitions a history by key. Linearizability is local (Herlihy and Wing 1990): a history is linearizable
+ * iff its subhistory on each object is. Horn and Kroening call this P-compositionality. It keeps searches
+ * short, since their cost grows exponentially with the number of concurrent operations.
  */
 import { groupBy } from './group-by.ts';
 import type { Model } from './model.ts';
@@ -9,18 +9,17 @@ import { type Operation, sortedByCall } from './operation.ts';
 import type { CheckResult, PartitionResult, Verdict } from './result.ts';
 import { validateOperations } from './validate.ts';
 
-/** The operations on one key, by call. */
+/** The operations on one key, sorted by call time. */
 export type Partition = readonly [key: string, operations: readonly Operation[]];
 
 /**
- * Splits a history by key, in the order of the first calls. If all operations have one key and are sorted by call, the given
- * array is returned as it is.
- * @throws HistoryError if the operations are no history of the model's.
+ * Splits a history by key, in order of each key's first call. If there is only one key and the operations are
+ * already sorted, the given array is reused.
+ * @throws HistoryError if the history is invalid for this model.
  */
 export function splitByKey(model: Model, operations: readonly Operation[]): readonly Partition[] {
   const { name, partition: keyOf } = model;
-  // A register's view refuses unknown operations itself: to look for them here too would cost a tenth of the
-  // time.
+  // A register view rejects unsupported operations itself. Checking them here too would cost 10% more time.
   const { isByCall, onlyKey } = validateOperations(
     model.register === undefined || keyOf === undefined ? model : { name, partition: keyOf },
     operations,
@@ -30,7 +29,7 @@ export function splitByKey(model: Model, operations: readonly Operation[]): read
   return [...groupBy(byCall, ({ input }) => keyOf(input))];
 }
 
-/** The verdict on the whole: illegal if any partition is, else undecided if any is. */
+/** Combines the verdicts: illegal if any partition is illegal, otherwise undecided if any is undecided. */
 export function combineResults<Result extends PartitionResult>(
   partitions: readonly Result[],
 ): CheckResult & { readonly partitions: readonly Result[] } {

@@ -10,8 +10,8 @@ import { casRegister } from './models/register.ts';
 const model = casRegister<number>({ initial: initialNumber });
 
 /**
- * The history as an observer knew it at a position: operations with later answers are open, refusals are known at
- * once.
+ * Returns the history as an observer knew it at `position`. Operations that return later are pending, but
+ * failures are known immediately.
  */
 function known(history: readonly RegisterOperation[], isOver: (end: number) => boolean, position: number) {
   return history
@@ -33,33 +33,37 @@ function breaksAt(history: readonly RegisterOperation[]): number {
   return ends.sort((a, b) => a - b).find(isBroken) ?? Infinity;
 }
 
-describe('the longest prefix with an order', () => {
-  test.each(['best', 'search'] as const)('ends where brute force says (%s)', (engine) => {
-    const seen = { whole: 0, broken: 0, later: 0 };
-    for (let seed = 1; seed <= 4_000; seed++) {
-      const history = smallHistory(seededDraw(seed), 7);
-      const [part] = checkOperationsVerbose(model, history, { engine }).partitions;
-      const prefix = part?.prefix;
-      expect({ seed, until: prefix?.until }).toEqual({ seed, until: breaksAt(history) });
-      const until = prefix?.until ?? 0;
-      expect(
-        verifyOrder(
-          model,
-          known(history, (end) => end < until, until),
-          prefix?.order ?? [],
-        ),
-      ).toBe(undefined);
-      if (until === Infinity) seen.whole++;
-      else seen.broken++;
-      if (part?.completing !== undefined && part.completing !== prefix?.completing) seen.later++;
-    }
-    expect(seen.whole).toBeGreaterThan(500);
-    expect(seen.broken).toBeGreaterThan(500);
-    // The search alone, which knows what open operations will answer, gets stuck too early in some of them.
-    if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
-  });
+describe('the longest linearizable prefix', () => {
+  test.each(['agrees with brute force (%s)', 'search'] as const)(
+    'ends where brute force says (%s)',
+    (engine) => {
+      const seen = { whole: 0, broken: 0, later: 0 };
+      for (let seed = 1; seed <= 4_000; seed++) {
+        const history = smallHistory(seededDraw(seed), 7);
+        const [part] = checkOperationsVerbose(model, history, { engine }).partitions;
+        const prefix = part?.prefix;
+        expect({ seed, until: prefix?.until }).toEqual({ seed, until: breaksAt(history) });
+        const until = prefix?.until ?? 0;
+        expect(
+          verifyOrder(
+            model,
+            known(history, (end) => end < until, until),
+            prefix?.order ?? [],
+          ),
+        ).toBe(undefined);
+        if (until === Infinity) seen.whole++;
+        else seen.broken++;
+        if (part?.completing !== undefined && part.completing !== prefix?.completing) seen.later++;
+      }
+      expect(seen.whole).toBeGreaterThan(500);
+      expect(seen.broken).toBeGreaterThan(500);
+      // The search knows the later responses of open operations, so in some histories it fails at an earlier
+      // return.
+      if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
+    },
+  );
 
-  test('is found in a long history, and the rest of the result is that of the plain check', () => {
+  test('is found in a long history, and the rest of the result matches the plain check', () => {
     const history = simulate(seededDraw(4), { operations: 50_000, clients: 8, infoPercent: 1 });
     const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
     const wrong = reads[10_000];

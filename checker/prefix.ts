@@ -1,10 +1,10 @@
 /**
- * The longest prefix of a history that is linearizable. Once a prefix is illegal, so are all longer ones; so
- * there is one return at which the history breaks, and for registers the monitor finds it in one pass, for
- * everything else a bisection.
+ * Finds the longest linearizable prefix of a history. Every extension of an illegal prefix is illegal, so
+ * there is one return at which the history becomes illegal. The monitor finds it in one pass for registers,
+ * and a binary search finds it for everything else.
  */
 import { checkRegister } from './blocks/check-blocks.ts';
-import { breakingEnd, prefix } from './explain/breaking-end.ts';
+import { findIllegalReturn, prefix } from './explain/breaking-end.ts';
 import type { Model } from './model.ts';
 import { watchHistory } from './monitor/watch-history.ts';
 import type { Operation } from './operation.ts';
@@ -13,8 +13,8 @@ import type { Allowance } from './search/budget.ts';
 import { orderOf } from './search/search.ts';
 
 /**
- * @param operations of one key, by call.
- * @returns `undefined` if the verdict is undecided, or the budget did not suffice to find out.
+ * @param operations the operations on one key, sorted by call time.
+ * @returns `undefined` if the verdict is undecided, or the budget ran out.
  */
 export function longestPrefix(
   model: Model,
@@ -27,7 +27,7 @@ export function longestPrefix(
     return { until: Infinity, completing: undefined, order: result.order ?? [] };
   }
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');
-  const broken = whereBroken(model, possible, result, allowance);
+  const broken = findFirstIllegal(model, possible, result, allowance);
   if (broken === undefined) return undefined;
   const until = broken.return;
   const before = prefix(possible, until, (end) => end < until);
@@ -36,8 +36,8 @@ export function longestPrefix(
   return order === undefined ? undefined : { until, completing: broken.id, order };
 }
 
-/** The operation at whose return no order was left. */
-function whereBroken(
+/** Returns the operation at whose return the history became illegal. */
+function findFirstIllegal(
   model: Model,
   possible: readonly Operation[],
   { completing }: PartitionResult,
@@ -49,8 +49,8 @@ function whereBroken(
       if (report.verdict === 'undecided') break;
     }
   }
-  // Values repeat, or some answer does not tell the value found: only a search can decide. It knew the later
-  // answers of open operations, so the history breaks at the answer at which it got stuck, or at a later one.
-  const { operation, isFirst } = breakingEnd(model, possible, allowance, completing);
+  // The monitor does not apply, so a search is needed. The first search knew the later responses of open
+  // operations, so the prefix ends at the return where that search failed, or at a later one.
+  const { operation, isFirst } = findIllegalReturn(model, possible, allowance, completing);
   return isFirst ? operation : undefined;
 }

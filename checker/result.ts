@@ -1,39 +1,39 @@
 /** The result of a check: a verdict, with a linearization on a pass and an explanation on a violation. */
 
-/** `undecided` means that a budget ended the search. It is never a pass. */
+/** `undecided` means that the search ran out of budget or was stopped. It never counts as a pass. */
 export type Verdict = 'linearizable' | 'illegal' | 'undecided';
 
-/** The name of a violation. `checker/docs/anomalies.md` has a picture and a sentence for each. */
+/** The type of a violation. `checker/docs/anomalies.md` describes each with an example. */
 export type Anomaly =
-  /** A read, begun after a newer value was in place, returned the older one. */
+  /** A read that was invoked after a newer value had been written returned the older value. */
   | 'stale read'
   /** A read saw the new value, and a later read saw the old one again. */
   | 'new then old'
   /**
-   * An acknowledged write was never seen, though more than one operation looked when it had to be there; or a
-   * compare-and-set replaced a value that had been replaced before.
+   * An acknowledged write was never observed, although more than one operation should have observed it; or a
+   * compare-and-set replaced a value that had already been replaced.
    */
   | 'lost update'
-  /** A value was seen that only a refused operation, or an unmatched compare-and-set, would have written. */
+  /** A value was read that only a failed operation or an unmatched compare-and-set tried to write. */
   | 'aborted read'
-  /** A value was seen that was never written. */
+  /** A value was read that was never written. */
   | 'phantom'
-  /** A value was seen before its writer began. */
+  /** A value was read before its write was invoked. */
   | 'read from the future'
-  /** Two compare-and-sets succeeded from one value that was written once. */
+  /** Two compare-and-sets succeeded from the same value, which was written only once. */
   | 'two swaps from one value'
-  /** Values that follow from each other in a circle of compare-and-sets. */
+  /** Compare-and-sets depend on each other's values in a cycle. */
   | 'circular swaps'
-  /** A compare-and-set refused although it saw the value it compared with. */
+  /** A compare-and-set did not swap although it observed the expected value. */
   | 'contradicting answer'
-  /** No order explains the answers, and none of the names above fits. */
+  /** No linearization exists, and none of the anomalies above applies. */
   | 'no order';
 
-/** The names that an explanation uses; by default process numbers and positions. */
+/** Customizes how explanations name clients and times. The defaults are process numbers and positions. */
 export interface Wording {
   /** The client that ran the operation: "process 3 on n2". */
   readonly who?: (id: number) => string;
-  /** When it began and ended: "1.204 s". The word "at" stands before it. */
+  /** Format the call and return time of an operation: "1.204 s". The explanation puts "at" before it. */
   readonly began?: (id: number) => string;
   readonly ended?: (id: number) => string;
 }
@@ -41,21 +41,21 @@ export interface Wording {
 export interface Violation {
   readonly anomaly: Anomaly;
   /**
-   * Ids of the operations that matter, in order of their call. For `no order`: answers that cannot all be
-   * right with those of the support, however the other operations took effect.
+   * Ids of the operations that demonstrate the violation, in call order. For `no order`: operations whose
+   * responses, together with those of `support`, are impossible however the others took effect.
    */
   readonly core: readonly number[];
   /**
-   * Those of the core whose times matter: let any of them run at any time, and the core has an order again.
+   * The core operations whose times matter: if any one could run at any time, the core would be linearizable.
    */
   readonly bounding: readonly number[];
   /**
-   * The operations that the core builds on, for example the compare-and-sets back to a plain write. Even if
-   * these ran at any time, the core is illegal with them. For `no order`: operations of a long history whose
-   * answers are taken for granted, as within its effort the shrinking needed them.
+   * The operations that the core depends on, such as the chain of compare-and-sets back to a plain write. The
+   * core is illegal with them regardless of their times. For `no order`: operations of a long history that
+   * shrinking could not eliminate within its budget.
    */
   readonly support: readonly number[];
-  /** One or two sentences for a person. */
+  /** Returns a human-readable explanation of one or two sentences. */
   explain(wording?: Wording): string;
 }
 
@@ -64,37 +64,40 @@ export interface PartitionResult {
   readonly key: string;
   readonly verdict: Verdict;
   readonly engine: 'blocks' | 'patterns' | 'search';
-  /** The reason why it is undecided, and the way to decide it. */
+  /** Why the verdict is undecided, and how to get a decision. */
   readonly reason?: string;
-  /** On `linearizable`: ids in an order that explains every answer. `verifyOrder` checks it. */
+  /** For `linearizable`: the operation ids in linearization order. `verifyOrder` can check it. */
   readonly order?: readonly number[] | undefined;
-  /** On `illegal`. If the search found it, it is made when you read this field. */
+  /** For `illegal`. A violation found by the search is computed lazily, when you read this field. */
   readonly violation?: Violation;
   /**
-   * On `illegal`, from the search: the operation at whose end no order was left, given all that the
-   * operations open at the time answered later. For the answer at which an observer would have noticed it,
-   * make a verbose check.
+   * For `illegal` from the search: the operation at whose return no linearization was left, given the later
+   * responses of the operations that were open then. Use a verbose check to find the response at which an
+   * observer would first have noticed the violation.
    */
   readonly completing?: number | undefined;
 }
 
 export interface CheckResult {
-  /** Illegal if any partition is, else undecided if any is. */
+  /** Illegal if any partition is illegal, otherwise undecided if any is undecided. */
   readonly verdict: Verdict;
   readonly reason?: string;
   readonly partitions: readonly PartitionResult[];
 }
 
-/** The longest beginning of a key's history that an order explains. */
+/** The longest linearizable prefix of one key's history. */
 export interface LongestPrefix {
   /**
-   * An order explains everything that ended before this position, but no order explains everything that ended
-   * up to and including it. `Infinity` if the whole history has an order.
+   * The history is linearizable before this position, but not once the return at this position is included.
+   * `Infinity` if the whole history is linearizable.
    */
   readonly until: number;
-  /** The operation that ended there, if the history is illegal. */
+  /** The operation that returned at `until`, if the history is illegal. */
   readonly completing: number | undefined;
-  /** Ids in an order that explains the prefix; operations open at its end may be missing. */
+  /**
+   * A linearization of the prefix, as operation ids. Operations that are still open at its end may be
+   * missing.
+   */
   readonly order: readonly number[];
 }
 

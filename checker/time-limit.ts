@@ -1,6 +1,8 @@
 import type { StopSignal } from './search/budget.ts';
 
-/** A signal that stops a check after this time. Steps end it the same way every time; time does not. */
+/**
+ * Returns a signal that stops a check after `ms` milliseconds. Unlike a step budget, it is not deterministic.
+ */
 export function timeLimit(ms: number): StopSignal {
   const endMs = performance.now() + ms;
   return {

@@ -15,10 +15,12 @@ import {
   verifyOrder,
 } from './index.ts';
 import { checkOperationsInWorkers } from './workers/index.ts';
+import { goldenFile } from './testing/golden.ts';
 
-/** As a caller without a compiler writes it: nothing of it needs to be there, or right. */
+/** An operation from an untyped caller, in which any field may be missing or invalid. */
 type Written = Readonly<Record<string, unknown>>;
 
+const { expectError } = goldenFile(import.meta.dirname, 'validate');
 const key = 'x';
 const write = {
   id: 7,
@@ -34,24 +36,25 @@ const { outcome: _outcome, ...withoutOutcome } = read;
 const { call: _call, ...withoutCall } = read;
 const { return: _return, ...withoutReturn } = read;
 
-const wrong: readonly (readonly [string, Written, string])[] = [
-  ['no outcome', withoutOutcome, 'operations[1] (id 8) has the outcome undefined: it must be "ok", "info"'],
-  ['another outcome', { ...read, outcome: 'OK' }, 'has the outcome "OK"'],
-  ['no call', withoutCall, 'operations[1] (id 8) has the call undefined: it must be a finite number'],
-  ['a call that is no number', { ...read, call: NaN }, 'has the call NaN'],
-  ['no return', withoutReturn, 'has the return undefined: where the outcome is "ok" it must be a number'],
-  ['a return before the call', { ...read, return: 2 }, 'has the return 2'],
-  ['a return that is a text', { ...read, return: '4' }, 'has the return "4"'],
-  ['an input without a function', { ...read, input: { key } }, 'input.f is undefined'],
+const wrong: readonly (readonly [string, Written, string, RegExp])[] = [
+  ['no outcome', withoutOutcome, 'bad-outcome', /^operations\[1\] \(id 8\).* outcome undefined/],
+  ['an invalid outcome', { ...read, outcome: 'OK' }, 'bad-outcome', /outcome "OK"/],
+  ['no call', withoutCall, 'bad-position', /^operations\[1\] \(id 8\).* call undefined/],
+  ['a call that is NaN', { ...read, call: NaN }, 'bad-position', /call NaN/],
+  ['no return', withoutReturn, 'bad-position', /return undefined/],
+  ['a return before the call', { ...read, return: 2 }, 'bad-position', /return 2/],
+  ['a return that is a string', { ...read, return: '4' }, 'bad-position', /return "4"/],
+  ['an input without f', { ...read, input: { key } }, 'bad-input', /input\.f .*undefined/],
   [
-    'an input that the model does not know',
+    'an unsupported input',
     { ...read, input: { f: 'get', key } },
-    'input.f is "get"; the model cas-register knows "read", "write", "cas".',
+    'bad-input',
+    /input\.f .*"get".*"read", "write", "cas"/,
   ],
 ];
 
 const model = casRegister<number>({ initial: 0 });
-const entrances: Readonly<Record<string, (history: never) => unknown>> = {
+const entryPoints: Readonly<Record<string, (history: never) => unknown>> = {
   checkOperations: (history) => checkOperations(model, history),
   checkOperationsVerbose: (history) => checkOperationsVerbose(model, history),
   toColumns: (history) => toColumns(model, history),
@@ -59,15 +62,15 @@ const entrances: Readonly<Record<string, (history: never) => unknown>> = {
   verifyOrder: (history) => verifyOrder(model, history, []),
 };
 
-describe.each(Object.entries(entrances))('%s refuses an operation with', (_name, enter) => {
-  test.each(wrong)('%s', (_what, operation, message) => {
+describe.each(Object.entries(entryPoints))('%s rejects an operation with', (_name, enter) => {
+  test.each(wrong)('%s', (_what, operation, code, details) => {
     const history = [write, operation] as never;
     expect(() => enter(history)).toThrow(HistoryError);
-    expect(() => enter(history)).toThrow(message);
+    expectError(() => enter(history), code, details);
   });
 });
 
-test('so do threads', async () => {
+test('checkOperationsInWorkers rejects an invalid operation', async () => {
   const source = {
     module: import.meta.resolve('./index.ts'),
     export: 'casRegister',
@@ -78,37 +81,39 @@ test('so do threads', async () => {
   );
 });
 
-test('events are refused with a kind or an outcome that there is not', () => {
+test('events with an invalid kind or outcome are rejected', () => {
   const call = { kind: 'call', id: 1, process: 1, input: { f: 'read', key } };
   const events = (last: Written) => [call, last] as never;
-  expect(() => checkEvents(model, events({ kind: 'return', id: 1, outcome: 'OK' }))).toThrow(
-    'Event 1 has the outcome "OK"',
+  expectError(
+    () => checkEvents(model, events({ kind: 'return', id: 1, outcome: 'OK' })),
+    'bad-outcome',
+    'Event 1',
+    '"OK"',
   );
-  expect(() => checkEvents(model, events({ kind: 'returns', id: 1 }))).toThrow(
-    'Event 1 has the kind returns: it must be "call" or "return"',
+  expectError(
+    () => checkEvents(model, events({ kind: 'returns', id: 1 })),
+    'bad-format',
+    'Event 1',
+    'returns',
   );
 });
 
-test('the monitor and the builder of columns refuse what they do not know', () => {
+test('Monitor and ColumnsBuilder reject unsupported inputs and outcomes', () => {
   const monitor = new Monitor(model);
-  expect(() => monitor.invoke(1, { f: 'get', key } as never)).toThrow('input.f is "get"');
+  expectError(() => monitor.invoke(1, { f: 'get', key } as never), 'bad-input', '"get"');
   monitor.invoke(1, { f: 'read', key });
-  expect(() => monitor.complete(1, 'OK' as never, { value: 5 })).toThrow('Operation 1 has the outcome "OK"');
+  expectError(() => monitor.complete(1, 'OK' as never, { value: 5 }), 'bad-outcome', 'Operation 1', '"OK"');
   expect(monitor.complete(1, 'ok', { value: 5 }).verdict).toBe('illegal');
 
   const builder = new ColumnsBuilder(0);
   const row = builder.begin(1, 1, key, 0, { does: 'nothing' });
-  expect(() => builder.end(row, 'OK' as never, 1, { does: 'read', value: 5 })).toThrow(
-    'Row 0 has the outcome',
-  );
+  expectError(() => builder.end(row, 'OK' as never, 1, { does: 'read', value: 5 }), 'bad-outcome', 'Row 0');
 });
 
-test('every model knows its own operations, and a model of the user any', () => {
+test('a built-in model accepts only its own operations, and a model without `knows` accepts any', () => {
   const check = <State extends ModelState, Input, Output>(its: Model<State, Input, Output>, input: Written) =>
     checkOperations(its, [{ ...write, input }] as never);
-  expect(() => check(kv(), { f: 'read', key })).toThrow(
-    'the model kv knows "get", "put", "append", "delete".',
-  );
+  expectError(() => check(kv(), { f: 'read', key }), 'bad-input', '"get", "put", "append", "delete"');
   const counter: Model<number> = {
     name: 'counter',
     init: () => 0,

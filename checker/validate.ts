@@ -1,37 +1,42 @@
 /**
- * Validates each history once, when it enters the package. Plain JavaScript has no compiler that would
- * complain, and a misspelt outcome must not count as an unknown one.
+ * Validates each history once, when it enters the package. Plain JavaScript callers have no type checks, and
+ * a misspelled outcome must not be treated as an unknown outcome.
  */
-import { inWords } from './in-words.ts';
+import { formatValue } from './in-words.ts';
 import { HistoryError, type Operation, type Outcome } from './operation.ts';
 
-/** The operations that a model has. */
-interface Repertoire {
+/** The parts of a model that validation needs. */
+interface ValidatedModel {
   readonly name: string;
   readonly knows?: readonly string[];
+  readonly isValidOutput?: (input: never, output: never) => boolean;
+  /** The deprecated name of `isValidOutput`. */
   readonly isAnswer?: (input: never, output: never) => boolean;
   readonly partition?: KeyOf;
 }
 
-/** A long history does not fit into a processor's caches, so one look at each operation finds all of this. */
+/**
+ * Facts collected during validation. A long history exceeds the CPU caches, so a second pass would be costly.
+ */
 interface Survey {
-  /** Whether each operation was called no earlier than the one before it. */
+  /** Whether the operations are sorted by call time. */
   readonly isByCall: boolean;
   /** The key of all operations; `undefined` if there are several, or none. */
   readonly onlyKey: string | undefined;
 }
 
-/** @throws HistoryError if one is no operation of the model, or two share an id. */
-export function validateOperations(model: Repertoire, operations: readonly Operation[]): Survey {
-  const { partition: keyOf, knows, isAnswer } = model;
+/** @throws HistoryError if an operation is invalid for the model, or two operations share an id. */
+export function validateOperations(model: ValidatedModel, operations: readonly Operation[]): Survey {
+  const { partition: keyOf, knows } = model;
+  const isValidOutput = outputValidatorOf(model);
   let [latestCall, highestId] = [-Infinity, -Infinity];
   let [isByCall, isAscending, hasOneKey] = [true, true, true];
   let firstKey: string | undefined;
   let at = 0;
   for (const operation of operations) {
     const { id, call, input } = operation;
-    if (!hasEnded(operation) || !isKnown(knows, input) || !isAnswered(isAnswer, operation)) {
-      throw complaint(model, operation, `operations[${at}] (id ${id})`);
+    if (!hasEnded(operation) || !isKnown(knows, input) || !hasValidOutput(isValidOutput, operation)) {
+      throw validationError(model, operation, `operations[${at}] (id ${id})`);
     }
     if (call < latestCall) isByCall = false;
     latestCall = call;
@@ -42,16 +47,17 @@ export function validateOperations(model: Repertoire, operations: readonly Opera
     firstKey ??= key;
     if (key !== firstKey) hasOneKey = false;
   }
-  if (!isAscending) refuseRepeated(operations);
+  if (!isAscending) rejectDuplicateIds(operations);
   return { isByCall, onlyKey: hasOneKey ? firstKey : undefined };
 }
 
-/** A model's `partition`, whatever its inputs. */
+/** The type of `Model.partition` for any input type. */
 export type KeyOf = (input: never) => string;
 
 /**
- * Whether only its input and its answer are left to validate: it comes after the one before it, by call and by id, and
- * is about the same key. A history of such operations is sorted already, and needs no look of its own.
+ * Whether an operation has a valid outcome and times, follows the previous one by call time and id, and has
+ * the same key. Only its input and output then remain to be validated, and the history needs no separate
+ * pass.
  */
 export function follows(operation: Operation, before: Operation | undefined, keyOf: KeyOf): boolean {
   if (!hasEnded(operation)) return false;
@@ -60,7 +66,7 @@ export function follows(operation: Operation, before: Operation | undefined, key
   return id > before.id && call >= before.call && keyOf(input as never) === keyOf(before.input as never);
 }
 
-function refuseRepeated(operations: readonly Operation[]): void {
+function rejectDuplicateIds(operations: readonly Operation[]): void {
   const ids = new Set<number>();
   for (const { id } of operations) {
     if (ids.has(id)) {
@@ -74,7 +80,7 @@ export function isOutcome(value: unknown): value is Outcome {
   return value === 'ok' || value === 'info' || value === 'fail';
 }
 
-/** @param where the place of the operation, with which the message begins. */
+/** @param where identifies the operation at the start of the message. */
 export function wrongOutcome(outcome: unknown, where: string): HistoryError {
   return new HistoryError(
     'bad-outcome',
@@ -82,31 +88,36 @@ export function wrongOutcome(outcome: unknown, where: string): HistoryError {
   );
 }
 
-function isKnown(knows: Repertoire['knows'], input: unknown): boolean {
+function isKnown(knows: ValidatedModel['knows'], input: unknown): boolean {
   if (knows === undefined) return true;
   const its = functionOf(input);
-  // A loop takes a third of the time of `includes`, and there are a few names.
+  // For these few names, a loop is three times faster than `includes`.
   for (const name of knows) if (name === its) return true;
   return false;
 }
 
-/** Without this check, an answer with a missing field would count as a wrong answer. */
-function isAnswered(isAnswer: Repertoire['isAnswer'], operation: Operation): boolean {
+/** Prefers `isAnswer`, so that it still overrides the check of a built-in model that a caller has spread. */
+function outputValidatorOf({ isAnswer, isValidOutput }: ValidatedModel): ValidatedModel['isValidOutput'] {
+  return isAnswer ?? isValidOutput;
+}
+
+/** Without this check, an output with a missing field would be reported as a violation. */
+function hasValidOutput(isValidOutput: ValidatedModel['isValidOutput'], operation: Operation): boolean {
   const { input, output, outcome } = operation;
-  if (isAnswer === undefined || outcome !== 'ok') return true;
+  if (isValidOutput === undefined || outcome !== 'ok') return true;
   try {
-    return isAnswer(input as never, output as never);
+    return isValidOutput(input as never, output as never);
   } catch {
-    // The output lacks the fields that the model reads.
+    // The output is missing fields that the model reads.
     return false;
   }
 }
 
-/** The error for an operation that the model does not have. */
-export function unknownInput({ name, knows = [] }: Repertoire, input: unknown): HistoryError {
+/** Returns the error for an operation that the model does not support. */
+export function unknownInput({ name, knows = [] }: ValidatedModel, input: unknown): HistoryError {
   return new HistoryError(
     'bad-input',
-    `input.f is ${quote(functionOf(input))}; the model ${name} knows ${knows.map(quote).join(', ')}.`,
+    `input.f is ${quote(functionOf(input))}; the model ${name} supports ${knows.map(quote).join(', ')}.`,
   );
 }
 
@@ -114,33 +125,33 @@ function functionOf(input: unknown): unknown {
   return (input as { readonly f?: unknown } | null | undefined)?.f;
 }
 
-/** Whether it has an outcome, and the times that belong to it. */
+/** Whether the operation has a valid outcome, and the times that this outcome requires. */
 function hasEnded({ call, outcome, return: end }: Operation): boolean {
   return Number.isFinite(call) && (outcome === 'ok' ? isEnd(end, call) : isOutcome(outcome));
 }
 
-/** A number, since a string compares with one too, and not less than the call. */
+/** Checks the type explicitly, because a numeric string would also pass the comparison. */
 function isEnd(value: unknown, call: number): boolean {
   return typeof value === 'number' && value >= call;
 }
 
-function complaint(model: Repertoire, operation: Operation, where: string): HistoryError {
+function validationError(model: ValidatedModel, operation: Operation, where: string): HistoryError {
   const { input, output, outcome, call, return: end } = operation;
   if (!isOutcome(outcome)) return wrongOutcome(outcome, where);
   if (!isKnown(model.knows, input)) {
     const { code, message } = unknownInput(model, input);
     return new HistoryError(code, `${where}: ${message}`);
   }
-  if (!isAnswered(model.isAnswer, operation)) {
+  if (!hasValidOutput(outputValidatorOf(model), operation)) {
     return new HistoryError(
       'bad-output',
-      `${where} has the output ${inWords(output)}, which is no answer to ${inWords(input)} in the model ${model.name}: give what was answered, or record the operation as info.`,
+      `${where} has the output ${formatValue(output)}, which is not a valid response to ${formatValue(input)} in the model ${model.name}: record the actual response, or record the operation as info.`,
     );
   }
   return new HistoryError(
     'bad-position',
     Number.isFinite(call)
-      ? `${where} has the return ${quote(end)}: where the outcome is "ok" it must be a number, and not less than the call, ${call}.`
+      ? `${where} has the return ${quote(end)}: if the outcome is "ok" it must be a number, and not less than the call, ${call}.`
       : `${where} has the call ${quote(call)}: it must be a finite number, a position in the recording or a time.`,
   );
 }

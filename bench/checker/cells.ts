@@ -1,4 +1,7 @@
-/** The measured histories, as cells in families. Change them only together with their table of results. */
+/**
+ * The benchmark histories: each cell is one configuration, grouped into families. Rerun the results after a
+ * change.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Operation } from 'porcupine-ts';
@@ -8,77 +11,79 @@ import { operationOf } from './history-file.ts';
 import type { ObjectName } from './objects.ts';
 import { porcupineCells } from './porcupine-data.ts';
 
-/** `etcd` is Porcupine with the model of etcd's own tests. */
+/** The checkers to compare with. `etcd` is Porcupine with the model from etcd's robustness tests. */
 export type Peer = 'porcupine' | 'etcd' | 'fastlin' | 'fptlin';
 
 export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
   readonly object: ObjectName;
-  /** The difference from other cells of the same size. */
+  /** Distinguishes this cell from others of the same size. */
   readonly detail: string | undefined;
-  /** Recorded histories exist once; others are drawn anew from each seed. */
+  /** A recorded history is measured once. Other histories are generated for each seed. */
   readonly isRecorded?: boolean;
-  /** The same seed gives the same. `scale` shrinks it to try things out, or makes it longer. */
+  /** Generates the history deterministically from the seed. `scale` multiplies its length. */
   readonly history: (seed: number, scale: number) => readonly Operation[];
 }
 
 interface Family {
-  /** Says how its cells differ. */
+  /** Describes what varies between the family's cells. */
   readonly title: string;
   readonly cells: () => readonly Cell[];
-  /** The other checker; Porcupine by default. */
+  /** The checker to compare with. Default: Porcupine. */
   readonly peer?: Peer;
   /**
-   * How long the peer may take for one check; ten seconds by default, with which the whole table takes half an hour.
-   * A minute decides more only if there are many short keys: with 20 clients the peer was undecided after sixty
-   * seconds, and long histories need more memory than it may have.
+   * The peer's time limit for one check. With the default of ten seconds the whole table takes half an hour.
+   * A minute helps only with many short keys: with 20 clients the peer was still undecided after sixty
+   * seconds, and long histories exceed its memory limit.
    */
   readonly peerSeconds?: number;
 }
 
 interface CellShape extends Shape {
-  /** Registers by default. */
+  /** The kind of history. Default: `register`. */
   readonly of?: keyof typeof histories;
 }
 
-/** Stands for a cell of each combination of its lists; the first list changes slowest. */
+/** Expands to one cell for each combination of its list values. The first list varies slowest. */
 type Grid = { readonly [Field in keyof CellShape]: CellShape[Field] | readonly CellShape[Field][] };
 
 const growing = [1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000];
-const rightAndWrong = [undefined, 50];
+const withAndWithoutFault = [undefined, 50];
 const distinct = ['queue', 'stack', 'distinctSet', 'priorityQueue'] as const;
 const faults = ['stale read', 'lost writes', 'phantom'] as const;
 
 export const families: Readonly<Record<string, Family>> = {
-  A: drawnFamily('growth, 5 clients', [{ operations: growing, clients: 5 }]),
-  B: drawnFamily('clients', [{ operations: 4_000, clients: [5, 10, 20, 30, 50, 100] }]),
-  C: drawnFamily('unknown outcomes', [{ operations: 1_000, clients: 5, infoPercent: [1, 2, 5, 10] }]),
-  D: drawnFamily(
+  A: generatedFamily('growth, 5 clients', [{ operations: growing, clients: 5 }]),
+  B: generatedFamily('clients', [{ operations: 4_000, clients: [5, 10, 20, 30, 50, 100] }]),
+  C: generatedFamily('unknown outcomes', [{ operations: 1_000, clients: 5, infoPercent: [1, 2, 5, 10] }]),
+  D: generatedFamily(
     'one late fault',
     [{ operations: 16_000, clients: 5, fault: faults, wrongAtPercent: [10, 50, 90] }],
     ({ fault, wrongAtPercent }) => `${fault} at ${wrongAtPercent} %`,
   ),
-  E: drawnFamily('reads and writes only, 10 clients', [{ operations: growing, clients: 10, casPercent: 0 }]),
-  F: drawnFamily('few values', [{ operations: [1_000, 4_000, 16_000], clients: 5, values: 5 }]),
-  G: drawnFamily('few values and unknown outcomes', [
+  E: generatedFamily('reads and writes only, 10 clients', [
+    { operations: growing, clients: 10, casPercent: 0 },
+  ]),
+  F: generatedFamily('few values', [{ operations: [1_000, 4_000, 16_000], clients: 5, values: 5 }]),
+  G: generatedFamily('few values and unknown outcomes', [
     { operations: [500, 2_000], clients: 5, values: 5, infoPercent: [10, 20] },
   ]),
-  H: drawnFamily(
+  H: generatedFamily(
     'mostly compare-and-set, with and without the seen value',
     [{ operations: 4_000, clients: 5, readPercent: 10, casPercent: 90, hidesSeen: [false, true] }],
     ({ hidesSeen }) => (hidesSeen === true ? 'without the seen value' : 'with the seen value'),
   ),
-  I: drawnFamily(
+  I: generatedFamily(
     'adversarial: many writes open at once',
     [8, 12, 16].map((clients) => ({ operations: clients * 20, clients, readPercent: 50, casPercent: 0 })),
   ),
-  // By Zipf's law a tenth of the operations are on the first key, which at a million is more than the peer
-  // can decide.
+  // With Zipf-distributed keys, a tenth of the operations are on the first key. At a million operations that
+  // is more than the peer can decide.
   J: {
-    ...drawnFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
+    ...generatedFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
     peerSeconds: 60,
   },
   K: { title: 'recorded lab runs', cells: () => ['reference', 'stale-reads', 'early-ack'].map(recordedCell) },
-  L: drawnFamily('queue, mutex, set, list', [
+  L: generatedFamily('queue, mutex, set, list', [
     { of: 'queue', operations: 300, clients: 4 },
     { of: 'queue', operations: 1_000, clients: 3 },
     { of: ['mutex', 'set'], operations: 2_000, clients: 5 },
@@ -87,45 +92,52 @@ export const families: Readonly<Record<string, Family>> = {
     { of: 'list', operations: 500, clients: 3 },
   ]),
   M: { title: 'Porcupine’s own test data', cells: porcupineCells },
-  N: drawnFamily('appends to texts on 10 keys', [
+  N: generatedFamily('appends to strings on 10 keys', [
     { of: 'text', operations: 2_000, clients: [10, 50], wrongAtPercent: [undefined, 5, 50, 95] },
   ]),
-  O: drawnFamily(
+  O: generatedFamily(
     'many repeated values and many clients',
-    [{ operations: 1_000, values: [50, 100, 200], clients: [10, 20, 30], wrongAtPercent: rightAndWrong }],
+    [
+      {
+        operations: 1_000,
+        values: [50, 100, 200],
+        clients: [10, 20, 30],
+        wrongAtPercent: withAndWithoutFault,
+      },
+    ],
     ({ values, wrongAtPercent: at }) =>
       `${values} values${at === undefined ? '' : `, a stale read at ${at} %`}`,
   ),
-  P: drawnFamily('queues and stacks with unknown outcomes', [
+  P: generatedFamily('queues and stacks with unknown outcomes', [
     {
       of: ['queue', 'stack'],
       operations: 500,
       clients: 4,
       infoPercent: [0, 1, 5],
-      wrongAtPercent: rightAndWrong,
+      wrongAtPercent: withAndWithoutFault,
     },
   ]),
-  Q: drawnFamily('transactions on registers that cannot be parted', [
-    { of: 'transaction', operations: 1_000, clients: [5, 10], wrongAtPercent: rightAndWrong },
+  Q: generatedFamily('transactions on registers that cannot be partitioned', [
+    { of: 'transaction', operations: 1_000, clients: [5, 10], wrongAtPercent: withAndWithoutFault },
   ]),
   R: {
-    ...drawnFamily('two operations on each key', [
+    ...generatedFamily('two operations on each key', [
       { of: ['shortRegister', 'shortText'], operations: 100_000, clients: 10 },
     ]),
     peerSeconds: 60,
   },
-  S: drawnFamily('a stack of the user’s own, without hints', [
+  S: generatedFamily('a user-defined stack without hints', [
     { of: 'ownStack', operations: 300, clients: 4 },
     { of: 'ownStack', operations: 1_000, clients: [3, 5] },
     { of: 'ownStack', operations: 500, clients: 4, infoPercent: 2 },
     { of: 'ownStack', operations: 500, clients: 4, wrongAtPercent: 50 },
   ]),
-  T: drawnFamily('growth of objects whose values are all different', [
+  T: generatedFamily('growth of objects whose values are all different', [
     { of: distinct, operations: [10_000, 30_000, 100_000], clients: 5 },
   ]),
   U: {
-    ...drawnFamily(
-      'etcd, 12 clients, beside its own model',
+    ...generatedFamily(
+      'etcd, 12 clients, compared with etcd’s own model',
       [
         { of: 'etcd', operations: 300, clients: 12, infoPercent: [0, 5] },
         { of: 'etcd', operations: 10_000, clients: 12, infoPercent: 5, wrongAtPercent: [undefined, 90] },
@@ -135,24 +147,27 @@ export const families: Readonly<Record<string, Family>> = {
     peer: 'etcd',
   },
   V: {
-    ...drawnFamily('different values, beside fastlin', [
+    ...generatedFamily('different values, compared with fastlin', [
       { of: distinct, operations: [1_000, 10_000, 100_000], clients: 5 },
     ]),
     peer: 'fastlin',
   },
   W: {
-    ...drawnFamily('a queue of three values, beside fptlin', [
-      { of: 'repeatedQueue', operations: [1_000, 5_000], clients: 4, wrongAtPercent: rightAndWrong },
+    ...generatedFamily('a queue of three values, compared with fptlin', [
+      { of: 'repeatedQueue', operations: [1_000, 5_000], clients: 4, wrongAtPercent: withAndWithoutFault },
     ]),
     peer: 'fptlin',
   },
 };
 
-function drawnFamily(title: string, grids: readonly Grid[], detailOf = objectInWords): Family {
-  return { title, cells: () => grids.flatMap(combinations).map((each) => drawnCell(each, detailOf(each))) };
+function generatedFamily(title: string, grids: readonly Grid[], detailOf = describeObject): Family {
+  return {
+    title,
+    cells: () => grids.flatMap(combinations).map((each) => generatedCell(each, detailOf(each))),
+  };
 }
 
-function objectInWords({ of, wrongAtPercent: at }: CellShape): string | undefined {
+function describeObject({ of, wrongAtPercent: at }: CellShape): string | undefined {
   return of && `${histories[of][0]}${at === undefined ? '' : `, wrong at ${at} %`}`;
 }
 
@@ -162,10 +177,10 @@ function combinations(grid: Grid): readonly CellShape[] {
   return (list as readonly unknown[]).flatMap((value) => combinations({ ...grid, [field]: value }));
 }
 
-/** Histories are not shrunk below this. */
+/** Scaling never makes a history shorter than this. */
 const fewestOperations = 50;
 
-function drawnCell({ of = 'register', ...shape }: CellShape, detail: string | undefined): Cell {
+function generatedCell({ of = 'register', ...shape }: CellShape, detail: string | undefined): Cell {
   const [object, historyOf] = histories[of];
   const history = (seed: number, scale: number) => {
     const operations = Math.max(fewestOperations, Math.round(shape.operations * scale));

@@ -1,4 +1,4 @@
-/** Histories of clients on an etcd that behaves correctly, with the mix of requests of its robustness tests. */
+/** Generates histories of a correct etcd, with the request mix of its robustness tests. */
 import type { EtcdAction, EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult, Operation } from 'porcupine-ts';
 import { type ClientOptions, simulateObject } from '../../checker/testing/clients.ts';
 import { chance, type Draw } from '../../checker/testing/draw.ts';
@@ -8,17 +8,20 @@ import { emptyStore, respond } from '../../checker/models/etcd/store.ts';
 const keys = 10;
 
 export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdInput, EtcdOutput>[] {
-  /** The store after each revision; a range at an older revision reads there. */
+  /** The store at each revision, for ranges at older revisions. */
   const stores = [emptyStore];
   let fresh = 0;
   let granted = 0;
-  /** By client, the lease that it holds and the last key that it read. */
+  /** For each client, the lease that it holds and the last key that it read. */
   const leases = new Map<number, string>();
   const lastReads = new Map<number, EtcdKeyValue>();
   let store = emptyStore;
   const key = () => `key${draw(keys)}`;
   const put = () => ({ f: 'put', key: key(), value: String(++fresh) }) as const;
-  /** On different keys. As in etcd's tests at least one is a put, so no two transactions are equal. */
+  /**
+   * Four actions on different keys. As in etcd's tests at least one is a put, so no two transactions are
+   * equal.
+   */
   const several = () => {
     const first = draw(keys);
     return [0, 1, 2, 3].map((offset): EtcdAction => {
@@ -68,7 +71,7 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
   return simulateObject<EtcdInput, EtcdOutput>(draw, options, { next, apply });
 }
 
-/** A request of `etcdHistory` in the form in which etcd's robustness tests record it. */
+/** Serializes a request of `etcdHistory` in the format of etcd's robustness tests. */
 export function recordedByEtcd({
   process,
   input,
@@ -76,8 +79,8 @@ export function recordedByEtcd({
   call,
   return: end,
 }: Operation<EtcdInput, EtcdOutput>): string {
-  const Output = output === undefined ? { Error: 'no answer' } : responseOf(input, output);
-  // A request ends after it began; those without an answer are given another end when they are read.
+  const Output = output === undefined ? { Error: 'no response' } : responseOf(input, output);
+  // A pending request needs some return time after its call. The reader replaces it.
   const Return = output === undefined ? call + 1 : end;
   return JSON.stringify({
     ClientId: process,
@@ -108,7 +111,7 @@ function requestOf(input: EtcdInput): object {
     case 'leaseRevoke':
       return { LeaseRevoke: { LeaseID: Number(input.lease) } };
     default:
-      throw new RangeError(`A ${input.f} is not measured: give none.`);
+      throw new RangeError(`The benchmark does not support ${input.f} requests.`);
   }
 }
 

@@ -3,8 +3,8 @@
  *
  *     node --conditions=raft-lab:source bench/checker/fuzz.ts [--small N] [--model NAME] [--long N] [--seed N] [--porcupine COMMAND] [--jobs N]
  *
- * Each processor gets a process, and a share of the seeds. The first disagreement is printed with the seed
- * that shows it again, and the exit code is 1.
+ * The seeds are divided among one process per CPU. The first disagreement is printed with the seed
+ * that reproduces it, and the exit code is 1.
  */
 import cluster from 'node:cluster';
 import { writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ import { forBothSides } from './objects.ts';
 const { values } = parseArgs({
   options: {
     small: { type: 'string', default: '1000000' },
-    /** Small histories only of the models whose names begin so. */
+    /** Restricts the small histories to models whose names start with this prefix. */
     model: { type: 'string', default: '' },
     long: { type: 'string', default: '2000' },
     seed: { type: 'string', default: '1' },
@@ -33,16 +33,16 @@ const { values } = parseArgs({
 });
 const model = casRegister<number>({ initial: initialNumber });
 const jobs = Number(values.jobs);
-/** The peer may need hours: histories that it cannot decide in this time are not compared. */
+/** Porcupine may need hours. Histories that it cannot decide within this limit are not compared. */
 const peerSeconds = 3;
 const peerMegabytes = 6_000;
 /**
- * Histories of more clients than this are given to the linear engine only: the search is exponential there.
+ * Long histories with more clients than this skip the comparison with the search, which would be exponential.
  */
 const mostSearched = 8;
 const searchBudget = { steps: 3_000_000, bytes: 500_000_000 };
 
-/** This process's share of `count` seeds, each with the number of seeds up to it. */
+/** Yields this process's share of `count` seeds, each with its ordinal number. */
 function* seeds(count: number): Generator<readonly [seed: number, nth: number]> {
   for (let nth = cluster.worker?.id ?? 1; nth <= count; nth += jobs)
     yield [Number(values.seed) + nth - 1, nth];
@@ -54,7 +54,7 @@ function fail(seed: number, what: string, history: readonly unknown[]): never {
   process.exit(1);
 }
 
-/** A long history, mostly of a real register, sometimes with one answer changed. */
+/** Generates a long history of a correct register, and in half of the cases changes one read's response. */
 function longHistory(draw: Draw): RegisterOperation[] {
   const sizes = [100, 1_000, 5_000, 50_000];
   const size = sizes[draw(100) < 95 ? draw(3) : 3] ?? 100;
@@ -77,7 +77,7 @@ function longHistory(draw: Draw): RegisterOperation[] {
   );
 }
 
-/** Every model in turn. */
+/** Compares the engines on small histories, cycling through the models. */
 function fuzzSmall(count: number): void {
   const objects = Object.entries(smallObjects).filter(([name]) => name.startsWith(values.model));
   if (objects.length === 0)
@@ -104,7 +104,7 @@ function fuzzLong(count: number, file: string): void {
     if (best.verdict !== 'undecided') {
       const compare = (name: string, verdict: string) => {
         if (verdict === best.verdict || verdict === 'undecided') return;
-        fail(seed, `${best.engine} says ${best.verdict}, ${name} says ${verdict}`, history);
+        fail(seed, `${best.engine}: ${best.verdict}, ${name}: ${verdict}`, history);
       };
       if (best.engine === 'blocks') {
         compare('monitor', [...watchHistory(model, history)].at(-1)?.verdict ?? 'linearizable');
@@ -116,7 +116,7 @@ function fuzzLong(count: number, file: string): void {
         }
       }
       if (values.porcupine !== undefined) {
-        const verdict = askPeer(values.porcupine, history, file);
+        const verdict = runPeer(values.porcupine, history, file);
         if (verdict === 'undecided') console.log(`seed ${seed}: Porcupine undecided after ${peerSeconds} s`);
         compare('Porcupine', verdict);
       }
@@ -126,11 +126,11 @@ function fuzzLong(count: number, file: string): void {
   }
 }
 
-function askPeer(program: string, history: readonly RegisterOperation[], file: string): string {
+function runPeer(program: string, history: readonly RegisterOperation[], file: string): string {
   const lines = forBothSides('register', history).map(({ line }) => `${line}\n`);
   writeFileSync(file, lines.join(''));
-  const answer = run(program, ['register', String(peerSeconds), String(peerMegabytes), file]);
-  return (JSON.parse(answer) as { verdict: string }).verdict;
+  const measurement = run(program, ['register', String(peerSeconds), String(peerMegabytes), file]);
+  return (JSON.parse(measurement) as { verdict: string }).verdict;
 }
 
 if (cluster.isPrimary && jobs > 1) {

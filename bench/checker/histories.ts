@@ -1,4 +1,4 @@
-/** Draws the measured histories: clients on an object that behaves correctly, and perhaps one wrong answer. */
+/** Generates the benchmark histories: clients of a correct object, optionally with one incorrect response. */
 import type {
   EtcdOutput,
   KvInput,
@@ -22,17 +22,20 @@ import { etcdHistory } from './etcd-history.ts';
 import { markOf, marksIn, type ObjectName } from './objects.ts';
 
 export interface Shape extends SimulationOptions {
-  /** After how much of the history an answer is wrong. */
+  /** Where the incorrect response is injected, as a percentage of the history. */
   readonly wrongAtPercent?: number | undefined;
-  /** Of a register: a read of an overwritten value, of the initial value again, of a value that was never written. */
+  /**
+   * For registers: the incorrect read returns an overwritten value, the initial value, or a value never
+   * written.
+   */
   readonly fault?: 'stale read' | 'lost writes' | 'phantom';
-  /** How many registers there are, some in much use and most in little. */
+  /** The number of registers. Operations are distributed over them with a Zipf distribution. */
   readonly keys?: number;
 }
 
 type History = readonly Operation[];
 
-/** Each kind of history, with the object that it is about. */
+/** Each kind of history, with its object and its generator. */
 export const histories = {
   register: ['register', registerHistory],
   shortRegister: [
@@ -53,7 +56,7 @@ export const histories = {
   ],
   stack: ['stack', containerHistory('push', 'pop', (held) => held.pop())],
   ownStack: ['ownStack', containerHistory('push', 'pop', (held) => held.pop())],
-  // Multiples of one prime modulo another: all different, and in no order.
+  // Multiples of one prime modulo another are distinct and unordered.
   priorityQueue: [
     'priorityQueue',
     containerHistory('insert', 'extract', takeSmallest, (nth) => (nth * 7_919) % 1_000_003),
@@ -62,25 +65,30 @@ export const histories = {
   set: ['set', setHistory],
   distinctSet: ['set', distinctSetHistory],
   list: ['list', listHistory],
-  text: ['text', (draw, shape) => withWrongAnswer(textHistory(draw, shape, inTurn(10)), shape, oldText)],
+  text: [
+    'text',
+    (draw, shape) => withIncorrectResponse(textHistory(draw, shape, inTurn(10)), shape, oldText),
+  ],
   shortText: ['text', (draw, shape) => textHistory(draw, shape, inTurn(shape.operations / 2))],
   transaction: [
     'transaction',
-    (draw, shape) => withWrongAnswer(transactionHistory(draw, shape), shape, lostReads),
+    (draw, shape) => withIncorrectResponse(transactionHistory(draw, shape), shape, lostReads),
   ],
-  etcd: ['etcd', (draw, shape) => withWrongAnswer(etcdHistory(draw, shape), shape, lostKey)],
+  etcd: ['etcd', (draw, shape) => withIncorrectResponse(etcdHistory(draw, shape), shape, lostKey)],
 } satisfies Record<string, readonly [ObjectName, (draw: Draw, shape: Shape) => History]>;
 
 const key = 'x';
 
-/** Gives out this many keys, one after the other and then again. */
+/** Returns a generator that cycles through this many keys. */
 function inTurn(keys: number): () => string {
   let next = 0;
   return () => `k${next++ % keys}`;
 }
 
-/** Changes the first answer after `wrongAtPercent` of the history for which `wrong` gives another. */
-function withWrongAnswer<Input, Output>(
+/**
+ * Replaces the first response after `wrongAtPercent` of the history for which `wrong` returns a replacement.
+ */
+function withIncorrectResponse<Input, Output>(
   history: readonly Operation<Input, Output>[],
   { wrongAtPercent = Infinity }: Shape,
   wrong: (output: Output, operation: Operation<Input, Output>) => Output | undefined,
@@ -97,9 +105,9 @@ function registerHistory(draw: Draw, shape: Shape): History {
   if (keys !== undefined) return spread(draw, shape, keys);
   const history = simulate(draw, shape);
   const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
-  // Far enough back that its value is certainly gone.
+  // Far enough back that the earlier read's value has certainly been overwritten.
   const distance = Math.min(200, (history.length * wrongAtPercent) / 200);
-  return withWrongAnswer(history, shape, (_, { id, input }) => {
+  return withIncorrectResponse(history, shape, (_, { id, input }) => {
     if (input.f !== 'read') return undefined;
     if (fault === 'phantom') return { value: history.length * 2 };
     if (fault === 'lost writes') return { value: 0 };
@@ -107,7 +115,7 @@ function registerHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** Every key has its own history, of a length by Zipf's law; all are laid over one another, by call. */
+/** Generates one history per key, with Zipf-distributed lengths, and interleaves them by call time. */
 function spread(draw: Draw, shape: Shape, keys: number): RegisterOperation[] {
   const weights = Array.from({ length: Math.max(2, keys) }, (_, rank) => 1 / (rank + 1));
   const sum = weights.reduce((total, weight) => total + weight, 0);
@@ -119,10 +127,10 @@ function spread(draw: Draw, shape: Shape, keys: number): RegisterOperation[] {
 }
 
 /**
- * Numbers are put in, and taken out one by one. Slightly more is taken out than put in, so that little is held.
- * @param takeFrom the numbers inside, the oldest first.
- * @param valueOf the nth number that is put in.
- * @param wrong another answer for a number that was taken; by default one that was given before.
+ * Inserts and removes numbers. Removals are slightly more frequent, so the container stays small.
+ * @param takeFrom removes one of the contained numbers, which are ordered oldest first.
+ * @param valueOf returns the nth inserted number.
+ * @param wrong returns an incorrect response for a removed number; by default one that was returned before.
  */
 function containerHistory(
   put: string,
@@ -146,7 +154,7 @@ function containerHistory(
         },
       },
     );
-    return withWrongAnswer(history, shape, ({ value }) =>
+    return withIncorrectResponse(history, shape, ({ value }) =>
       value != null && wrong(value) > 0 ? { value: wrong(value) } : undefined,
     );
   };
@@ -157,12 +165,13 @@ function takeSmallest(held: number[]): number | undefined {
 }
 
 /**
- * The client with the lock releases it next; all others try to acquire it, and are refused while it is held.
+ * The lock holder's next operation is a release. All other clients try to acquire, and fail while the lock is
+ * held.
  */
 function mutexHistory(draw: Draw, shape: Shape): History {
   let holder: number | undefined;
   return simulateObject<MutexInput, MutexOutput>(draw, shape, {
-    // In the file 0 stands for no owner.
+    // Owners start at 1, because 0 means "no owner" in the peer's file.
     next: (client) => ({ f: holder === client ? 'release' : 'acquire', key, owner: String(client + 1) }),
     apply: ({ f }, client) => {
       if (f === 'acquire' && holder !== undefined) return undefined;
@@ -172,7 +181,7 @@ function mutexHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** A few elements that come and go. */
+/** A few elements that are added and removed repeatedly. */
 function setHistory(draw: Draw, shape: Shape): History {
   const elements = 8;
   return simulateObject<SetInput, SetOutput>(draw, shape, {
@@ -185,7 +194,7 @@ function setHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** Every element is added once, and removed once at most, when it is inside. */
+/** Every element is added once, and removed at most once while it is in the set. */
 function distinctSetHistory(draw: Draw, shape: Shape): History {
   const recent = 10;
   const held = new Set<number>();
@@ -224,7 +233,7 @@ function listHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** Texts that grow by marks, each written once. */
+/** Strings that grow by appending unique marks. */
 function textHistory(draw: Draw, shape: Shape, nextKey: () => string) {
   const held = new Map<string, string>();
   let fresh = 0;
@@ -242,7 +251,7 @@ function textHistory(draw: Draw, shape: Shape, nextKey: () => string) {
   });
 }
 
-/** A text as it was when half of it was written. */
+/** Returns the string as it was when it had half of its marks. */
 function oldText({ value }: KvOutput): KvOutput | undefined {
   const marks = marksIn(value ?? '');
   const half = marks.slice(0, marks.length / 2);
@@ -270,13 +279,13 @@ function transactionHistory(draw: Draw, shape: Shape) {
   });
 }
 
-/** Every register is read as if nobody had written it. */
+/** Makes every read return null, as if the register had never been written. */
 function lostReads(output: MultiRegisterOutput<number>): MultiRegisterOutput<number> | undefined {
   if (output.value.every(([f, , value]) => f === 'w' || value === null)) return undefined;
   return { value: output.value.map(([f, register, value]) => [f, register, f === 'r' ? null : value]) };
 }
 
-/** A range that found several keys, without one of them. */
+/** Drops one key from a range that returned several. */
 function lostKey(output: EtcdOutput): EtcdOutput | undefined {
   const { kvs = [] } = output;
   return kvs.length > 1 ? { ...output, kvs: kvs.slice(1) } : undefined;

@@ -1,10 +1,13 @@
-/** The file from which our side reads a history: one operation a line, as JSON. The files in `recorded/` are such files. */
+/**
+ * The input format for our checker in the benchmark, also used in `recorded/`: one operation per line, as
+ * JSON.
+ */
 import type { Operation } from 'porcupine-ts';
 
-/** An operation of unknown outcome has neither output nor end. */
+/** A pending operation has neither an output nor a return time. */
 type Fields = readonly [process: number, input: unknown, call: number, output?: unknown, end?: number];
 
-/** @param operation one that was not refused. */
+/** @param operation must not be a failed operation. */
 export function lineOf({ process, input, call, output, return: end, outcome }: Operation): string {
   return JSON.stringify(outcome === 'ok' ? [process, input, call, output, end] : [process, input, call]);
 }

@@ -1,4 +1,4 @@
-/** The objects that are measured: our model of each, and its operations as the peers read them. */
+/** The benchmarked objects: our model of each, and the encoding of its operations for the other checkers. */
 import {
   casRegister,
   etcd,
@@ -20,7 +20,8 @@ import { recordedByEtcd } from './etcd-history.ts';
 interface MeasuredObject {
   readonly model: Model;
   /**
-   * The line for the peer. `undefined` for an operation of unknown outcome that changes nothing: it decides nothing.
+   * Returns the line for the peer's input file, or `undefined` for a pending read, which cannot affect the
+   * verdict.
    * @param key the number of the operation's key.
    */
   peerLine(operation: Operation, key: number): string | undefined;
@@ -29,7 +30,10 @@ interface MeasuredObject {
 /** The effect of an operation. `bench/peers/porcupine/objects.go` defines these numbers for each object. */
 type Effect = readonly [kind: number, a: number, b: number, ...list: number[]];
 
-/** An object whose peers read whole numbers, as `bench/peers/porcupine/main.go` describes them. */
+/**
+ * Defines an object whose operations are encoded as integers, in the format of
+ * `bench/peers/porcupine/main.go`.
+ */
 function inNumbers<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   effectOf: (input: Input, output: Output | undefined) => Effect | undefined,
@@ -46,7 +50,7 @@ function inNumbers<State extends ModelState, Input, Output>(
   };
 }
 
-/** Stands for a value that an answer does not tell, and for the front of an empty queue. */
+/** Encodes a value that the response does not include, and the front of an empty queue. */
 const nothing = -1;
 
 function putOrTake(input: object, output: { readonly value?: unknown } | undefined): Effect {
@@ -57,7 +61,7 @@ export const markOf = (mark: number): string => `x ${mark} y`;
 export const marksIn = (text: string): number[] =>
   [...text.matchAll(/x (\d+) y/g)].map(([, mark]) => Number(mark));
 
-/** By the names that the peers know them by. */
+/** Keyed by the object names that the peers accept. */
 export const objects = {
   register: inNumbers(casRegister<number>({ initial: 0 }), (input, output) => {
     if (input.f === 'read') return output?.value === undefined ? undefined : [0, output.value, 0];
@@ -66,12 +70,13 @@ export const objects = {
   }),
   queue: inNumbers(queue(), putOrTake),
   stack: inNumbers(stack(), putOrTake),
-  /** A stack with the fields that every model needs, and no others. */
+  /** A stack with only the required model fields, as a user would write it. */
   ownStack: inNumbers({ name: 'own-stack', init: stack().init, step: stack().step }, putOrTake),
   priorityQueue: inNumbers(priorityQueue(), putOrTake),
   mutex: inNumbers(mutex(), ({ f, owner }) => [f === 'acquire' ? 0 : 1, Number(owner), 0]),
   set: inNumbers(set(), (input, output) => {
-    if (input.f === 'read') throw new RangeError('Reads of whole sets are not measured: give none.');
+    if (input.f === 'The benchmark does not support reads of a whole set.')
+      throw new RangeError('Reads of whole sets are not measured: give none.');
     if (input.f === 'contains') return output && [2, Number(input.value), Number(output.contains)];
     return [input.f === 'add' ? 0 : 1, Number(input.value), 0];
   }),
@@ -80,9 +85,10 @@ export const objects = {
       ? [1, Number(input.value), 0]
       : output && [2, 0, 0, ...(output.value ?? []).map(Number)],
   ),
-  /** A text of marks, as Porcupine's own histories of a store have it. */
+  /** A string of appended marks, as in Porcupine's own key-value test data. */
   text: inNumbers(kv({ absent: '' }), (input, output) => {
-    if (input.f === 'delete') throw new RangeError('Deletions are not measured: give none.');
+    if (input.f === 'The benchmark does not support deletions.')
+      throw new RangeError('Deletions are not measured: give none.');
     if (input.f === 'get') return output && [2, 0, 0, ...marksIn(output.value ?? '')];
     return [input.f === 'put' ? 0 : 1, marksIn(input.value)[0] ?? 0, 0];
   }),
@@ -101,7 +107,10 @@ export const objects = {
 
 export type ObjectName = keyof typeof objects;
 
-/** The operations that both sides get, each with its line for the peer. Porcupine has no word for refused ones. */
+/**
+ * Returns the operations for both checkers, each with its peer line. Porcupine cannot express failed
+ * operations.
+ */
 export function forBothSides(name: ObjectName, history: readonly Operation[]) {
   const object: MeasuredObject = objects[name];
   const keys = new Map<string, number>();

@@ -1,4 +1,6 @@
-/** Checks a history in a process of its own: `ours.ts OBJECT FILE` prints the verdict, times and memory as JSON. */
+/**
+ * Runs our checker in a separate process: `ours.ts OBJECT FILE` prints the verdict, times and memory as JSON.
+ */
 import { open } from 'node:fs/promises';
 import { checkOperations, type Operation } from 'porcupine-ts';
 import { operationOf } from './history-file.ts';
@@ -10,28 +12,30 @@ if (!Object.hasOwn(objects, name)) {
 }
 const { model } = objects[name as ObjectName];
 const history: Operation[] = [];
-// Line by line: the whole text at once would count as the checker's memory.
+// Read line by line, since holding the whole file would count towards the checker's memory.
 for await (const line of (await open(file)).readLines()) history.push(operationOf(line, history.length));
 /**
- * The check is warm when the compiler has done its work, which takes processor time and not rounds: when it got no
- * faster, by a tenth, for this long.
+ * JIT warm-up depends on CPU time, not on the number of rounds. The check counts as warm once it has not
+ * become 10% faster for this much CPU time.
  */
 const enoughMs = 400;
 const clearlyFaster = 0.9;
 const leastRounds = 3;
-/** Of processor time as well: on a busy machine the compiler needs longer by the clock. */
+/**
+ * Upper limit for the warm-up, also in CPU time, since on a busy machine the JIT needs more wall-clock time.
+ */
 const mostMs = 3_000;
 const microsecondsInMillisecond = 1_000;
 const kilobytesInMegabyte = 1024;
 
 let verdict = '';
 let [rounds, rssMb, msCold, msWarm] = [0, 0, 0, Infinity];
-const processorMs = () => process.cpuUsage().user / microsecondsInMillisecond;
-const warmFrom = processorMs();
+const cpuMs = () => process.cpuUsage().user / microsecondsInMillisecond;
+const warmFrom = cpuMs();
 let coldUntil = warmFrom;
 while (
   verdict !== 'undecided' &&
-  (rounds < leastRounds || (processorMs() - warmFrom < mostMs && processorMs() - coldUntil < enoughMs))
+  (rounds < leastRounds || (cpuMs() - warmFrom < mostMs && cpuMs() - coldUntil < enoughMs))
 ) {
   const begun = performance.now();
   // Stop at the first illegal key, as Porcupine does: checking the others would be extra work.
@@ -39,10 +43,10 @@ while (
   const tookMs = performance.now() - begun;
   if (rounds++ === 0) {
     msCold = tookMs;
-    // The memory of one check, without the garbage of the repetitions.
+    // Measure memory after the first check, so that garbage from the repetitions is excluded.
     rssMb = process.resourceUsage().maxRSS / kilobytesInMegabyte;
   }
-  if (tookMs < clearlyFaster * msWarm) coldUntil = processorMs();
+  if (tookMs < clearlyFaster * msWarm) coldUntil = cpuMs();
   msWarm = Math.min(msWarm, tookMs);
 }
 console.log(JSON.stringify({ verdict, msCold, msWarm, rssMb }));

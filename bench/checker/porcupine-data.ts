@@ -1,6 +1,6 @@
 /**
- * The histories of Porcupine's own tests, read from Go's module cache: a store of texts under 1, 10 and 50
- * clients, and a hundred runs of Jepsen on an etcd that was wrong at times.
+ * Reads Porcupine's own test histories from Go's module cache: a key-value store with 1, 10 and 50 clients,
+ * and a hundred Jepsen runs against etcd, some of which are not linearizable.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
@@ -11,7 +11,7 @@ import { run } from '../session.ts';
 import type { Cell } from './cells.ts';
 import { markOf } from './objects.ts';
 
-/** Go has the files once it has built the peer. */
+/** The files are in the module cache once Go has built the Porcupine peer. */
 export function porcupineCells(): readonly Cell[] {
   const list = ['list', '-C', 'bench/peers/porcupine', '-m', '-f', '{{.Dir}}'];
   const data = join(run('go', [...list, 'github.com/anishathalye/porcupine']).trim(), 'test_data');
@@ -33,18 +33,18 @@ export function porcupineCells(): readonly Cell[] {
   ];
 }
 
-/** Reads a file as the checker's command does, but translates each event first. */
+/** Reads a file like the `check` command does, but translates each event first. */
 function read(file: string, format: Format, model: string, translate: (event: ReadEvent) => ReadEvent) {
-  const words = catalogue[model]?.();
-  if (words === undefined) throw new RangeError(`There is no model ${model}.`);
-  const pairing = new Pairing(words);
+  const translator = catalogue[model]?.();
+  if (translator === undefined) throw new RangeError(`There is no model ${model}.`);
+  const pairing = new Pairing(translator);
   const reader = new EventReader({ format }, (event) => pairing.add(translate(event)));
   reader.add(readFileSync(file, 'utf8'));
   reader.end();
   return pairing.operations;
 }
 
-/** Gives each mark one number instead of two, as the peer reads them. */
+/** Renumbers each mark with one number instead of two, which is the form that the peer reads. */
 function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
   const numbers = new Map<string, number>();
   const numbered = (mark: string) => {
@@ -57,7 +57,10 @@ function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
       : event;
 }
 
-/** In these logs a compare-and-set that failed has seen another value. Values count from 1: registers begin as 0. */
+/**
+ * In these logs a failed compare-and-set observed a different value. Values are shifted by 1, since registers
+ * start at 0.
+ */
 function asRegisterEvent(event: ReadEvent): ReadEvent {
   if (event.type === 'fail' && event.f === 'cas') return { ...event, type: 'ok', value: false };
   const fromOne = (value: unknown) => (typeof value === 'number' ? value + 1 : 0);

@@ -1,8 +1,11 @@
-/** The results: ratios, their geometric means and the growth of times, as data and as a page of tables. */
+/**
+ * Summarizes the results (speed ratios, their geometric means, growth exponents) as data and as Markdown
+ * tables.
+ */
 import { families, type Peer } from './cells.ts';
 
-/** The answer of one side about one history. */
-interface Answer {
+/** One checker's result for one history. */
+interface Measurement {
   readonly verdict: string;
   readonly msCold: number;
   readonly rssMb: number;
@@ -18,17 +21,19 @@ export interface Row {
   readonly seed: number;
   readonly verdict: string;
   readonly peer: Peer;
-  /** `ms` is the best of several rounds; `reason` says why the peer is undecided. */
-  readonly theirs: Answer & { readonly ms: number; readonly reason?: string };
-  readonly ours: Answer & { readonly msWarm: number };
-  /** The peer's time over ours, warm; null if one of the two is undecided. */
+  /** `ms` is the fastest of several rounds, and `reason` is why the peer was undecided. */
+  readonly theirs: Measurement & { readonly ms: number; readonly reason?: string };
+  readonly ours: Measurement & { readonly msWarm: number };
+  /** The peer's warm time divided by ours; null if either checker was undecided. */
   readonly ratio: number | null;
 }
 
 export function summarize(rows: readonly Row[]) {
   const byFamily = Map.groupBy(rows, ({ family }) => family);
   const { geometricMean, smallestRatio, undecidedByUs } = summarizeFamily(rows);
-  const summaries = Object.fromEntries([...byFamily].map(([family, its]) => [family, summarizeFamily(its)]));
+  const summaries = Object.fromEntries(
+    [...byFamily].map(([family, familyRows]) => [family, summarizeFamily(familyRows)]),
+  );
   return { families: summaries, cells: rows, geometricMean, smallestRatio, undecided: undecidedByUs };
 }
 
@@ -49,7 +54,10 @@ function summarizeFamily(rows: readonly Row[]) {
   };
 }
 
-/** The slope of log time over log length, by least squares; null if all lengths are equal, or it was not measured. */
+/**
+ * Returns the least-squares slope of log time over log length, or null without measurements at different
+ * lengths.
+ */
 function growth(times: readonly { readonly n: number; readonly ms: number }[]): number | null {
   const measured = times.filter(({ n, ms }) => n > 0 && ms > 0);
   if (new Set(measured.map(({ n }) => Math.round(Math.log2(n)))).size < 2) return null;
@@ -62,17 +70,17 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, each) => sum + each, 0) / values.length;
 }
 
-/** A line for a row that was just measured. */
+/** Formats a row as one line of progress output. */
 export function describeRow(row: Row): string {
   return rowColumns.map(([head, cell]) => `${head} ${cell(row)}`.trim()).join(', ');
 }
 
-/** As Markdown. */
+/** Formats the summary as a Markdown page. */
 export function page(summary: ReturnType<typeof summarize>, machine: object): string {
   return [
-    '# The checker beside others',
+    '# The checker compared with others',
     '',
-    'Written by `make bench-checker`, which builds [Porcupine](https://github.com/anishathalye/porcupine), and for families V and W [fastlin](https://github.com/solarrabbit99/fastlin) and [fptlin](https://github.com/solarrabbit99/fptlin). `FASTLIN` and `FPTLIN` may name folders that have their sources already. A ratio is their best time divided by our best time, each after warming up in a fresh process. There is none if one of the two is undecided.',
+    'Written by `make bench-checker`, which builds [Porcupine](https://github.com/anishathalye/porcupine), and for families V and W [fastlin](https://github.com/solarrabbit99/fastlin) and [fptlin](https://github.com/solarrabbit99/fptlin). `FASTLIN` and `FPTLIN` may point to existing copies of their sources. A ratio is their best time divided by our best time, each after warming up in a fresh process. There is none if one of the two is undecided.',
     'Growth is the exponent of time over length. Memory is the peak of the process after one check, the history and the runtime included.',
     '',
     `Last measured on: ${JSON.stringify(machine)}. A run of some families keeps the rows of the others.`,
@@ -86,7 +94,7 @@ export function page(summary: ReturnType<typeof summarize>, machine: object): st
   ].join('\n');
 }
 
-/** Each column has a head, and a function that gives its cell in a row. */
+/** Each column has a header, and a function that returns its cell for a row. */
 type Columns<Row> = readonly (readonly [head: string, cell: (row: Row) => string | number])[];
 
 const familyColumns: Columns<readonly [name: string, family: ReturnType<typeof summarizeFamily>]> = [

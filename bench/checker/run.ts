@@ -1,13 +1,14 @@
 /**
- * Measures the checker beside others: the same histories, a fresh process for each side and history, verdicts
- * compared.
+ * Benchmarks our checker against others on the same histories, and compares their verdicts. Each checker runs in
+ * a fresh process for each history.
  *
  *     node --conditions=raft-lab:source bench/checker/run.ts [--seeds 3] [--scale 1] [--seconds 10] [--tries 1] [--families ABC] [--out DIRECTORY]
  *
- * Needs Go 1.23 or newer for Porcupine, 1.26 for etcd's model, and git and g++ 12 for fastlin and fptlin (`FASTLIN=FOLDER`
- * and `FPTLIN=FOLDER` if their sources are here already). `--scale 0.05` tries it out on small
- * histories, `--scale 10` has ten times the operations; `--seconds` limits the peer to less than each cell allows it, and `--tries 3` takes the best of
- * three processes of either side, for a busy machine. Leaves checker.json and checker.md; families that are left out keep their rows.
+ * Requires Go 1.23 or newer for Porcupine, Go 1.26 for etcd's model, and git and g++ 12 for fastlin and fptlin
+ * (set `FASTLIN=FOLDER` and `FPTLIN=FOLDER` to use existing sources). `--scale` multiplies the history length:
+ * 0.05 gives a quick trial. `--seconds` lowers the peer's time limit. `--tries 3` takes the fastest of three
+ * processes per checker, for a busy machine. Writes checker.json and checker.md, and keeps the existing rows of
+ * families that were not run.
  */
 import { createWriteStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -34,13 +35,13 @@ const scale = Number(values.scale);
 const peerMegabytes = 6_000;
 const directory = temporaryDirectory('bench-checker');
 
-/** Checkers in C++, which have no package. */
+/** The C++ checkers, which are built from source at these commits. */
 const sources = {
   fastlin: { commit: 'cabc1d10eecf618d848376c853d49cfb45df7a19', standard: 'c++20' },
   fptlin: { commit: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9', standard: 'c++23' },
 } as const;
 
-/** Leaves the program in `directory`, under the peer's name. */
+/** Builds the peer's executable into `directory`, named after the peer. */
 function build(peer: Peer): void {
   const program = join(directory, peer);
   if (peer === 'porcupine' || peer === 'etcd') {
@@ -58,13 +59,17 @@ function build(peer: Peer): void {
   run('g++', ['-O3', `-std=${standard}`, '-I', join(folder, 'include'), adapter, '-o', program]);
 }
 
-/** The answer of the fastest of several processes. */
-function best<Answer>(command: string, argv: readonly string[], msOf: (answer: Answer) => number): Answer {
-  const answers = Array.from(
+/** Runs the command `--tries` times, and returns the fastest result. */
+function best<Measurement>(
+  command: string,
+  argv: readonly string[],
+  msOf: (measurement: Measurement) => number,
+): Measurement {
+  const measurements = Array.from(
     { length: Number(values.tries) },
-    () => JSON.parse(run(command, argv)) as Answer,
+    () => JSON.parse(run(command, argv)) as Measurement,
   );
-  return answers.reduce((a, b) => (msOf(b) < msOf(a) ? b : a));
+  return measurements.reduce((a, b) => (msOf(b) < msOf(a) ? b : a));
 }
 
 async function measure(family: string, cell: Cell, seed: number): Promise<Row> {
@@ -85,13 +90,13 @@ async function measure(family: string, cell: Cell, seed: number): Promise<Row> {
   const limits = [Math.min(peerSeconds, Number(values.seconds)), peerMegabytes].map(String);
   const theirs = best<Row['theirs']>(join(directory, peer), [object, ...limits, theirFile], ({ ms }) => ms);
   const { verdict } = ours;
-  // An undecided check has no time, nor has one that is over before the clock moves: they have no ratio.
+  // There is no ratio if a check was undecided, or too fast for the clock's resolution.
   const hasRatio = verdict !== 'undecided' && theirs.verdict !== 'undecided' && theirs.ms > 0;
   const ratio = hasRatio ? theirs.ms / ours.msWarm : null;
   return { family, n: both.length, clients, info, detail, seed, verdict, peer, theirs, ours, ratio };
 }
 
-/** The rows of families that are not measured now stay in the table. */
+/** Returns the stored rows of the families that this run does not measure. */
 function rowsBefore(): readonly Row[] {
   const file = join(values.out, 'checker.json');
   if (!existsSync(file)) return [];
@@ -115,14 +120,14 @@ for (const peer of new Set(chosen.map(([, { peer = 'porcupine' }]) => peer))) bu
 const cells = chosen.flatMap(([family, its]) =>
   its.cells().map((cell) => ({ family, cell, rows: [] as Row[] })),
 );
-// Seed by seed, so that a run that is stopped leaves its results.
+// Report after each seed, so that an interrupted run still leaves results.
 for (let seed = 1; seed <= Number(values.seeds); seed++) {
   for (const { family, cell, rows } of cells) {
     if (seed > 1 && cell.isRecorded === true) continue;
     const row = await measure(family, cell, seed);
     console.log(describeRow(row));
     if (row.ratio !== null && row.theirs.verdict !== row.ours.verdict) {
-      throw new Error('The verdicts differ: one of the two is wrong.');
+      throw new Error('The verdicts differ, so one of the two checkers has a bug.');
     }
     rows.push(row);
   }

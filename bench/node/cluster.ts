@@ -1,61 +1,64 @@
-/** Three fresh members on loopback, each a process with its disk, and the load that wrk puts on them. */
+/**
+ * Starts a three-member cluster on loopback, with one process and data directory per member, and loads it
+ * with wrk.
+ */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reservePorts } from '../../lab/cluster/process/ports.ts';
 import { seededDraw } from '../../checker/testing/draw.ts';
-import type { Place, Request, System } from './systems.ts';
+import type { Member, Request, System } from './systems.ts';
 
 export type Operation = 'put' | 'get';
 
 export interface Figures {
   readonly opsPerSecond: number;
   readonly p99Ms: number;
-  /** Processor time of all members together for one operation. Other work on the machine hardly moves it. */
+  /** Total CPU time of all members per operation. It is barely affected by other load on the machine. */
   readonly cpuMicrosPerOp: number;
 }
 
 /** The last line of wrk's output, written by `load.lua`. */
-type Load = Record<'answered' | 'seconds' | 'p99Ms' | 'errors', number>;
+type Load = Record<'completed' | 'seconds' | 'p99Ms' | 'errors', number>;
 
 export const workload = { members: 3, keys: 1_000, valueBytes: 100, differentPuts: 4_096 } as const;
 
 const host = '127.0.0.1';
 const startLimitMs = 120_000;
 const pollMs = 50;
-const answerLimitMs = 3_000;
-/** Of Linux's `/proc/PID/stat`: the fields after the command's name, and the unit of its times. */
+const responseTimeoutMs = 3_000;
+/** In Linux's `/proc/PID/stat`: the indices of the CPU time fields after the command name, and their unit. */
 const [userTimeField, systemTimeField] = [11, 12];
 const msPerClockTick = 10;
 
 export class Cluster implements Disposable {
   readonly system: System;
   readonly #directory: string;
-  readonly #places: readonly Place[];
+  readonly #configs: readonly Member[];
   readonly #members: readonly ChildProcess[];
 
-  private constructor(system: System, directory: string, places: readonly Place[]) {
+  private constructor(system: System, directory: string, configs: readonly Member[]) {
     this.system = system;
     this.#directory = directory;
-    this.#places = places;
-    this.#members = places.map((place) => {
-      const log = openSync(`${place.directory}.log`, 'a');
-      const [command = '', ...argv] = system.command(place, places);
-      const env = { PATH: process.env.PATH, ...system.environment(place, places) };
+    this.#configs = configs;
+    this.#members = configs.map((member) => {
+      const log = openSync(`${member.directory}.log`, 'a');
+      const [command = '', ...argv] = system.command(member, configs);
+      const env = { PATH: process.env.PATH, ...system.environment(member, configs) };
       return spawn(command, argv, { stdio: ['ignore', log, log], env });
     });
-    // The processes end with this one, however it ends.
+    // Stop the members whenever this process exits.
     process.once('exit', () => this[Symbol.dispose]());
   }
 
-  /** Starts the members, and writes every key once. @param directory for data and logs; it is made. */
+  /** Starts the members and writes every key once. @param directory for data and logs; created if missing. */
   static async start(system: System, directory: string): Promise<Cluster> {
-    // The ports stay reserved until this process ends.
+    // The ports stay reserved until this process exits.
     const { first } = await reservePorts(2 * workload.members, undefined, Math.random);
-    const places = Array.from({ length: workload.members }, (_, at): Place => {
+    const configs = Array.from({ length: workload.members }, (_, at): Member => {
       const id = `n${at + 1}`;
-      // etcd wants its directory closed to others.
+      // etcd requires that other users cannot access its data directory.
       mkdirSync(join(directory, id), { recursive: true, mode: 0o700 });
       return {
         id,
@@ -64,13 +67,13 @@ export class Cluster implements Disposable {
         client: `${host}:${first + workload.members + at}`,
       };
     });
-    const cluster = new Cluster(system, directory, places);
+    const cluster = new Cluster(system, directory, configs);
     const [leader = ''] = await cluster.#serving();
     const draw = seededDraw(1);
     const keys = Array.from({ length: workload.keys }, (_, at) => `key-${String(at).padStart(6, '0')}`);
     const value = (): string =>
       Array.from({ length: workload.valueBytes }, () => draw(36).toString(36)).join('');
-    for (const key of keys) await ask(leader, system.put(key, value()));
+    for (const key of keys) await send(leader, system.put(key, value()));
     const anyKey = (): string => keys[draw(keys.length)] ?? '';
     const puts = Array.from({ length: workload.differentPuts }, () => system.put(anyKey(), value()));
     writeFileSync(join(directory, 'put'), puts.map(inBytes).join('\0'));
@@ -78,7 +81,7 @@ export class Cluster implements Disposable {
     return cluster;
   }
 
-  /** A closed loop: each client has one request open. @throws Error if a request was not answered with 200. */
+  /** Runs a closed loop with one open request per client. @throws Error if any response is not a 200. */
   async measure(operation: Operation, clients: number, seconds: number): Promise<Figures> {
     const members = await this.#serving();
     const threads = Math.min(clients, members.length);
@@ -90,21 +93,21 @@ export class Cluster implements Disposable {
     ]);
     const cpuMs = this.#cpuMs() - cpuBefore;
     const load = JSON.parse(stdout.slice(stdout.lastIndexOf('\n{'))) as Load;
-    const { answered, p99Ms, errors } = load;
-    if (errors > 0 || answered === 0)
-      throw new Error(`${this.system.name}: ${errors} failed requests beside ${answered} answers`);
-    return { opsPerSecond: answered / load.seconds, p99Ms, cpuMicrosPerOp: (cpuMs * 1_000) / answered };
+    const { completed, p99Ms, errors } = load;
+    if (errors > 0 || completed === 0)
+      throw new Error(`${this.system.name}: ${errors} requests failed and ${completed} completed`);
+    return { opsPerSecond: completed / load.seconds, p99Ms, cpuMicrosPerOp: (cpuMs * 1_000) / completed };
   }
 
-  /** The members' addresses, the leader's first, once each of them answers a linearizable read. */
+  /** Waits until every member serves a linearizable read, and returns their addresses, the leader's first. */
   async #serving(): Promise<readonly string[]> {
-    const members = this.#places.map(({ client }) => client);
+    const members = this.#configs.map(({ client }) => client);
     const deadline = performance.now() + startLimitMs;
     while (performance.now() < deadline) {
       this.#assertRuns();
-      const statuses = await Promise.all(members.map((member) => ask(member, this.system.status)));
+      const statuses = await Promise.all(members.map((member) => send(member, this.system.status)));
       const leader = statuses.findIndex((status) => status !== null && this.system.isLeader(status));
-      const reads = await Promise.all(members.map((member) => ask(member, this.system.get('key-000000'))));
+      const reads = await Promise.all(members.map((member) => send(member, this.system.get('key-000000'))));
       if (leader >= 0 && reads.every((read) => read !== null))
         return [...members.slice(leader), ...members.slice(0, leader)];
       await new Promise((resolve) => setTimeout(resolve, pollMs));
@@ -115,8 +118,8 @@ export class Cluster implements Disposable {
   #assertRuns(): void {
     this.#members.forEach(({ exitCode, signalCode }, at) => {
       if (exitCode === null && signalCode === null) return;
-      const output = readFileSync(`${this.#places[at]?.directory}.log`, 'utf8').slice(-2_000);
-      throw new Error(`A member of ${this.system.name} ended with ${exitCode ?? signalCode}:\n${output}`);
+      const output = readFileSync(`${this.#configs[at]?.directory}.log`, 'utf8').slice(-2_000);
+      throw new Error(`A member of ${this.system.name} exited with ${exitCode ?? signalCode}:\n${output}`);
     });
   }
 
@@ -129,21 +132,21 @@ export class Cluster implements Disposable {
     return ticks.reduce((sum, each) => sum + each, 0) * msPerClockTick;
   }
 
-  /** SIGTERM, since a profiler writes its file at an orderly end. */
+  /** Sends SIGTERM, since the profiler writes its file only on a clean exit. */
   [Symbol.dispose](): void {
     for (const member of this.#members) member.kill();
   }
 }
 
-/** The body of an answer with 200, or null. */
-async function ask(member: string, { method, path, body }: Request): Promise<string | null> {
+/** Returns the body of a successful response, or null. */
+async function send(member: string, { method, path, body }: Request): Promise<string | null> {
   try {
-    const signal = AbortSignal.timeout(answerLimitMs);
+    const signal = AbortSignal.timeout(responseTimeoutMs);
     const headers = { 'content-type': 'application/json' };
     const init = body === undefined ? {} : { headers, body: JSON.stringify(body) };
-    const answer = await fetch(`http://${member}${path}`, { method, signal, ...init });
-    const text = await answer.text();
-    return answer.ok ? text : null;
+    const response = await fetch(`http://${member}${path}`, { method, signal, ...init });
+    const text = await response.text();
+    return response.ok ? text : null;
   } catch {
     return null;
   }

@@ -1,5 +1,5 @@
 /**
- * Measures the reference node beside etcd, in turn within each round: `make bench-node`. Needs etcd and wrk.
+ * Benchmarks the reference node against etcd, alternating in each round: `make bench-node`. Needs etcd and wrk.
  *
  *     node --conditions=raft-lab:source bench/node/run.ts [--quick] [--rounds 7] [--seconds 3] [--clients 1,9,66,255]
  *         [--ops put,get] [--only ours|etcd] [--profile DIR] [--out FILE]
@@ -28,7 +28,7 @@ const rounds = Number(values.rounds ?? (values.quick ? 1 : 7));
 const seconds = Number(values.seconds ?? (values.quick ? 1 : 3));
 const warmUpSeconds = values.quick ? 1 : 4;
 const warmUpClients = 66;
-/** The goal for the reference node beside etcd, as ratios. */
+/** Target ratios of the reference node to etcd: minimum throughput and maximum p99 latency. */
 const goal = { throughput: 1.5, p99: 1.1 } as const;
 
 for (const program of ['etcd', 'wrk']) {
@@ -62,7 +62,7 @@ const rows = [];
 for (const { operation, clients } of cells) {
   const measured = { ours: [] as Figures[], etcd: [] as Figures[] };
   for (let round = 0; round < rounds; round += 1)
-    // The systems take turns in being the first.
+    // Alternate which system runs first.
     for (const cluster of round % 2 === 0 ? clusters : clusters.toReversed())
       measured[cluster.system.name].push(await cluster.measure(operation, clients, seconds));
   const { ours, etcd: theirs } = measured;
@@ -83,7 +83,7 @@ for (const { operation, clients } of cells) {
 }
 console.table(rows);
 if (values.only === undefined) {
-  // A trial does not take the place of a measurement.
+  // A quick run must not overwrite the full results.
   const out = values.out ?? join(home, 'bench', 'results', values.quick ? 'node-quick.json' : 'node.json');
   const settings = { rounds, seconds, snapshotEntries, ...timing, ...workload };
   writeResults(out, { rows, goal, settings, machine: { ...machine, loadBefore, loadAfter: loadavg() } });

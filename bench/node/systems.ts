@@ -1,21 +1,21 @@
-/** The systems beside each other: how a member of each is started, and how clients speak to it. */
+/** The two benchmarked systems: how to start a member of each, and the requests that clients send. */
 import { join } from 'node:path';
 import { home } from '../session.ts';
 
-/** etcd's defaults, for both systems. An election begins after `electionMs` and before twice that. */
+/** etcd's defaults, used for both systems. The election timeout is between `electionMs` and twice that. */
 export const timing = { heartbeatMs: 100, electionMs: 1_000 } as const;
-/** Entries after which a member takes a snapshot: etcd's default too. */
+/** Number of entries between snapshots, which is also etcd's default. */
 export const snapshotEntries = 100_000;
 
-/** A member's name, its disk, and its addresses as `host:port`. */
-export interface Place {
+/** A member's name, data directory and addresses (`host:port`). */
+export interface Member {
   readonly id: string;
   readonly directory: string;
   readonly peer: string;
   readonly client: string;
 }
 
-/** A request of HTTP/1.1 with a body of JSON. */
+/** An HTTP/1.1 request with a JSON body. */
 export interface Request {
   readonly method: string;
   readonly path: string;
@@ -24,8 +24,8 @@ export interface Request {
 
 export interface System {
   readonly name: 'ours' | 'etcd';
-  readonly command: (place: Place, all: readonly Place[]) => readonly string[];
-  readonly environment: (place: Place, all: readonly Place[]) => Readonly<Record<string, string>>;
+  readonly command: (member: Member, all: readonly Member[]) => readonly string[];
+  readonly environment: (member: Member, all: readonly Member[]) => Readonly<Record<string, string>>;
   readonly status: Request;
   readonly isLeader: (status: string) => boolean;
   readonly put: (key: string, value: string) => Request;
@@ -33,7 +33,7 @@ export interface System {
   readonly get: (key: string) => Request;
 }
 
-/** The reference node, started as anyone would start it. @param execArgv options of Node, such as a profiler's. */
+/** The reference node with its normal configuration. @param execArgv Node options, such as profiler flags. */
 export const referenceNode = (execArgv: readonly string[]): System => ({
   name: 'ours',
   command: () => [

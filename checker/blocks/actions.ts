@@ -1,47 +1,49 @@
-/** A register's history as arrays: the values that each operation sees and leaves, as small integers. */
+/**
+ * A register history as typed arrays: the values that each operation observes and writes, as small integers.
+ */
 import { deadline, HistoryError, type Operation, type Outcome } from '../operation.ts';
 import type { RegisterAction, RegisterValue, RegisterView } from './register-view.ts';
 import { ValueNumbers } from './value-numbers.ts';
 
-/** Stands for the lack of an operation or a value. */
+/** Sentinel for a missing operation or value. */
 export const none = -1;
-/** The value that the register holds at first is always number 0. */
+/** The initial value of the register always has number 0. */
 export const initialValue = 0;
 
-/** How an operation ended, as `Actions.outcome` has it. */
+/** The encoding of outcomes in `Actions.outcome`. */
 export const outcomeNumbers = { ok: 0, info: 1, fail: 2 } as const satisfies Record<Outcome, number>;
 
-/** Indexed by operation, in the order of their calls. */
+/** The arrays are indexed by operation, in order of call time. */
 export interface Actions {
   readonly valueCount: number;
-  /** As `outcomeNumbers` says. */
+  /** Encoded with `outcomeNumbers`. */
   readonly outcome: Uint8Array;
-  /** The value that an operation must find, because it read it or compared with it; `none` for a write. */
+  /** The value that the operation must observe, because it read it or swapped from it; `none` for a write. */
   readonly sees: Int32Array;
-  /** The value it puts in place; `none` for a read. */
+  /** The value that the operation writes; `none` for a read. */
   readonly leaves: Int32Array;
   /**
-   * The value that an `ok` compare-and-set compared with and did not find, if its answer does not tell the
-   * value found; else `none`. `undefined` if all answers tell it.
+   * For an `ok` compare-and-set that did not match and did not return the current value: the value it
+   * expected. `none` for other operations. The array is `undefined` if there is no such compare-and-set.
    */
   readonly misses: Int32Array | undefined;
   readonly call: Float64Array;
-  /** Infinity if the operation may take effect at any later time. */
+  /** The return time, or Infinity if the operation may take effect at any later time. */
   readonly end: Float64Array;
-  /** An `ok` compare-and-set that refused although it found the expected value, or `none`. */
+  /** An `ok` compare-and-set that did not swap although it observed the expected value, or `none`. */
   readonly contradiction: number;
 }
 
-/** Actions with the operations behind them, for explanations. */
+/** Actions together with the original operations, which explanations need. */
 export interface RecordedActions extends Actions {
   readonly operations: readonly Operation[];
-  /** By number. */
+  /** The register values, indexed by value number. */
   readonly values: readonly RegisterValue[];
-  /** The effect that an operation would have, without its answer. */
+  /** Returns the effect that an operation would have, ignoring its response. */
   readonly intent: (index: number) => RegisterAction;
 }
 
-/** @param operations by call. */
+/** @param operations sorted by call time. */
 export function readActions(view: RegisterView, operations: readonly Operation[]): RecordedActions {
   const count = operations.length;
   const outcome = new Uint8Array(count);
@@ -108,9 +110,9 @@ export function readActions(view: RegisterView, operations: readonly Operation[]
 }
 
 /**
- * The effect of an operation, as far as its answer shows it.
- * @throws HistoryError if the register does not have this operation, or an `ok` read or compare-and-set has
- * no answer.
+ * Returns the effect of an operation, as far as its response shows it.
+ * @throws HistoryError if the register does not support the operation, or an `ok` read or compare-and-set has
+ * no output.
  */
 export function actionOf(
   view: RegisterView,
@@ -128,18 +130,18 @@ export function actionOf(
   if (isCertain && output === undefined && action.does !== 'write') {
     throw new HistoryError(
       'bad-output',
-      `Operation ${id} is ok, but has no output: give the answer, or record it as info.`,
+      `Operation ${id} is ok, but has no output: add the response, or record the operation as info.`,
     );
   }
   return action;
 }
 
-/** Reads an array at an index known to be inside; the type system cannot know it, hence the fallback. */
+/** Reads an index that is known to be in bounds. The fallback only satisfies the type checker. */
 export function at(array: Int32Array, index: number): number {
   return array[index] ?? none;
 }
 
-/** As `at`, for positions: one function for both kinds of arrays would be slower for either. */
+/** Like `at`, for times. A single function for both array types would be polymorphic, and slower. */
 export function timeAt(array: Float64Array, index: number): number {
   return array[index] ?? none;
 }

@@ -1,19 +1,21 @@
-/** Chooses the operations that may show a violation, before it is known which of their times matter. */
+/** Selects the operations that may demonstrate a violation. `core.ts` then works out whose times matter. */
 import { at, none, timeAt } from './actions.ts';
 import type { Finding } from './finding.ts';
 import type { LinkedHistory } from './linked-history.ts';
 
 /** The anomaly, with the operations that its explanation names. */
 export type AnomalyDetail =
-  /** `denied` would have left the value that `reader` saw, and was refused; `none` if there is none. */
+  /**
+   * `reader` observed a value that only the unsuccessful operation `denied` tried to write, or `none` did.
+   */
   | { readonly kind: 'unwritten'; readonly reader: number; readonly denied: number }
   | Extract<Finding, { kind: 'contradiction' | 'two swaps' | 'circle' }>
-  /** `early` ended before `writer`, on whose value it builds, began. */
+  /** `early` depends on the value of `writer`, but returned before `writer` was invoked. */
   | { readonly kind: 'future'; readonly early: number; readonly writer: number }
   /**
-   * `stale` saw an old value although `proof` had ended, which left or saw a newer one. `isUnseen` if no
-   * operation ever saw the value that `proof` left; then `missedBy` is another operation that looked when it
-   * had to be there, or `none`.
+   * `stale` observed an old value after `proof`, which wrote or read a newer one, had returned. `isUnseen` is
+   * true if no operation ever observed the value that `proof` wrote. In that case `missedBy` is a second
+   * operation that must have observed it and did not, or `none`.
    */
   | {
       readonly kind: 'stale';
@@ -30,9 +32,13 @@ export interface CandidateCore {
   readonly detail: AnomalyDetail;
 }
 
-/** Two blocks must precede each other: the one with the latest call is the old one. */
+/**
+ * Handles two blocks that must each precede the other. The block with the later call holds the stale value.
+ */
 export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, number]): CandidateCore {
-  /** The first operation of `block`, as the chain goes, that began after one of `other` had ended. */
+  /**
+   * Returns the first operation of `block`, in chain order, that was invoked after one of `other` returned.
+   */
   const firstAfter = (block: number, other: number) => {
     const firstEnd = history.firstEnd(other);
     return history.operationsOf(block).find((operation) => history.call(operation) > firstEnd) ?? none;
@@ -43,18 +49,19 @@ export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, 
     : chooseStale(history, inB, inA);
 }
 
-/** An order is broken inside one block: the core is two operations and the chain between them. */
+/** Handles an ordering violation within one block. The core is two operations and the chain between them. */
 export function chooseInside(history: LinkedHistory, broken: number, later: number): CandidateCore {
-  const block = history.blockOf(history.standsAt(later));
+  const block = history.blockOf(history.chainValueOf(later));
   const operations = history.operationsOf(block);
   const isLate = (operation: number) => history.call(operation) > history.end(later);
-  // Of the operations that precede `later` in the chain and began after it ended, one of the value nearest to
-  // it; of that value its writer if possible, so that nothing else in the core says the same.
+  // Among the operations that precede `later` in the chain but were invoked after it returned, pick one on
+  // the value closest to `later`. Prefer the writer of that value, so that the core has no redundant
+  // operation.
   let earlier = broken;
   for (const operation of operations) {
     const isReadOf = (other: number) =>
-      history.isRead(operation) && history.standsAt(operation) === history.standsAt(other);
-    // Reads of one value are in no order: only its writer stands before `later` there.
+      history.isRead(operation) && history.chainValueOf(operation) === history.chainValueOf(other);
+    // Reads of the same value are unordered, so only the writer of that value precedes `later`.
     if (operation === later || isReadOf(later)) break;
     if (isLate(operation) && !isReadOf(earlier)) earlier = operation;
   }
@@ -70,11 +77,12 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
 }
 
 /**
- * An old value came back: the core is the operation that saw it, and of all operations that prove it old the one
- * that ended last before. The mistake lies between those two, so the closer they are, the better.
- * @param stale saw a value that had been replaced before it began.
- * @param renewal of the block that replaced it, an operation that began after the old value had been in
- * place. It is needed only if no single operation began after that and ended before `stale`.
+ * Builds the core of a stale read: the operation that observed the old value, and the last operation to
+ * return before it that proves the value was replaced. The bug occurred between the two, so the closer they
+ * are, the better.
+ * @param stale observed a value that had been replaced before its invocation.
+ * @param renewal an operation of the replacing block that was invoked after the old value was written. Needed
+ * only if no single operation was invoked after that write and returned before `stale`.
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
@@ -84,11 +92,11 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
   for (let value = at(nextValue, staleValue); value !== none; value = at(nextValue, value)) later.add(value);
   const old = history
     .operationsOf(block)
-    .filter((each) => each !== stale && !later.has(history.standsAt(each)));
+    .filter((each) => each !== stale && !later.has(history.chainValueOf(each)));
 
   const single = newestProof(history, stale, block, later, old);
   const opening = single ?? renewal;
-  const newBlock = history.blockOf(history.standsAt(opening));
+  const newBlock = history.blockOf(history.chainValueOf(opening));
   const endsBefore = (other: number) => (operation: number) => history.end(operation) < history.call(other);
   const proof = single ?? history.operationsOf(newBlock).find(endsBefore(stale)) ?? none;
   const detail = { kind: 'stale', stale, proof, ...signsOfLoss(history, proof, stale) } as const;
@@ -98,10 +106,13 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
     return { core: [...path.links, ...candidates], support: path.ancestry, candidates, detail };
   }
 
-  // The initial value always comes first, so no operation has to show that.
+  // The initial value precedes everything, so no operation is needed to prove that it came first.
   const shown = writer[block] === none ? [] : old.filter(endsBefore(opening));
-  const nearest = history.standsAt(shown.at(-1) ?? none);
-  const mine = [stale, ...shown.filter((operation) => history.standsAt(operation) === nearest).slice(0, 1)];
+  const nearest = history.chainValueOf(shown.at(-1) ?? none);
+  const mine = [
+    stale,
+    ...shown.filter((operation) => history.chainValueOf(operation) === nearest).slice(0, 1),
+  ];
   const theirs = [proof, opening];
   const oldPath = history.pathThrough(block, mine);
   const newPath = history.pathThrough(newBlock, theirs);
@@ -114,10 +125,11 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
 }
 
 /**
- * Of the operations that ended before `stale` began and prove by themselves that its value was old, the one
- * that ended last; a change, if one does, and else a read.
- * @param oldBlock has the old value, and `later` are the values that were made from it.
- * @param old the operations that show the old value in place: those on it, or on a value that it was made from.
+ * Returns the last operation that returned before `stale` was invoked and proves on its own that the value
+ * was outdated. Writes and swaps are preferred to reads.
+ * @param oldBlock the block of the old value.
+ * @param later the values derived from the old value by compare-and-sets.
+ * @param old the operations that prove the old value was written: those on it or on one of its ancestors.
  */
 function newestProof(
   history: LinkedHistory,
@@ -127,7 +139,7 @@ function newestProof(
   old: readonly number[],
 ): number | undefined {
   const { actions, chains } = history;
-  /** By value its block, or `none`; and by block its first end. */
+  /** The block of each value (or `none`), and the earliest return time of each block. */
   const blockOf = new Int32Array(actions.valueCount).fill(none);
   const firstEnd = new Float64Array(actions.valueCount);
   for (const block of chains.firstValues) {
@@ -141,11 +153,11 @@ function newestProof(
   let found: number | undefined;
   for (let operation = 0; operation < actions.call.length; operation++) {
     if (isOld.has(operation)) latestOldCall = history.call(operation);
-    const value = history.standsAt(operation);
+    const value = history.chainValueOf(operation);
     const block = at(blockOf, value);
     if (block === none || !(history.end(operation) < history.call(stale))) continue;
-    // An operation of another block must have begun after the old value was in place; if its block had been
-    // replaced by then, it is no newer.
+    // An operation of another block is newer only if it was invoked after the old value was written, and its
+    // own block had not been replaced by then.
     const isNewer =
       block === oldBlock
         ? later.has(value)
@@ -160,15 +172,15 @@ function newestProof(
 }
 
 /**
- * Whether the value that `proof` left was never seen, and if so, an operation besides `stale` that looked
- * when it had to be there. A single answer does not tell a stale read from a lost update.
+ * Finds out whether the value that `proof` wrote was never observed, and if so, whether an operation other
+ * than `stale` must have observed it. A single response cannot distinguish a stale read from a lost update.
  */
 function signsOfLoss(history: LinkedHistory, proof: number, stale: number) {
   const { actions, chains } = history;
   const left = at(actions.leaves, proof);
   const isUnseen = left !== none && chains.firstRead[left] === none && chains.nextValue[left] === none;
   if (!isUnseen) return { isUnseen, missedBy: none };
-  // From here on another change may have replaced it.
+  // From this time on, another write may have replaced the value.
   let until = Infinity;
   for (let operation = 0; operation < actions.call.length; operation++) {
     if (operation === proof || history.isRead(operation)) continue;

@@ -1,19 +1,24 @@
-/** Links the values of each block: a first one, the compare-and-sets on it in turn, and all reads. */
+/**
+ * Links the values of each block into a chain: a first value, the compare-and-sets that follow, and their
+ * reads.
+ */
 import { type Actions, at, initialValue, none } from './actions.ts';
 import type { Finding } from './finding.ts';
 import type { Writers } from './writers.ts';
 
 export interface Chains extends Writers {
-  /** For each value, the one a compare-and-set made of it, or `none`. */
+  /** For each value, the value that a compare-and-set replaced it with, or `none`. */
   readonly nextValue: Int32Array;
-  /** For each value, the first operation that read it; for each operation, the next that read the same. */
+  /**
+   * Linked lists of reads: the first read of each value, and for each read the next read of the same value.
+   */
   readonly firstRead: Int32Array;
   readonly nextRead: Int32Array;
-  /** The values that begin a block: the initial one, and those that a plain write left. */
+  /** The values that start a block: the initial value, and every value of a plain write. */
   readonly firstValues: Int32Array;
 }
 
-/** Links each value to the one that a compare-and-set made of it. O(n). */
+/** Links each value to the value that a compare-and-set replaced it with. O(n). */
 export function linkChains(actions: Actions, writers: Writers): Chains | Finding {
   const { sees, leaves, valueCount } = actions;
   const { writer } = writers;
@@ -52,7 +57,7 @@ export function linkChains(actions: Actions, writers: Writers): Chains | Finding
   return findCircle(actions, chains) ?? chains;
 }
 
-/** Every value has at most one before it and one after it, so values that no block reaches form a circle. */
+/** Each value has at most one predecessor and one successor, so values that no block reaches form a cycle. */
 function findCircle(actions: Actions, chains: Chains): Finding | undefined {
   const { writer, nextValue, firstValues } = chains;
   const reached = new Uint8Array(nextValue.length);
@@ -71,7 +76,7 @@ function findCircle(actions: Actions, chains: Chains): Finding | undefined {
   return { kind: 'circle', swaps: swaps.reverse() };
 }
 
-/** Calls `visit` with each operation of a block, in the order of the chain. Reads of one value have none. */
+/** Visits each operation of a block in chain order. Reads of the same value may come in any order. */
 export function walkBlock(chains: Chains, firstValue: number, visit: (operation: number) => void): void {
   for (let value = firstValue; value !== none; value = at(chains.nextValue, value)) {
     const operation = at(chains.writer, value);

@@ -1,4 +1,4 @@
-/** The block algorithm, from the operations of one register to a result. */
+/** Entry point of the block algorithm, which checks one register in linear time (`docs/theorem.md`). */
 import type { Operation } from '../operation.ts';
 import type { PartitionResult } from '../result.ts';
 import { type Actions, actionOf, readActions } from './actions.ts';
@@ -8,10 +8,10 @@ import { explainCore } from './explain.ts';
 import { type RegisterView, valueAfter } from './register-view.ts';
 
 /**
- * The operations in the order of their calls, if that explains every answer: a history of few operations mostly
- * asks for no more, and then needs no arrays of its own.
+ * Returns the operation ids in call order if that order is a linearization. It usually is for short
+ * histories, which then need no typed arrays.
  */
-function inOrderOfCalls(view: RegisterView, operations: readonly Operation[]): readonly number[] | undefined {
+function tryCallOrder(view: RegisterView, operations: readonly Operation[]): readonly number[] | undefined {
   const order: number[] = [];
   let held = view.initial;
   for (const operation of operations) {
@@ -27,15 +27,15 @@ function inOrderOfCalls(view: RegisterView, operations: readonly Operation[]): r
 }
 
 /**
- * @param operations of one register, by call.
- * @returns no result if the algorithm does not apply; the actions it read serve the search.
+ * @param operations the operations on one register, sorted by call time.
+ * @returns the result, or, if the block algorithm does not apply, the parsed actions for the search to reuse.
  */
 export function checkRegister(
   view: RegisterView,
   operations: readonly Operation[],
   key: string,
 ): { readonly result?: PartitionResult; readonly actions?: Actions } {
-  const inOrder = inOrderOfCalls(view, operations);
+  const inOrder = tryCallOrder(view, operations);
   if (inOrder !== undefined) {
     return { result: { key, verdict: 'linearizable', engine: 'blocks', order: inOrder } };
   }

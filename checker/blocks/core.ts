@@ -1,4 +1,4 @@
-/** Reduces a finding to the few operations that show it. */
+/** Reduces a violation of the block algorithm to the few operations that demonstrate it. */
 import {
   type Actions,
   at,
@@ -13,7 +13,7 @@ import { type BlocksResult, decideBlocks } from './decide-register.ts';
 import { LinkedHistory } from './linked-history.ts';
 import { leftBy, sameValue } from './register-view.ts';
 
-/** Operations as indices into the actions; see `Violation` for the meaning of the three groups. */
+/** Operations are indices into `Actions`. `Violation` defines the three groups. */
 export interface Core {
   readonly core: readonly number[];
   readonly support: readonly number[];
@@ -26,7 +26,7 @@ export function findCore(
   { finding, chains, neededBy }: Extract<BlocksResult, { kind: 'finding' }>,
 ): Core {
   const timeless = (detail: AnomalyDetail, named: readonly number[]): Core => ({
-    core: inOrder(named.flatMap((index) => grounds(actions, neededBy, index))),
+    core: inOrder(named.flatMap((index) => withWitnesses(actions, neededBy, index))),
     support: [],
     bounding: [],
     detail,
@@ -47,13 +47,14 @@ export function findCore(
     case 'between':
       break;
   }
-  if (chains === undefined) throw new Error('A finding about times comes with the chains it was found in.');
+  if (chains === undefined)
+    throw new Error('A timing violation must include the chains in which it was found.');
   const history = new LinkedHistory(actions, chains);
   if (finding.kind === 'between') return bound(history, chooseBetween(history, finding.blocks));
   return bound(history, chooseInside(history, finding.earlier, finding.later));
 }
 
-/** The first operation that would have left this value, but was refused; `none` if there is none. */
+/** Returns the first operation that tried to write this value but had no effect, or `none`. */
 function deniedWriter({ operations, values, leaves, intent }: RecordedActions, value: number): number {
   const wanted = values[value];
   return operations.findIndex((_, index) => {
@@ -63,19 +64,21 @@ function deniedWriter({ operations, values, leaves, intent }: RecordedActions, v
 }
 
 /**
- * Of more links than this only the first is tried, which left the oldest value; the others count as support.
+ * If the core has more links (writers along the chain) than this, only the first, which wrote the oldest
+ * value, is tested. The others count as support.
  */
 const mostTriedLinks = 32;
 
 /**
- * Finds the operations whose times matter, by trying. First every operation but the candidates may run at any
- * time, and of the candidates each that still leaves the rest illegal; the remaining ones bound. Then each
- * link gets its own time back, unless that adds nothing.
+ * Finds by trial which operations' times matter. First, all operations except the candidates may run at any
+ * time. Each candidate is then unconstrained too if the history stays illegal without its times; the
+ * remaining candidates are the bounding operations. Finally each link gets its times back unless they are
+ * redundant.
  */
 function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);
   const everything = inOrder(
-    [...named, ...choice.support].flatMap((index) => grounds(actions, chains.neededBy, index)),
+    [...named, ...choice.support].flatMap((index) => withWitnesses(actions, chains.neededBy, index)),
   );
   const isLegal = (timed: ReadonlySet<number>) =>
     decideBlocks(restrict(actions, everything, timed)).kind !== 'finding';
@@ -98,13 +101,13 @@ function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core 
   return { core, support, bounding, detail: choice.detail };
 }
 
-/** Before all calls, and finite: the initial value, which has no call at all, comes before it. */
+/** Earlier than all calls, but finite, so that the initial value (at -Infinity) still precedes it. */
 const beforeAll = -Number.MAX_VALUE;
 
 /**
- * Makes some operations a history of their own, for one trial.
- * @param indices of operations that were not refused, in ascending order.
- * @param timed those of them that keep their times; the others may run at any time.
+ * Builds a history from a subset of the operations, for one trial.
+ * @param indices operations that did not fail, in ascending order.
+ * @param timed the operations that keep their times. The others may run at any time.
  */
 function restrict(actions: Actions, indices: readonly number[], timed: ReadonlySet<number>): Actions {
   const count = indices.length;
@@ -120,7 +123,7 @@ function restrict(actions: Actions, indices: readonly number[], timed: ReadonlyS
     numbers.set(value, number);
     return number;
   };
-  // By call, so those that may run at any time come first.
+  // The result must be sorted by call time, so the unconstrained operations come first.
   const byCall = [
     ...indices.filter((index) => !timed.has(index)),
     ...indices.filter((index) => timed.has(index)),
@@ -145,8 +148,8 @@ function restrict(actions: Actions, indices: readonly number[], timed: ReadonlyS
   };
 }
 
-/** The operation, and if its outcome is unknown, the operations that prove that it took effect. */
-function grounds(actions: Actions, neededBy: Int32Array, index: number): number[] {
+/** Returns the operation and, if its outcome is unknown, the operations that prove it took effect. */
+function withWitnesses(actions: Actions, neededBy: Int32Array, index: number): number[] {
   const found: number[] = [];
   for (let operation = index; operation !== none;) {
     if (found.includes(operation)) break;

@@ -1,9 +1,9 @@
 /**
- * Decides registers in which every value is written at most once, in O(n), as Gibbons and Korach (1997) do
- * for reads and writes. A block (a first value with the chain of compare-and-sets on it, and all reads) is
- * contiguous in every linearization, because a value once left never returns. So the history is linearizable
- * iff every block is in order inside and no two blocks must precede each other. `docs/theorem.md` has the
- * proof.
+ * Checks a register in which every value is written at most once, in O(n), as Gibbons and Korach (1997) do
+ * for reads and writes. A block is a written value, the chain of compare-and-sets that starts from it, and
+ * all reads of those values. It is contiguous in every linearization, because an overwritten value never
+ * returns. So the history is linearizable iff every block is consistent internally and no two blocks must
+ * each precede the other. `docs/theorem.md` has the proof.
  */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, linkChains, walkBlock } from './chains.ts';
@@ -11,16 +11,18 @@ import type { Finding } from './finding.ts';
 import { findWriters } from './writers.ts';
 
 export type BlocksResult =
-  /** Indices of operations in an order that explains every answer. */
+  /** A linearization, as operation indices. */
   | { readonly kind: 'ordered'; readonly order: Int32Array }
-  /** With as much of the history's structure as was known when it was found. */
+  /** A violation, with the data structures that had been built when it was found. */
   | {
       readonly kind: 'finding';
       readonly finding: Finding;
       readonly neededBy: Int32Array;
       readonly chains?: Chains;
     }
-  /** The algorithm does not apply: values repeat, or an answer does not tell the value found. */
+  /**
+   * The algorithm does not apply: values repeat, or an unmatched compare-and-set did not return the value.
+   */
   | { readonly kind: 'unsuited' };
 
 export function decideBlocks(actions: Actions): BlocksResult {
@@ -44,26 +46,26 @@ export function decideBlocks(actions: Actions): BlocksResult {
   const visit = (operation: number) => {
     operations[count++] = operation;
   };
-  for (let place = 0; place < order.length; place++) walkBlock(chains, at(order, place), visit);
+  for (let index = 0; index < order.length; index++) walkBlock(chains, at(order, index), visit);
   return { kind: 'ordered', order: operations.subarray(0, count) };
 }
 
-/** Of each block, named by its first value: the earliest end and the latest call of its operations. */
+/** The earliest return and the latest call in each block, indexed by the block's first value. */
 interface Bounds {
   readonly earliestEnd: Float64Array;
   readonly latestCall: Float64Array;
-  /** For each operation: the block of which it has the latest call, or `none`. */
+  /** For each operation, the block whose latest call it is, or `none`. */
   readonly lastOf: Int32Array;
 }
 
-/** Checks each block inside: no operation may end before one begins that precedes it in the chain. */
+/** Checks each block internally: no operation may return before a predecessor in the chain is invoked. */
 function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
   const { call, end } = actions;
   const { writer, nextValue, firstRead, nextRead, firstValues } = chains;
   const earliestEnd = new Float64Array(nextValue.length).fill(Infinity);
   const latestCall = new Float64Array(nextValue.length).fill(-Infinity);
   const lastOf = new Int32Array(call.length).fill(none);
-  // The initial value was in place before everything.
+  // The initial value was written before all operations.
   earliestEnd[0] = -Infinity;
   for (let block = 0; block < firstValues.length; block++) {
     const first = at(firstValues, block);
@@ -77,7 +79,7 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
         if (timeAt(call, left) > lastCall) lastCall = timeAt(call, (last = left));
         firstEnd = Math.min(firstEnd, timeAt(end, left));
       }
-      // Reads of one value follow its writer and are in no order among themselves.
+      // Reads of the same value follow its writer and are unordered among themselves.
       const callBefore = lastCall;
       const lastBefore = last;
       for (let read = at(firstRead, value); read !== none; read = at(nextRead, read)) {
@@ -95,8 +97,8 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
 
 /**
  * Orders the blocks by their zones, in one sweep by latest call. A block with a forward zone (its earliest
- * end lies before its latest call) occupies all the time between the two; one with a backward zone needs a
- * moment between its latest call and its earliest end that lies in no forward zone.
+ * return precedes its latest call) occupies the whole interval between the two. A block with a backward zone
+ * needs one instant between its latest call and its earliest return that lies in no forward zone.
  */
 function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
   const { earliestEnd, latestCall, lastOf } = bounds;
@@ -115,8 +117,8 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
   let ordered = 0;
   const waiting: number[] = [];
   let ahead = 0;
-  for (let place = 0; place < blockCount; place++) {
-    const block = at(byLatestCall, place);
+  for (let index = 0; index < blockCount; index++) {
+    const block = at(byLatestCall, index);
     const next = ahead < forwardCount ? at(forward, ahead) : none;
     if (block === next) {
       const before = ahead > 0 ? at(forward, ahead - 1) : none;
@@ -130,7 +132,7 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
     } else if (next === none || timeAt(latestCall, block) <= timeAt(earliestEnd, next)) {
       order[ordered++] = block;
     } else {
-      // It may begin only while `next` goes on, so its moment is when `next` is over.
+      // This block's latest call lies inside the zone of `next`, so it is ordered right after `next`.
       if (timeAt(earliestEnd, block) < timeAt(latestCall, next))
         return { kind: 'between', blocks: [next, block] };
       waiting.push(block);

@@ -2,10 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
+import { goldenFile } from '../testing/golden.ts';
 
 type Op = Operation<CasRegisterInput<string | null>, RegisterOutput<string | null>>;
 type Times = readonly [call: number, end: number];
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'explain');
 const model = casRegister({ initial: null });
 const key = 'x';
 const operation = (
@@ -22,20 +24,17 @@ const read = (process: number, times: Times, value: string | null) =>
 const swap = (process: number, times: Times, from: string, to: string) =>
   operation(process, times, { f: 'cas', key, from, to }, { swapped: true });
 
+/** Returns the violation of an illegal history, and compares its explanation with the golden file. */
 function explained(...operations: Op[]) {
   const [result] = checkOperations(model, operations).partitions;
   expect(result).toMatchObject({ verdict: 'illegal', engine: 'blocks' });
   const violation = result?.violation;
-  return {
-    anomaly: violation?.anomaly,
-    core: violation?.core,
-    bounding: violation?.bounding,
-    says: violation?.explain(),
-  };
+  expectGolden(violation?.explain());
+  return { anomaly: violation?.anomaly, core: violation?.core, bounding: violation?.bounding };
 }
 
-describe('each anomaly has its name, its core and a sentence', () => {
-  test('stale read: the newer value had been seen, too', () => {
+describe('each anomaly has a name, a core and an explanation', () => {
+  test('stale read: the newer value was also read', () => {
     const history = [
       write(1, [0, 1], 'a'),
       write(2, [2, 3], 'b'),
@@ -47,20 +46,18 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'stale read',
       core: [0, 2, 4],
       bounding: [0, 2, 4],
-      says: 'Process 3 read a on key x (began at 4), although process 2 had already written the newer value b (ended at 3).',
     });
   });
 
-  test('stale read: a single answer does not show that the update is lost', () => {
+  test('stale read: a single response does not prove that the update was lost', () => {
     expect(explained(write(1, [0, 1], 'a'), write(2, [2, 3], 'b'), read(3, [4, 5], 'a'))).toEqual({
       anomaly: 'stale read',
       core: [0, 2, 4],
       bounding: [0, 2, 4],
-      says: 'Process 3 read a on key x (began at 4), although process 2 had already written the newer value b (ended at 3). No other answer shows whether only this one was stale, or b was lost.',
     });
   });
 
-  describe('lost update: an acknowledged write without a trace', () => {
+  describe('lost update: an acknowledged write that is never observed', () => {
     const history = [
       write(1, [0, 1], 'a'),
       write(2, [2, 3], 'b'),
@@ -68,16 +65,15 @@ describe('each anomaly has its name, its core and a sentence', () => {
       read(4, [6, 7], 'a'),
     ];
 
-    test('where somebody else looked when it had to be there', () => {
+    test('is reported if a second read must have observed it', () => {
       expect(explained(...history)).toEqual({
         anomaly: 'lost update',
         core: [0, 2, 4],
         bounding: [0, 2, 4],
-        says: 'Process 3 read a on key x (began at 4), although process 2 had already written the newer value b (ended at 3). Process 4 did not see b either (began at 6), and nobody ever did: the update is lost.',
       });
     });
 
-    test('but not where another write may have replaced it by then', () => {
+    test('is not reported if another write may have replaced the value', () => {
       expect(explained(...history, write(5, [6.5, Infinity], 'c', 'info'))).toMatchObject({
         anomaly: 'stale read',
       });
@@ -95,11 +91,10 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'lost update',
       core: [0, 2, 4],
       bounding: [0, 2, 4],
-      says: 'Process 3 found a and replaced it by c on key x (began at 4), although process 2 had already written the newer value b (ended at 3).',
     });
   });
 
-  test('new then old: two reads in the wrong order, while the write was under way', () => {
+  test('new then old: two reads in the wrong order during a concurrent write', () => {
     const history = [
       write(1, [0, 1], 'a'),
       write(2, [2, 9], 'b'),
@@ -110,77 +105,70 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'new then old',
       core: [0, 2, 3, 5],
       bounding: [0, 3, 5],
-      says: 'Process 4 read a on key x (began at 5), although process 3 had already read the newer value b (ended at 4).',
     });
   });
 
-  test('new then old, where the initial value comes back', () => {
+  test('new then old: the initial value reappears', () => {
     const history = [write(2, [2, 9], 'b'), read(3, [3, 4], 'b'), read(4, [5, 6], null)];
     expect(explained(...history)).toEqual({
       anomaly: 'new then old',
       core: [2, 3, 5],
       bounding: [3, 5],
-      says: 'Process 4 read nothing on key x (began at 5), although process 3 had already read the newer value b (ended at 4).',
     });
   });
 
-  test('new then old, as compare-and-sets found them', () => {
+  test('new then old: observed by unmatched compare-and-sets', () => {
     const found = (process: number, times: Times, value: string | null) =>
       operation(process, times, { f: 'cas', key, from: 'q', to: 'z' }, { swapped: false, value });
-    expect(explained(write(2, [2, 9], 'b'), found(3, [3, 4], 'b'), found(4, [5, 6], null)).says).toBe(
-      'Process 4 found nothing in a compare-and-set on key x (began at 5), although process 3 had already found the newer value b in a compare-and-set (ended at 4).',
+    expect(explained(write(2, [2, 9], 'b'), found(3, [3, 4], 'b'), found(4, [5, 6], null)).anomaly).toBe(
+      'new then old',
     );
   });
 
-  test('stale read: of many newer values, the one that was in place last', () => {
+  test('stale read: the latest of many newer values is shown', () => {
     const next = (value: number) => swap(1, [value * 2, value * 2 + 1], `${value - 1}`, `${value}`);
     const chain = Array.from({ length: 98 }, (_, index) => next(index + 1));
     expect(explained(write(1, [0, 1], '0'), ...chain, read(3, [200, 201], '0'))).toEqual({
       anomaly: 'stale read',
       core: [0, 196, 200],
       bounding: [196, 200],
-      says: 'Process 3 read 0 on key x (began at 200), although process 1 had already replaced 97 by the newer value 98 (ended at 197). No other answer shows whether only this one was stale, or 98 was lost.',
     });
   });
 
-  test('aborted read: the value of a refused write', () => {
+  test('aborted read: the value of a failed write', () => {
     expect(explained(write(1, [0, 1], 'a', 'fail'), read(3, [4, 5], 'a'))).toEqual({
       anomaly: 'aborted read',
       core: [0, 4],
       bounding: [],
-      says: 'Process 3 saw the value a on key x (ended at 5), but only the write of process 1 would have written it, and that was refused, so it must never take effect.',
     });
   });
 
-  describe('aborted read: the value of a compare-and-set that was answered "not swapped"', () => {
+  describe('aborted read: the value of a compare-and-set that returned "not swapped"', () => {
     const denied = (saw: string | null) =>
       operation(1, [0, 1], { f: 'cas', key, from: null, to: 'a' }, { swapped: false, value: saw });
 
-    test('as somebody else saw it', () => {
+    test('observed by another operation', () => {
       expect(explained(write(2, [-2, -1], 'b'), denied('b'), read(3, [4, 5], 'a'))).toEqual({
         anomaly: 'aborted read',
         core: [0, 4],
         bounding: [],
-        says: 'Process 3 saw the value a on key x (ended at 5), but only the compare-and-set of process 1 would have written it, and that was answered "not swapped", so it must never take effect.',
       });
     });
 
-    test('as it saw it itself, when it was sent again', () => {
+    test('observed by its own retry', () => {
       expect(explained(denied('a'))).toEqual({
         anomaly: 'aborted read',
         core: [0],
         bounding: [],
-        says: 'The compare-and-set of process 1 on key x (ended at 1) was answered "not swapped", because it saw a; but nobody else would have written that, so it had taken effect itself.',
       });
     });
   });
 
-  test('phantom: a value from nowhere', () => {
+  test('phantom: a value that was never written', () => {
     expect(explained(write(1, [0, 1], 'a'), read(3, [4, 5], 'z'))).toEqual({
       anomaly: 'phantom',
       core: [4],
       bounding: [],
-      says: 'Process 3 saw the value z on key x (ended at 5), but no operation ever wrote it.',
     });
   });
 
@@ -189,7 +177,6 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'read from the future',
       core: [0, 2],
       bounding: [0, 2],
-      says: 'Process 3 read a on key x and ended at 1, before the write of a by process 1, on which that rests, even began at 2.',
     });
   });
 
@@ -199,7 +186,6 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'two swaps from one value',
       core: [2, 3],
       bounding: [],
-      says: 'Process 2 and process 3 both found a on key x and replaced it, one by b and the other by c; but a was there only once, so one update overwrote the other.',
     });
   });
 
@@ -208,11 +194,10 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'circular swaps',
       core: [0, 1],
       bounding: [],
-      says: '2 compare-and-sets on key x build on each other in a circle (a to b, b to a): none of them can have been the first.',
     });
   });
 
-  test('contradicting answer', () => {
+  test('a compare-and-set that contradicts its own response', () => {
     const refused = operation(
       1,
       [2, 3],
@@ -223,21 +208,20 @@ describe('each anomaly has its name, its core and a sentence', () => {
       anomaly: 'contradicting answer',
       core: [2],
       bounding: [],
-      says: 'The compare-and-set of process 1 on key x (ended at 3) was refused, although its answer says that the register held exactly the value it compared with.',
     });
   });
 });
 
-test('the caller names people and times', () => {
+test('the caller can supply the names of clients and times', () => {
   const operations = [write(1, [0, 1], 'a'), read(3, [4, 5], 'z')];
   const [result] = checkOperations(model, operations).partitions;
   const wording = { who: (id: number) => `client ${id} on n2`, ended: () => '1.5 s' };
-  expect(result?.violation?.explain(wording)).toBe(
-    'Client 4 on n2 saw the value z on key x (ended at 1.5 s), but no operation ever wrote it.',
-  );
+  const explanation = result?.violation?.explain(wording);
+  expect(explanation).toMatch(/^Client 4 on n2.*1\.5 s/);
+  expectGolden(explanation);
 });
 
-test('a violation that also involves the initial value is not blamed on that having come anew', () => {
+test('a violation that also involves the initial value is classified as new then old', () => {
   const history = [
     write(1, [1, Infinity], 'a', 'info'),
     write(2, [2, 3], 'b'),
@@ -249,7 +233,7 @@ test('a violation that also involves the initial value is not blamed on that hav
 });
 
 describe('unknown outcomes', () => {
-  test('an unknown write may take effect late, and then what it made must last', () => {
+  test('a pending write may take effect late, and its value must then persist', () => {
     const late = write(1, [0, Infinity], 'a', 'info');
     expect(checkOperations(model, [late, write(2, [1, 2], 'b'), read(3, [4, 5], 'a')]).verdict).toBe(
       'linearizable',
@@ -262,7 +246,7 @@ describe('unknown outcomes', () => {
   test.each([
     [0, 1],
     [1, 0],
-  ])('of two unknown writers of a value neither has to be the one (%i, %i)', (swapCall, writeCall) => {
+  ])('either of two pending writers may have written a value (%i, %i)', (swapCall, writeCall) => {
     const input = { f: 'cas', key, from: 'nowhere', to: 'a' } as const;
     const unknown = operation(1, [swapCall, Infinity], input, undefined, 'info');
     const seen = read(3, [2, 3], 'a');
@@ -271,7 +255,7 @@ describe('unknown outcomes', () => {
     expect(explained(unknown, seen)).toMatchObject({ anomaly: 'phantom', core: [swapCall, 2] });
   });
 
-  test('of several blocks that were replaced, the last is shown', () => {
+  test('the last of several overwritten blocks is shown', () => {
     const history = [
       write(1, [0, 1], 'a'),
       write(2, [2, 3], 'unseen'),

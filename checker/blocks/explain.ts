@@ -1,7 +1,7 @@
-/** Names an anomaly of a register and says it in a sentence or two. */
+/** Classifies a register violation as an anomaly and explains it in one or two sentences. */
 import { excerpt } from '../explain/excerpt.ts';
-import { type Speech, sentence, speech } from '../explain/wording.ts';
-import { inWords } from '../in-words.ts';
+import { type Phrases, sentence, phrasesOf } from '../explain/wording.ts';
+import { formatValue } from '../in-words.ts';
 import type { Operation } from '../operation.ts';
 import type { Anomaly, Violation } from '../result.ts';
 import { at, none, type RecordedActions } from './actions.ts';
@@ -9,7 +9,7 @@ import type { Core } from './core.ts';
 import type { AnomalyDetail } from './candidate-core.ts';
 import { describeValue, type RegisterValue } from './register-view.ts';
 
-/** @param key of the register; empty if there is only one. */
+/** @param key the key of the register; empty if there is only one. */
 export function explainCore(actions: RecordedActions, core: Core, key: string): Violation {
   const ids = (indices: readonly number[]) => indices.map((index) => operationAt(actions, index).id);
   return {
@@ -17,7 +17,7 @@ export function explainCore(actions: RecordedActions, core: Core, key: string): 
     core: ids(core.core),
     bounding: ids(core.bounding),
     support: ids(core.support),
-    explain: (wording) => sentence(describeAnomaly(actions, core, key, speech(wording))),
+    explain: (wording) => sentence(describeAnomaly(actions, core, key, phrasesOf(wording))),
   };
 }
 
@@ -45,23 +45,30 @@ function anomalyOf(actions: RecordedActions, detail: AnomalyDetail): Anomaly {
   }
 }
 
-/** Says that a value which nobody wrote was written in another type, as the number 1 and the text "1". */
+/**
+ * Returns a hint if a phantom value was written with another type, such as the number 1 and the string "1".
+ */
 function twinOf({ values }: RecordedActions, seen: RegisterValue): string {
   const twin = values.find((each) => each !== seen && String(each) === String(seen));
   if (twin === undefined) return '';
-  return ` It is ${inType(seen)}, and there was only ${inType(twin)}: perhaps the recorder made one of the other.`;
+  return ` It is ${inType(seen)}, and the history has only ${inType(twin)}: the recorder may have converted the type.`;
 }
 
 function inType(value: RegisterValue): string {
-  const type = value === null ? 'no value' : typeof value === 'string' ? 'the text' : `the ${typeof value}`;
-  return `${type} ${excerpt(inWords(value))}`;
+  const type = value === null ? 'no value' : typeof value === 'string' ? 'the string' : `the ${typeof value}`;
+  return `${type} ${excerpt(formatValue(value))}`;
 }
 
-function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: string, say: Speech): string {
+function describeAnomaly(
+  actions: RecordedActions,
+  { detail, core }: Core,
+  key: string,
+  phrases: Phrases,
+): string {
   const get = (index: number) => operationAt(actions, index);
-  const who = (index: number) => say.who(get(index));
-  const began = (index: number) => say.began(get(index));
-  const ended = (index: number) => say.ended(get(index));
+  const who = (index: number) => phrases.who(get(index));
+  const began = (index: number) => phrases.began(get(index));
+  const ended = (index: number) => phrases.ended(get(index));
   const whole = (number: number) => describeValue(actions.values[number] ?? null);
   const others = core.flatMap((index) => [whole(at(actions.sees, index)), whole(at(actions.leaves, index))]);
   const value = (number: number) => excerpt(whole(number), others);
@@ -69,7 +76,7 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
   const left = (index: number) => value(at(actions.leaves, index));
   const isRead = (index: number) => at(actions.leaves, index) === none;
   const isSwap = (index: number) => actions.intent(index).does === 'swap';
-  const look = (index: number, what: string) =>
+  const describeRead = (index: number, what: string) =>
     isSwap(index) ? `found ${what} in a compare-and-set` : `read ${what}`;
   const on = key === '' ? '' : ` on key ${excerpt(key)}`;
 
@@ -81,32 +88,32 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
         const twin = twinOf(actions, actions.values[at(actions.sees, reader)] ?? null);
         return `${saw}, but no operation ever wrote it.${twin}`;
       }
-      const refusal = get(denied).outcome === 'fail' ? 'was refused' : 'was answered "not swapped"';
+      const refusal = get(denied).outcome === 'fail' ? 'was refused' : 'returned "not swapped"';
       return reader === denied
-        ? `the compare-and-set of ${who(denied)}${on} (${ended(denied)}) ${refusal}, because it saw ${valueReadBy(reader)}; but nobody else would have written that, so it had taken effect itself.`
+        ? `the compare-and-set of ${who(denied)}${on} (${ended(denied)}) ${refusal}, because it saw ${valueReadBy(reader)}; but no other operation writes that value, so it must have taken effect after all.`
         : `${saw}, but only the ${isSwap(denied) ? 'compare-and-set' : 'write'} of ${who(denied)} would have written it, and that ${refusal}, so it must never take effect.`;
     }
     case 'contradiction':
-      return `the compare-and-set of ${who(detail.operation)}${on} (${ended(detail.operation)}) was refused, although its answer says that the register held exactly the value it compared with.`;
+      return `the compare-and-set of ${who(detail.operation)}${on} (${ended(detail.operation)}) did not swap, although its response shows that the register held the expected value.`;
     case 'two swaps':
-      return `${who(detail.first)} and ${who(detail.second)} both found ${valueReadBy(detail.first)}${on} and replaced it, one by ${left(detail.first)} and the other by ${left(detail.second)}; but ${valueReadBy(detail.first)} was there only once, so one update overwrote the other.`;
+      return `${who(detail.first)} and ${who(detail.second)} both found ${valueReadBy(detail.first)}${on} and replaced it, one with ${left(detail.first)} and the other with ${left(detail.second)}; but ${valueReadBy(detail.first)} was written only once, so one update overwrote the other.`;
     case 'circle':
-      return `${detail.swaps.length} compare-and-sets${on} build on each other in a circle (${detail.swaps.map((swap) => `${valueReadBy(swap)} to ${left(swap)}`).join(', ')}): none of them can have been the first.`;
+      return `${detail.swaps.length} compare-and-sets${on} depend on each other in a cycle (${detail.swaps.map((swap) => `${valueReadBy(swap)} to ${left(swap)}`).join(', ')}): none of them can have been the first.`;
     case 'future': {
       const { early, writer } = detail;
       const saw = isRead(early)
-        ? look(early, valueReadBy(early))
+        ? describeRead(early, valueReadBy(early))
         : `replaced ${valueReadBy(early)} by ${left(early)}`;
-      return `${who(early)} ${saw}${on} and ${ended(early)}, before the write of ${left(writer)} by ${who(writer)}, on which that rests, even ${began(writer)}.`;
+      return `${who(early)} ${saw}${on} and ${ended(early)}, before the write of ${left(writer)} by ${who(writer)}, which it depends on, even ${began(writer)}.`;
     }
     case 'stale': {
       const { stale, proof, isUnseen, missedBy } = detail;
       const saw = isRead(stale)
-        ? look(stale, valueReadBy(stale))
+        ? describeRead(stale, valueReadBy(stale))
         : `found ${valueReadBy(stale)} and replaced it by ${left(stale)}`;
       const newer = isRead(proof) ? valueReadBy(proof) : left(proof);
       const renewed = isRead(proof)
-        ? look(proof, `the newer value ${newer}`)
+        ? describeRead(proof, `the newer value ${newer}`)
         : !isSwap(proof)
           ? `written the newer value ${newer}`
           : at(actions.sees, proof) === at(actions.sees, stale)
@@ -115,8 +122,8 @@ function describeAnomaly(actions: RecordedActions, { detail, core }: Core, key: 
       const staleness = `${who(stale)} ${saw}${on} (${began(stale)}), although ${who(proof)} had already ${renewed} (${ended(proof)}).`;
       if (!isUnseen || !isRead(stale)) return staleness;
       return missedBy === none
-        ? `${staleness} No other answer shows whether only this one was stale, or ${newer} was lost.`
-        : `${staleness} ${sentence(who(missedBy))} did not see ${newer} either (${began(missedBy)}), and nobody ever did: the update is lost.`;
+        ? `${staleness} The history does not show whether only this read was stale or ${newer} was lost.`
+        : `${staleness} ${sentence(who(missedBy))} did not see ${newer} either (${began(missedBy)}), and no operation ever did: the update is lost.`;
     }
   }
 }

@@ -1,15 +1,15 @@
-/** The violations that the block algorithm finds, in its own terms; `explain.ts` turns them into words. */
+/** The violations that the block algorithm can find. `explain.ts` turns them into sentences. */
 
-/** Operations are indices into `Actions`, values are its numbers. */
+/** Operations are indices into `Actions`, and values are its value numbers. */
 export type Finding =
-  /** `reader` needs a value that was never written. */
+  /** `reader` observed a value that was never written. */
   | { readonly kind: 'unwritten'; readonly reader: number }
   | { readonly kind: 'contradiction'; readonly operation: number }
-  /** Both found the same value and left another. */
+  /** Two compare-and-sets both replaced the same value. */
   | { readonly kind: 'two swaps'; readonly first: number; readonly second: number }
-  /** Each swap finds the value that the one before it leaves, around a circle. */
+  /** A cycle of compare-and-sets, each of which observed the value that the previous one wrote. */
   | { readonly kind: 'circle'; readonly swaps: readonly number[] }
-  /** In one block `earlier` must come first, but `later` ended before it began. */
+  /** Within one block, `earlier` must precede `later`, but `later` returned before `earlier` was invoked. */
   | { readonly kind: 'inside'; readonly earlier: number; readonly later: number }
-  /** Each of two blocks, named by their first values, has to precede the other. */
+  /** Two blocks, identified by their first values, must each precede the other. */
   | { readonly kind: 'between'; readonly blocks: readonly [number, number] };

@@ -1,6 +1,6 @@
 /**
- * Each name of an anomaly claims something. The claims are checked here on small histories, by brute force
- * and from inputs and answers alone.
+ * Each anomaly name makes a claim about the history. These tests verify the claims on small histories by
+ * brute force, using only inputs and outputs.
  */
 import { expect, test } from '@jest/globals';
 import { bruteForce } from '../brute-force.ts';
@@ -13,33 +13,39 @@ import type { Anomaly, Violation } from '../result.ts';
 
 const model = casRegister<number>({ initial: initialNumber });
 
-/** The value that the operation would leave if it took effect. */
+/** Returns the value that the operation would write if it took effect. */
 function intended({ input }: RegisterOperation): number | undefined {
   if (input.f === 'write') return input.value;
   return input.f === 'cas' && input.from !== input.to ? input.to : undefined;
 }
-/** Whether it was told that it took no effect. */
+/** Whether the response shows that the operation had no effect. */
 const isDenied = ({ outcome, output }: RegisterOperation) => outcome === 'fail' || output?.swapped === false;
 const isChange = (operation: RegisterOperation) => !isDenied(operation) && intended(operation) !== undefined;
-/** The value that the register held, as the answer says. */
+/** Returns the value that the register held according to the response. */
 function saw({ input, outcome, output }: RegisterOperation): number | undefined {
   if (outcome !== 'ok') return undefined;
   return input.f === 'cas' && output?.swapped === true ? input.from : output?.value;
 }
-/** As `saw`, and for an unanswered compare-and-set the value that it must have found if it took effect. */
+/**
+ * Like `saw`, but for a pending compare-and-set returns the value it must have observed if it took effect.
+ */
 const found = (operation: RegisterOperation) =>
   operation.outcome === 'info' && operation.input.f === 'cas' ? operation.input.from : saw(operation);
-const isLook = (operation: RegisterOperation) => !isChange(operation) && saw(operation) !== undefined;
+const isObservation = (operation: RegisterOperation) => !isChange(operation) && saw(operation) !== undefined;
 const ended = (operation: RegisterOperation) => (operation.outcome === 'ok' ? operation.return : Infinity);
 
-/** Whether `look` can only have found `value`. */
-function mustFind(history: readonly RegisterOperation[], look: RegisterOperation, value: number): boolean {
-  const { key } = look.input;
+/** Whether `value` is the only value that the operation `observation` can have observed. */
+function mustFind(
+  history: readonly RegisterOperation[],
+  observation: RegisterOperation,
+  value: number,
+): boolean {
+  const { key } = observation.input;
   const writes = history
     .filter(isChange)
     .map((each) => ({ ...each, input: { f: 'write', key, value: intended(each) ?? 0 } as const }));
   const canFind = (found: number) =>
-    bruteForce(model, [...writes, { ...look, input: { f: 'read', key }, output: { value: found } }]);
+    bruteForce(model, [...writes, { ...observation, input: { f: 'read', key }, output: { value: found } }]);
   const values = new Set([initialNumber, ...history.flatMap((each) => intended(each) ?? [])]);
   return [...values].every((each) => canFind(each) === (each === value));
 }
@@ -47,13 +53,14 @@ function mustFind(history: readonly RegisterOperation[], look: RegisterOperation
 interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
-  /** Of the operations whose times matter, the one that began last, and what had ended before. */
+  /** Among the bounding operations: the one invoked last, and those that returned before its invocation. */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];
-  readonly says: string;
+  /** The operation that the explanation names first. */
+  readonly blamedId: number | undefined;
 }
 
-/** The acknowledged change that the late answer contradicts, if nobody ever saw what it left. */
+/** Returns the acknowledged write that `late` contradicts, if its value was never observed. */
 function unseenProof({ history, before }: Case): RegisterOperation | undefined {
   const last = before.filter(isChange).sort((a, b) => b.return - a.return)[0];
   return last === undefined || history.some((each) => saw(each) === intended(last)) ? undefined : last;
@@ -63,19 +70,19 @@ function isLost(given: Case): boolean {
   const value = proof === undefined ? undefined : intended(proof);
   return (
     value !== undefined &&
-    given.history.some((each) => each !== given.late && isLook(each) && mustFind(given.history, each, value))
+    given.history.some(
+      (each) => each !== given.late && isObservation(each) && mustFind(given.history, each, value),
+    )
   );
 }
-/** Whether the sentence is about the operation that began last, and that is of the kind. */
-const isBlamed = ({ late, says }: Case, isOfKind: (operation: RegisterOperation) => boolean) =>
-  late !== undefined && isOfKind(late) && says.startsWith(`Process ${late.process} `);
+/** Whether the explanation blames the operation that was invoked last, and that operation is of this kind. */
+const isBlamed = ({ late, blamedId }: Case, isOfKind: (operation: RegisterOperation) => boolean) =>
+  late !== undefined && isOfKind(late) && blamedId === late.id;
 
 const claims: Readonly<Record<Exclude<Anomaly, 'no order'>, (given: Case) => boolean>> = {
-  'stale read': (given) => isBlamed(given, isLook) && given.before.some(isChange) && !isLost(given),
-  'new then old': (given) => isBlamed(given, isLook) && given.before.some(isLook),
-  'lost update': (given) =>
-    isBlamed(given, isChange) ||
-    (isBlamed(given, isLook) && isLost(given) && given.says.endsWith('is lost.')),
+  'stale read': (given) => isBlamed(given, isObservation) && given.before.some(isChange) && !isLost(given),
+  'new then old': (given) => isBlamed(given, isObservation) && given.before.some(isObservation),
+  'lost update': (given) => isBlamed(given, isChange) || (isBlamed(given, isObservation) && isLost(given)),
   phantom: ({ history, core }) =>
     core.some((each) => {
       const value = found(each);
@@ -107,10 +114,11 @@ function caseOf(history: readonly RegisterOperation[], violation: Violation): Ca
   const late = named(violation.bounding).sort((a, b) => b.call - a.call)[0];
   const core = named(violation.core);
   const before = named(violation.bounding).filter((each) => late !== undefined && ended(each) < late.call);
-  return { history, core, late, before, says: violation.explain() };
+  const blamedId = /^#(\d+) /.exec(violation.explain({ who: (id) => `#${id}` }))?.[1];
+  return { history, core, late, before, blamedId: blamedId === undefined ? undefined : Number(blamedId) };
 }
 
-test('what a headline claims is so', () => {
+test('the claim of each reported anomaly is true', () => {
   const seen = new Map<Anomaly, number>();
   for (let seed = 1; seed <= 20_000; seed++) {
     const history = smallHistory(seededDraw(seed), 8);
@@ -124,7 +132,7 @@ test('what a headline claims is so', () => {
   expect([...seen.keys()].sort()).toEqual(Object.keys(claims).sort());
 });
 
-test('between an answer that came too late and the change that it contradicts lies no other', () => {
+test('no other write lies between a stale read and the write that it contradicts', () => {
   for (let seed = 1; seed <= 100; seed++) {
     const history = simulate(seededDraw(seed), { operations: 400, clients: 5, casPercent: seed });
     const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');

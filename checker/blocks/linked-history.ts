@@ -1,8 +1,8 @@
-/** Answers questions about a register's history whose values are linked into chains. Only explanations ask them. */
+/** Queries on a register history whose values are linked into chains. Used only to build explanations. */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, walkBlock } from './chains.ts';
 
-/** Operations are indices into the actions; a block is named by its first value. */
+/** Operations are indices into `Actions`. A block is identified by its first value. */
 export class LinkedHistory {
   readonly actions: Actions;
   readonly chains: Chains;
@@ -24,8 +24,10 @@ export class LinkedHistory {
     return at(this.actions.leaves, operation) === none;
   }
 
-  /** The value that places an operation in its chain: the one it left, or the one it read. */
-  standsAt(operation: number): number {
+  /**
+   * Returns the value that positions an operation in its chain: the value it wrote, or else the one it read.
+   */
+  chainValueOf(operation: number): number {
     return at(this.isRead(operation) ? this.actions.sees : this.actions.leaves, operation);
   }
 
@@ -36,14 +38,14 @@ export class LinkedHistory {
     return first;
   }
 
-  /** As the chain goes. */
+  /** Returns the operations of a block in chain order. */
   operationsOf(block: number): number[] {
     const operations: number[] = [];
     walkBlock(this.chains, block, (operation) => operations.push(operation));
     return operations;
   }
 
-  /** The first end in a block. The initial value was in place before everything. */
+  /** Returns the earliest return time in a block; -Infinity for the block of the initial value. */
   firstEnd(block: number): number {
     let first = this.chains.writer[block] === none ? -Infinity : Infinity;
     walkBlock(this.chains, block, (operation) => (first = Math.min(first, this.end(operation))));
@@ -51,12 +53,12 @@ export class LinkedHistory {
   }
 
   /**
-   * @param operations all of this block.
-   * @returns as `links` the writers of every value from the earliest to the latest of the operations, and as `ancestry`
-   * the writers of the values before those.
+   * @param operations operations that belong to this block.
+   * @returns `links`, the writers of all values from the earliest to the latest of the operations, and
+   * `ancestry`, the writers of the values before those.
    */
   pathThrough(block: number, operations: readonly number[]) {
-    const wanted = new Set(operations.map((operation) => this.standsAt(operation)));
+    const wanted = new Set(operations.map((operation) => this.chainValueOf(operation)));
     const links: number[] = [];
     const ancestry: number[] = [];
     let begun = false;

@@ -13,17 +13,14 @@ const isRead = ({ input, outcome }: RegisterOperation) => input.f === 'read' && 
 const isSwap = ({ input, output }: RegisterOperation) => input.f === 'cas' && output?.swapped === true;
 const fresh = count * 10;
 
-/** Changes or adds a few operations near the one with the index `near`. */
+/** Injects an anomaly by changing or adding a few operations near index `near`. */
 type Plant = (near: number) => RegisterOperation[];
 
 const change = (wanted: RegisterOperation | undefined, to: Partial<RegisterOperation>) =>
   history.map((each) => (each === wanted ? { ...each, ...to } : each));
 const after = (near: number, holds: (operation: RegisterOperation) => boolean) =>
   history.find((each) => each.id >= near && holds(each));
-/**
- * New operations one after the other, with nobody else between them: positions between those of `at` and the
- * next.
- */
+/** Inserts sequential operations right after the call of operation `at`, before any other event. */
 const insert = (at: number, added: readonly Pick<RegisterOperation, 'input' | 'output' | 'outcome'>[]) => {
   const start = history[at]?.call ?? 0;
   const step = 1 / (added.length * 2 + 1);
@@ -39,16 +36,15 @@ const insert = (at: number, added: readonly Pick<RegisterOperation, 'input' | 'o
 const key = 'x';
 const ok = 'ok';
 
-/** The value that an operation put in place, if it did. */
+/** Returns the value that the operation wrote, if any. */
 const leftBy = ({ input, output }: RegisterOperation) =>
   input.f === 'write' ? [input.value] : input.f === 'cas' && output?.swapped === true ? [input.to] : [];
-/** Whether the operation had ended well before a position: nobody doubts that its value was in place. */
+/**
+ * Whether the operation succeeded and returned before `position`, so that its value was certainly written.
+ */
 const isIn = (operation: RegisterOperation, position: number) =>
   operation.outcome === 'ok' && operation.return < position;
-/**
- * By the id of an operation that left a value: the one whose value it replaced, in an order that explains the
- * history.
- */
+/** Maps the id of each write or swap to the operation whose value it replaced, in one linearization. */
 const before = new Map<number, RegisterOperation>();
 {
   let last: RegisterOperation | undefined;
@@ -63,8 +59,8 @@ const before = new Map<number, RegisterOperation>();
 const plants: Readonly<Partial<Record<Anomaly, Plant>>> = {
   'stale read': (near) => change(after(near, isRead), { output: after(near - 200, isRead)?.output }),
   'new then old': (near) => {
-    // A write that is under way while two reads see it, one after the other; the second is made to see the
-    // value before it.
+    // Find a write that overlaps two sequential reads of its value, and make the second read return the
+    // previous value.
     for (const write of history.slice(near)) {
       const replaced = before.get(write.id);
       if (write.outcome !== 'ok' || replaced === undefined || !isIn(replaced, write.call)) continue;
@@ -104,7 +100,7 @@ const plants: Readonly<Partial<Record<Anomaly, Plant>>> = {
     insert(near, [
       { input: { f: 'cas', key, from: 5, to: fresh }, output: { swapped: false, value: 5 }, outcome: ok },
     ]),
-  // An acknowledged write, and a compare-and-set that still finds the value before it.
+  // An acknowledged write, then a compare-and-set that still observes the previous value.
   'lost update': (near) =>
     insert(near, [
       { input: { f: 'write', key, value: fresh }, output: {}, outcome: ok },

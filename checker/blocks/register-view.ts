@@ -1,24 +1,24 @@
-/** Operations in the terms of a register, independent of a model's own inputs and outputs. */
+/** Describes operations as register actions, independently of a model's own input and output types. */
 
 /** Values are compared as a `Map` compares keys: `NaN` equals itself, `0` equals `-0`. */
 export type RegisterValue = string | number | bigint | boolean | null;
 
 export type RegisterAction =
-  /** It saw a value and changed nothing; also a compare-and-set that tells the value it did not match. */
+  /** Observed a value without changing it. Includes an unmatched compare-and-set that returned the value. */
   | { readonly does: 'read'; readonly value: RegisterValue }
   | { readonly does: 'write'; readonly value: RegisterValue }
-  /** The operation found `from` and left `to`. */
+  /** Observed `from` and wrote `to`. */
   | { readonly does: 'swap'; readonly from: RegisterValue; readonly to: RegisterValue }
-  /** The operation found another value than `expected`, and does not tell which. */
+  /** Observed some value other than `expected`, and did not return it. */
   | { readonly does: 'mismatch'; readonly expected: RegisterValue }
-  /** It found exactly `expected` and refused all the same: no register does that. */
+  /** Observed `expected` and still did not swap, which no correct register does. */
   | { readonly does: 'contradict'; readonly expected: RegisterValue }
-  /** Nothing visible: a read without an answer. */
+  /** No visible effect: a read without a response. */
   | { readonly does: 'nothing' };
 
 export interface RegisterView<Input = unknown, Output = unknown> {
   readonly initial: RegisterValue;
-  /** The effect of the operation. If `output` is `undefined`, the effect that it would have. */
+  /** Returns the effect of the operation or, if `output` is `undefined`, the effect that it would have. */
   action(input: Input, output: Output | undefined): RegisterAction;
 }
 
@@ -40,7 +40,7 @@ export function valueAfter(held: RegisterValue, action: RegisterAction): Registe
   }
 }
 
-/** The value that an action puts in place; a compare-and-set of a value with itself leaves nothing new. */
+/** Returns the value that an action writes. A compare-and-set from a value to itself writes nothing. */
 export function leftBy(action: RegisterAction): RegisterValue | undefined {
   if (action.does === 'write') return action.value;
   return action.does === 'swap' && !sameValue(action.from, action.to) ? action.to : undefined;
@@ -50,9 +50,7 @@ export function sameValue(a: RegisterValue, b: RegisterValue): boolean {
   return a === b || (Number.isNaN(a) && Number.isNaN(b));
 }
 
-/**
- * A value as explanations write it: strings bare, so that they read as the author of a history wrote them.
- */
+/** Formats a value for an explanation. Strings are not quoted, to keep the sentence readable. */
 export function describeValue(value: RegisterValue): string {
   if (value === '') return '""';
   return typeof value === 'string' ? value : value === null ? 'nothing' : String(value);

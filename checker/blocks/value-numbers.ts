@@ -1,22 +1,22 @@
-/** Gives each value of a register a small number, in the order in which they are first seen. */
+/** Interns the values of a register as small integers, in order of first appearance. */
 import type { RegisterValue } from './register-view.ts';
 
-/** Whole numbers below this many times the history's length are looked up in an array, others in a `Map`. */
+/** Integers below this multiple of the history length are looked up in an array, other values in a `Map`. */
 const mostSpread = 4;
-/** A history shorter than this is not worth an array. */
+/** Histories shorter than this use only the `Map`, since allocating the array would not pay off. */
 const shortHistory = 32;
 
-/** Values are the same as `Map` has it: `NaN` equals itself, and `0` equals `-0`. */
+/** Values are compared like `Map` keys: `NaN` equals itself, and `0` equals `-0`. */
 export class ValueNumbers {
   readonly values: RegisterValue[] = [];
   readonly #numbers = new Map<RegisterValue, number>();
   readonly #mostPlaces: number;
-  /** For a small whole number, one more than its number; 0 if it was not seen yet. */
+  /** Indexed by small integer values: the value's number plus one, or 0 if it has not been seen yet. */
   #places: Int32Array;
 
   /**
-   * @param initial is number 0.
-   * @param count of operations: about the number of values.
+   * @param initial the value that gets number 0.
+   * @param count the number of operations, as an estimate of the number of values.
    */
   constructor(initial: RegisterValue, count: number) {
     this.#places = new Int32Array(count < shortHistory ? 0 : count);

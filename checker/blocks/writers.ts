@@ -1,26 +1,30 @@
-/** Finds the needed values and the writer of each: the first step of the block algorithm. */
+/**
+ * First step of the block algorithm: finds the values that must have been written, and the writer of each.
+ */
 import { type Actions, at, initialValue, none, outcomeNumbers } from './actions.ts';
 import type { Finding } from './finding.ts';
 
 export interface Writers {
-  /** For each value the operation that left it, or `none`. Unknown ones of unneeded values are left out. */
+  /**
+   * For each value, the operation that wrote it, or `none`. Pending writes of unobserved values are omitted.
+   */
   readonly writer: Int32Array;
-  /** For each value, an operation that sees it and certainly took effect, or `none`. */
+  /** For each value, an operation that observed it and certainly took effect, or `none`. */
   readonly neededBy: Int32Array;
 }
 
 export type WritersResult =
   | Writers
-  /** Some value may have been written twice: the block algorithm does not apply. */
+  /** Some value may have been written twice, so the block algorithm does not apply. */
   | { readonly kind: 'unsuited' }
   | { readonly kind: 'finding'; readonly finding: Finding; readonly neededBy: Int32Array };
 
-/** Follows each value that was seen to its writer, and on to the value that this one found. O(n). */
+/** Traces each observed value to its writer, and from there to the value that the writer observed. O(n). */
 export function findWriters(actions: Actions): WritersResult {
   const { outcome, sees, leaves, valueCount } = actions;
   const count = outcome.length;
-  // Of the operations that would leave a value, the last, and before each of them the one before it, if any
-  // value has two.
+  // A linked list of the possible writers of each value, last writer first. `writerBefore` is allocated only
+  // if some value has two writers.
   const lastWriter = new Int32Array(valueCount).fill(none);
   let writerBefore: Int32Array | undefined;
   for (let index = 0; index < count; index++) {
@@ -53,13 +57,13 @@ export function findWriters(actions: Actions): WritersResult {
       if (sole === none) {
         return { kind: 'finding', finding: { kind: 'unwritten', reader: at(neededBy, value) }, neededBy };
       }
-      // A sole writer took effect, so the value that it found is needed too. One of several may not have;
-      // those make the values repeat anyway.
+      // A sole writer must have taken effect, so the value that it observed is needed too. With several
+      // writers none is certain, but then values repeat and the algorithm does not apply anyway.
       if (oneBefore(sole) === none) need(sole);
     }
   }
 
-  // Nothing in the array of the last writers is needed any more but the writers themselves.
+  // The lists are no longer needed after this pass, so their array is reused for the result.
   const writer = lastWriter;
   for (let value = 0; value < valueCount; value++) {
     let only: number = none;

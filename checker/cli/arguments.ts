@@ -1,4 +1,4 @@
-/** The command line as data. */
+/** Parses the command line. */
 import { parseArgs } from 'node:util';
 import { catalogue, withInitial } from '../formats/catalogue.ts';
 import { valuesIn } from '../formats/data-reader.ts';
@@ -6,7 +6,7 @@ import { type Format, formats } from '../formats/event-reader.ts';
 
 export type Arguments = ReturnType<typeof parseArguments>;
 
-/** The command was called in a way it does not know; the message names the right way. */
+/** Invalid command-line arguments. The message names the correct usage. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
@@ -16,29 +16,29 @@ export const usage = `porcupine-ts check FILE --model MODEL [options]
 Decides whether a recorded history is linearizable. FILE may be gzip; - is standard input.
 
   --model MODEL    ${Object.keys(catalogue).join(', ')}
-  --format FORMAT  jsonl, edn, txt for Jepsen's history.txt and its log, or html for a picture by Porcupine;
-                   by default as the file begins.
-                   The model etcd has its own, a FILE for each client.
+  --format FORMAT  jsonl, edn, txt for Jepsen's history.txt and its log, or html for a Porcupine visualization;
+                   by default detected from the start of the file.
+                   The model etcd has its own format, with one FILE per client.
   --keyed          values are [key value]; a cas is [key [old new]] or [key old new]
-  --initial VALUE  what registers hold at first, such as 0 or '"a"'; for multi-register '{"x": 0}'
-  --json           the whole result as JSON
-  --html OUT       writes an interactive picture
+  --initial VALUE  initial value of registers, such as 0 or '"a"'; for multi-register '{"x": 0}'
+  --json           prints the whole result as JSON
+  --html OUT       writes an interactive visualization
   --steps N        the search's budget in steps
   --bytes N        the search's budget in bytes
-  --seconds N      ends the check after so long
+  --seconds N      time limit for the check
   --first          stops at the first key that is illegal
 
 Exit codes: 0 linearizable, 1 illegal, 3 undecided or nothing to check, 64 usage or unreadable history,
 70 the program failed.
 `;
 
-/** Files are paths, or `-` for standard input. */
+/** A file argument is a path, or `-` for standard input. */
 export function parseArguments(argv: readonly string[]) {
   const { values, positionals } = parse(argv);
   const [command, file, ...more] = positionals;
   const { model, format, initial } = values;
   if (command !== 'check')
-    throw new UsageError(`The command is ${command ?? 'missing'}: only "check" is known.`);
+    throw new UsageError(`The command is ${command ?? 'missing'}: the only command is "check".`);
   if (file === undefined)
     throw new UsageError('A history is missing: give its path, or - for standard input.');
   if (more.length > 0 && model !== 'etcd') {
@@ -50,7 +50,7 @@ export function parseArguments(argv: readonly string[]) {
     );
   }
   if (format !== undefined && !isFormat(format)) {
-    throw new UsageError(`The format is ${format}: it is ${formats.join(', ')}.`);
+    throw new UsageError(`The format is ${format}: it must be one of ${formats.join(', ')}.`);
   }
   if (initial !== undefined && !withInitial.includes(model)) {
     throw new UsageError(`--initial is for the models ${withInitial.join(', ')}, and not for ${model}.`);
@@ -86,7 +86,7 @@ function parse(argv: readonly string[]) {
       },
     });
   } catch (error) {
-    // The sentences after the first are about arguments that begin with a hyphen, and there are none.
+    // Keep only Node's first sentence. The rest is about positional arguments that start with a hyphen.
     const isError = typeof error === 'object' && error !== null && 'message' in error;
     const [sentence = ''] = String(isError ? error.message : error).split('. ');
     throw new UsageError(`${sentence.replace(/\.$/, '')}.`);
@@ -97,14 +97,14 @@ function isFormat(text: string): text is Format {
   return formats.some((each) => each === text);
 }
 
-/** A value in JSON or EDN; any other word is a text. */
+/** Parses a JSON or EDN value. Any other text is treated as a string. */
 function valueOf(text: string): unknown {
   for (const notation of ['json', 'edn'] as const) {
     try {
       const values = valuesIn(text, notation);
       if (values.length === 1) return values[0];
     } catch {
-      // The other notation may fit.
+      // Try the other notation.
     }
   }
   return text;
@@ -114,5 +114,5 @@ function count(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const number = Number(text);
   if (Number.isSafeInteger(number) && number > 0) return number;
-  throw new UsageError(`--${name} is ${text}: it is a whole number above 0.`);
+  throw new UsageError(`--${name} is ${text}: it must be a positive integer.`);
 }

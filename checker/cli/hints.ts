@@ -1,17 +1,17 @@
-/** Remarks on a history that would have another verdict if it was read in another way. */
+/** Hints for a history whose verdict would differ if the file were interpreted differently. */
 import { withInitial } from '../formats/catalogue.ts';
 import type { Operation } from '../operation.ts';
 import type { CheckResult } from '../result.ts';
 import type { Arguments } from './arguments.ts';
 import type { ReadHistory } from './read-history.ts';
 
-/** Stores of texts differ in their answer for an absent key: the model that has the other answer. */
+/** For each key-value model: the other model, and what that one returns for an absent key. */
 const otherStore = new Map([
   ['kv', { absent: '', model: 'kv-empty' }],
   ['kv-empty', { absent: null, model: 'kv' }],
 ]);
 
-/** @param check of the same history in another order. */
+/** @param check checks a reordered version of the history. */
 export function hintsOn(
   { partitions }: CheckResult,
   { model, initial }: Pick<Arguments, 'model' | 'initial'>,
@@ -26,25 +26,25 @@ export function hintsOn(
   const isPhantom = violations.some(({ anomaly }) => anomaly === 'phantom');
   if (withInitial.includes(model) && initial === undefined) {
     if (isPhantom || wrong.some((operation) => sawUnwritten(operation, history))) {
-      hints.push('If registers held a value before the first operation, say so with --initial.');
+      hints.push('If registers held a value before the first operation, pass it with --initial.');
     }
   }
   const other = otherStore.get(model);
   if (other !== undefined && wrong.some(({ output }) => fieldOf(output, 'value') === other.absent)) {
     hints.push(
-      `If ${JSON.stringify(other.absent)} is the answer for an absent key, take --model ${other.model}.`,
+      `If ${JSON.stringify(other.absent)} is the response for an absent key, use --model ${other.model}.`,
     );
   }
   const reordered = inOtherOrder?.();
   if (reordered !== undefined && check(reordered).verdict === 'linearizable') {
     hints.push(
-      'This rests on the order of lines with the same time: in another order of them the history is linearizable. If the lines were sorted, record finer times.',
+      'The verdict depends on the order of lines with the same timestamp: in another order the history is linearizable. If the lines were sorted by time, record more precise timestamps.',
     );
   }
   return hints;
 }
 
-/** @param check of the same history in another order. */
+/** @param check checks a reordered version of the history. */
 export function timeOrderHint(
   { verdict }: CheckResult,
   { inTimeOrder }: ReadHistory,
@@ -53,10 +53,10 @@ export function timeOrderHint(
   const inTime = verdict === 'undecided' ? undefined : inTimeOrder?.();
   const other = inTime === undefined ? verdict : check(inTime).verdict;
   if (other === verdict) return undefined;
-  return `This rests on the order of the lines, which their times contradict: by their times the history is ${other}. If the times are right, sort the lines by them.`;
+  return `The verdict depends on the order of the lines, which contradicts their timestamps: in timestamp order the history is ${other}. If the timestamps are correct, sort the lines by them.`;
 }
 
-/** Whether an answer has a value that nobody had begun to write by then. */
+/** Whether the response contains a value whose write had not yet been invoked. */
 function sawUnwritten({ input, output, return: end }: Operation, history: readonly Operation[]): boolean {
   const key = fieldOf(input, 'key');
   return partsOf(fieldOf(output, 'value')).some(
@@ -73,7 +73,7 @@ function fieldOf(data: unknown, name: string): unknown {
   return (data as Readonly<Record<string, unknown>> | undefined)?.[name];
 }
 
-/** The values in plain data, however deep. */
+/** Returns all primitive values in plain data, at any depth. */
 function partsOf(data: unknown): readonly unknown[] {
   if (data === undefined) return [];
   return typeof data === 'object' && data !== null ? Object.values(data).flatMap(partsOf) : [data];

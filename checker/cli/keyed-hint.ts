@@ -1,19 +1,19 @@
-/** Names `--keyed` in the error for a value that the model would take if the option were added, or left out. */
-import type { Words } from '../formats/event.ts';
+/** Adds a hint about `--keyed` to an error if adding or removing that flag would make the value valid. */
+import type { Translator } from '../formats/event.ts';
 import { keyAndValue, type ReadEvent } from '../formats/event-reader.ts';
 import { HistoryError } from '../operation.ts';
 
 export function withKeyedHint(
   error: unknown,
   { type, f, key, value }: ReadEvent,
-  words: Words<unknown, unknown>,
+  translator: Translator<unknown, unknown>,
   isKeyed: boolean,
 ): unknown {
   if (!(error instanceof HistoryError) || error.code === 'bad-position') return error;
   const fits = (other: unknown): boolean => {
     try {
-      if (type === 'invoke') words.input({ f, value: other });
-      else words.output({ f, value: other }, other);
+      if (type === 'invoke') translator.input({ f, value: other });
+      else translator.output({ f, value: other }, other);
       return true;
     } catch {
       return false;
@@ -21,10 +21,10 @@ export function withKeyedHint(
   };
   const hinted = (hint: string) => new HistoryError(error.code, `${error.message} ${hint}`);
   if (isKeyed) {
-    // The key is text by now, so a first part that was a list is replaced by one like the second.
+    // The key has already been converted to a string. In case it was a list, also try the value in its place.
     const isWhole = fits([key, value]) || fits([value, value]);
     return isWhole
-      ? hinted('Its first part was taken as a key; if the values have none, leave out --keyed.')
+      ? hinted('Its first element was treated as a key. If the values have no keys, leave out --keyed.')
       : error;
   }
   const parts = key === undefined ? keyAndValue(f, value) : undefined;

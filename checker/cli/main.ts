@@ -1,8 +1,8 @@
 #!/usr/bin/env node
-/** The program: ties the command to this process. */
+/** Entry point of the `porcupine-ts` command. */
 import { exitFailed, failure, run } from './run.ts';
 
-// Node's own exit code for them is 1, which means illegal.
+// Node exits with code 1 on an uncaught exception, which would be read as the verdict "illegal".
 process.on('uncaughtException', (error) => {
   process.stderr.write(failure(error));
   process.exit(exitFailed);

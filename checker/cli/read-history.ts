@@ -1,105 +1,105 @@
 /** Reads the operations of a history from files. */
 import { createReadStream } from 'node:fs';
-import { decodePieces } from '../formats/decode-text.ts';
+import { decodeChunks } from '../formats/decode-text.ts';
 import { EtcdReader } from '../formats/etcd.ts';
-import { Pairing, type Words } from '../formats/event.ts';
-import { EventReader, formatOf, notRead } from '../formats/event-reader.ts';
+import { Pairing, type Translator } from '../formats/event.ts';
+import { EventReader, formatOf, describeIgnored } from '../formats/event-reader.ts';
 import { RecordingOrder } from '../formats/recording-order.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Arguments } from './arguments.ts';
 import { withKeyedHint } from './keyed-hint.ts';
 import { type Chunks, unpacked } from './unpack.ts';
 
-/** Larger pieces are read no faster. */
-const pieceBytes = 1 << 22;
+/** Size of the chunks in which files are read. Larger chunks are no faster. */
+const chunkBytes = 1 << 22;
 
-/** A history, with the times and names by which explanations speak of its operations. */
+/** A parsed history, with the timestamps and client names that explanations use. */
 export interface ReadHistory {
   readonly history: readonly Operation[];
   /** The time of a position in nanoseconds, if it has one. */
   readonly timeOf: (position: number) => number | undefined;
-  /** The names of clients, by the numbers that stand for them. */
+  /** The names of clients, by the process numbers assigned to them. */
   readonly names: ReadonlyMap<number, string>;
   /** Warnings about the file, printed below the verdict. */
-  readonly remarks: readonly string[];
-  /** The same in another order, if the lines leave it open. */
+  readonly warnings: readonly string[];
+  /** Returns the history with events of equal timestamps reordered, if the line order is not certain. */
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
-  /** The same in the order of its times, if these contradict the lines. */
+  /** Returns the history in timestamp order, if the timestamps contradict the line order. */
   readonly inTimeOrder?: () => readonly Operation[] | undefined;
 }
 
-/** The text of a file in pieces, or of standard input. */
-function piecesOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
+/** Streams the decoded text of a file or of standard input. */
+function textChunksOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
   const name = file === '-' ? 'standard input' : file;
   const chunks =
-    file === '-' ? standardInput : (createReadStream(file, { highWaterMark: pieceBytes }) as Chunks);
-  return decodePieces(unpacked(chunks, name), name);
+    file === '-' ? standardInput : (createReadStream(file, { highWaterMark: chunkBytes }) as Chunks);
+  return decodeChunks(unpacked(chunks, name), name);
 }
 
-/** Reads a history of events, in the words of a model. */
+/** Reads a history of events and translates them into a model's inputs and outputs. */
 export async function readHistory(
   { files: [file = '-'], format, keyed }: Arguments,
-  words: Words<unknown, unknown>,
+  translator: Translator<unknown, unknown>,
   standardInput: Chunks,
 ): Promise<ReadHistory> {
   const order = new RecordingOrder();
-  const pairing = new Pairing(words);
+  const pairing = new Pairing(translator);
   let reader: EventReader | undefined;
-  for await (const piece of piecesOf(file, standardInput)) {
-    if (reader === undefined && !/\S/.test(piece)) continue;
-    reader ??= new EventReader({ format: format ?? formatOf(file, piece), hasKeys: keyed }, (event) => {
+  for await (const chunk of textChunksOf(file, standardInput)) {
+    if (reader === undefined && !/\S/.test(chunk)) continue;
+    reader ??= new EventReader({ format: format ?? formatOf(file, chunk), hasKeys: keyed }, (event) => {
       if (reader?.hasWholeOperations === true) order.times.push(event.time);
       else order.add(event.process, event.time, event.index);
       try {
         pairing.add(event);
       } catch (error) {
-        throw withKeyedHint(error, event, words, keyed);
+        throw withKeyedHint(error, event, translator, keyed);
       }
     });
-    reader.add(piece);
+    reader.add(chunk);
   }
   if (reader === undefined) throw emptyHistory();
   const cutOff = reader.end();
   const { times } = order;
   const { names, unread } = reader;
-  const remarks = cutOff === undefined ? [] : [cutOff];
+  const warnings = cutOff === undefined ? [] : [cutOff];
   if (unread.size > 0) {
-    remarks.push(`${notRead(unread)} What tells objects apart must have the name "key".`);
+    warnings.push(`${describeIgnored(unread)} A field that identifies the object must be named "key".`);
   }
-  if (reader.timeRemark !== undefined) remarks.push(reader.timeRemark);
+  if (reader.timeWarning !== undefined) warnings.push(reader.timeWarning);
   const history = pairing.operations;
-  // An operation that never ended has no event at its end.
+  // A pending operation has no return event, so its position (Infinity) is kept.
   const timeOf = (event: number) => times[event] ?? event;
   const inTime = () =>
     history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));
   if (!reader.hasWholeOperations) {
     if (!order.isConfirmed && (reader.mayHaveOtherTime || times.some((time) => time !== undefined))) {
-      remarks.push(
-        'The order of the lines was taken as the order of the events. If it is not, give every event its time in a field called "time".',
+      warnings.push(
+        'The order of the lines was used as the order of the events. If that is wrong, give every event a timestamp in a field named "time".',
       );
     }
     if (!order.isJoined) {
       const inOtherOrder = () => order.withEarlyCalls(history);
       const inTimeOrder = () => (order.isContradictedBy(history) ? inTime() : undefined);
-      return { history, timeOf: (position) => times[position], names, remarks, inOtherOrder, inTimeOrder };
+      return { history, timeOf: (position) => times[position], names, warnings, inOtherOrder, inTimeOrder };
     }
-    remarks.push(
-      'The file has the logs of several clients, one after the other: their times tell the order.',
+    warnings.push(
+      'The file concatenates the logs of several clients, so the events were ordered by their timestamps.',
     );
   }
-  return { history: inTime(), timeOf: (position) => position, names, remarks };
+  return { history: inTime(), timeOf: (position) => position, names, warnings };
 }
 
-/** Reads requests as etcd records them. Their positions are times. */
+/** Reads requests in the format of etcd's robustness tests. Positions are timestamps. */
 export async function readRequests({ files }: Arguments, standardInput: Chunks): Promise<ReadHistory> {
   const reader = new EtcdReader();
   for (const name of files) {
     reader.begin(name === '-' ? 'standard input' : name);
-    for await (const piece of piecesOf(name, standardInput)) reader.add(piece);
+    for await (const chunk of textChunksOf(name, standardInput)) reader.add(chunk);
   }
   const history = reader.finish();
   if (history.length === 0) throw emptyHistory();
-  return { history, timeOf: (position) => position, names: new Map(), remarks: [] };
+  return { history, timeOf: (position) => position, names: new Map(), warnings: [] };
 }
 
 function emptyHistory(): HistoryError {

@@ -1,20 +1,27 @@
-/** Histories as other recorders write and store them: other names for the time, keys in the values, compression. */
+/**
+ * Histories from other recorders: other names for the time field, keys inside values, and compressed files.
+ */
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { run } from './run.ts';
+import { goldenFile } from '../testing/golden.ts';
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'recorders');
+
+/** Runs the command on a history, and compares any error or warning with the golden file. */
 async function check(options: string, ...chunks: readonly (string | Uint8Array)[]) {
-  let remarks = '';
+  let warnings = '';
   const code = await run(['check', '-', '--model', ...options.split(' ')], {
     standardInput: Readable.from(chunks.map((chunk) => Buffer.from(chunk))),
     print: () => undefined,
-    complain: (text) => (remarks += text),
+    complain: (text) => (warnings += text),
   });
-  return { code, remarks };
+  if (warnings !== '') expectGolden(warnings);
+  return { code, warnings };
 }
 
-const ended = (code: number, remarks: RegExp) => ({ code, remarks: expect.stringMatching(remarks) });
+const ended = (code: number, warnings: RegExp) => ({ code, warnings: expect.stringMatching(warnings) });
 const line = (fields: object): string => `${JSON.stringify(fields)}\n`;
 type Stamp = (second: number) => object;
 /** An operation that takes one second. */
@@ -42,9 +49,9 @@ describe('the time of an event', () => {
     ['logged_at', (s) => `2026-03-01 12:00:0${s}.25 +0000 UTC`],
   ])('may be in the field %s', async (name, at) => {
     const stamp: Stamp = (second) => ({ [name]: at(second) });
-    const remarks = new RegExp(`^(?!.*Not read).*"${name}"`, 's');
-    expect(await check('register', correct(stamp))).toEqual(ended(0, remarks));
-    expect(await check('register', stale(stamp))).toEqual(ended(1, remarks));
+    const warnings = new RegExp(`^(?!.*"key").*"${name}"`, 's');
+    expect(await check('register', correct(stamp))).toEqual(ended(0, warnings));
+    expect(await check('register', stale(stamp))).toEqual(ended(1, warnings));
   });
 
   test.each(['ms', 'clock', 'epoch'])(
@@ -64,24 +71,24 @@ describe('the time of an event', () => {
     ['gaps', (s) => (s === 1 ? {} : { ts: s })],
     ['a late beginning', (s) => (s === 2 ? {} : { ts: s })],
     ['values that go back within a process', (s) => ({ ts: -s })],
-  ])('with %s is not used, and a remark says that the line order is', async (_name, stamp) => {
-    expect(await check('register', stale(stamp))).toEqual(ended(0, /order of the lines.*"time"/));
+  ])('with %s is ignored, with a warning that the line order is used', async (_name, stamp) => {
+    expect(await check('register', stale(stamp))).toEqual(ended(0, /"time"/));
   });
 
-  test('is in "time" if there is that field', async () => {
+  test('is taken from "time" if that field exists', async () => {
     expect(
       await check(
         'register',
         stale((s) => ({ ts: 0, time: s })),
       ),
-    ).toEqual(ended(1, /Not read: "ts"/));
+    ).toEqual(ended(1, /"ts".*"key"/));
   });
 
-  test('may contradict the lines of interleaved logs, which a remark says if the verdict depends on it', async () => {
+  test('may contradict the line order of interleaved logs, which causes a warning if the verdict depends on it', async () => {
     const at: Stamp = (ts) => ({ ts });
     const interleaved = (value: string) => correct(at) + operation(0, 'read', value, 8, at);
-    expect(await check('register', interleaved('b'))).toEqual(ended(1, /by their times.* linearizable/));
-    expect((await check('register', interleaved('c'))).remarks).not.toMatch(/by their times/);
+    expect(await check('register', interleaved('b'))).toEqual(ended(1, /linearizable/));
+    expect((await check('register', interleaved('c'))).warnings).not.toMatch(/linearizable|illegal/);
   });
 
   test.each([
@@ -90,7 +97,7 @@ describe('the time of an event', () => {
   ])('of whole operations may be in %s and %s', async (start, end) => {
     const read = line({ process: 1, f: 'read', value: null, [start]: 3, [end]: 4 });
     const write = line({ process: 0, f: 'write', value: 1, [start]: 1, [end]: 2 });
-    expect(await check('register', read + write)).toEqual({ code: 1, remarks: '' });
+    expect(await check('register', read + write)).toEqual({ code: 1, warnings: '' });
   });
 });
 
@@ -115,9 +122,9 @@ describe('keys in the values', () => {
     expect(await check(`${model} --keyed`, operation(0, f, value))).toEqual(ended(64, /leave out --keyed/));
   });
 
-  test('are not suggested where they would not help', async () => {
-    const { code, remarks } = await check('register', operation(0, 'increment', [3, 1]));
-    expect([code, remarks.includes('--keyed')]).toEqual([64, false]);
+  test('are not suggested if --keyed would not help', async () => {
+    const { code, warnings } = await check('register', operation(0, 'increment', [3, 1]));
+    expect([code, warnings.includes('--keyed')]).toEqual([64, false]);
   });
 
   test('a cas may be [key old new]', async () => {
@@ -145,7 +152,7 @@ describe('a compressed history', () => {
       [gzipSync(write), gzipSync(read)],
       [gzipSync(Buffer.from(`\uFEFF${write}${read}`, 'utf16le'))],
     ];
-    for (const chunks of forms) expect(await check('register', ...chunks)).toEqual({ code: 1, remarks: '' });
+    for (const chunks of forms) expect(await check('register', ...chunks)).toEqual({ code: 1, warnings: '' });
   });
 
   test.each<[string, Uint8Array[], RegExp]>([
@@ -156,14 +163,14 @@ describe('a compressed history', () => {
       [gzipSync(write + ' '.repeat(9_000), { level: 0 }), Buffer.from(read)],
       /gzip.*damaged/,
     ],
-    ['a bomb', Array<Uint8Array>(1_000).fill(gzipSync(Buffer.alloc(2 ** 23, ' '))), /times its size/],
+    ['a bomb', Array<Uint8Array>(1_000).fill(gzipSync(Buffer.alloc(2 ** 23, ' '))), /200 times/],
     ['a tar archive', [tar], /tar -xf/],
     ['a tar archive in gzip', [gzipSync(tar)], /tar -xf/],
     ['zip', [Buffer.from('504b03041400', 'hex')], /unzip/],
     ['zstd', [Buffer.from('28b52ffd2400', 'hex')], /unzstd/],
     ['xz', [Buffer.from('fd377a585a00', 'hex')], /unxz/],
     ['bzip2', [Buffer.from('BZh91AY&SY')], /bunzip2/],
-  ])('is refused if it is %s', async (_name, chunks, why) => {
+  ])('is rejected if it is %s', async (_name, chunks, why) => {
     expect(await check('register', ...chunks)).toEqual(ended(64, why));
   });
 });

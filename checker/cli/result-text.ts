@@ -1,13 +1,15 @@
-/** The result as the command prints it. */
+/** Formats the result for the command line. */
 import type { Operation } from '../operation.ts';
 import type { CheckResult, PartitionResult, Wording } from '../result.ts';
 import type { ReadHistory } from './read-history.ts';
 
-/** Explanations name clients and times: seconds if the events have times, else numbers of events. */
+/**
+ * Names clients and times in explanations: seconds if the events have timestamps, otherwise event numbers.
+ */
 export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
   const nanosecondsInSecond = 1e9;
   const nanosecondsInMillisecond = 1e6;
-  /** Times from here on count from 1970, and are dates. */
+  /** Times from this value on are Unix timestamps, and are printed as dates. */
   const earliestDate = 1e18;
   const when = (position: number) => {
     const time = timeOf(position);
@@ -30,10 +32,10 @@ export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
   };
 }
 
-/** The result in the words of the command line. Without an answer nothing was checked. */
+/** Adapts a result for the command line. A history without any successful operation is undecided. */
 export function asChecked(result: CheckResult, history: readonly Pick<Operation, 'outcome'>[]): CheckResult {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
-    const reason = 'no operation was answered, so nothing was checked';
+    const reason = 'no operation completed successfully, so nothing was checked';
     const partitions = result.partitions.map(({ key, engine }): PartitionResult => ({
       key,
       engine,
@@ -45,12 +47,12 @@ export function asChecked(result: CheckResult, history: readonly Pick<Operation,
   return result.reason === undefined ? result : { ...result, reason: inOptions(result.reason) };
 }
 
-/** The options of the command line, by the words that reasons use for the library's. */
+/** Rewrites the library options that a reason mentions into the corresponding command-line flags. */
 const options = {
   'a larger budget.steps': 'a larger --steps',
   'a larger budget.bytes': 'a larger --bytes',
   'the caller stopped the search; more time would decide it':
-    'the time given by --seconds was over; more of it would decide it',
+    'the --seconds limit was reached; more time would decide it',
 } as const;
 
 function inOptions(reason: string): string {

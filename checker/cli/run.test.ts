@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { run } from './run.ts';
+import { goldenFile } from '../testing/golden.ts';
 
 const good = `{"process": 1, "type": "invoke", "f": "write", "key": "x", "value": "a", "time": 1000000000}
 {"process": 1, "type": "ok", "f": "write", "key": "x", "value": "a", "time": 1500000000}
@@ -11,6 +12,7 @@ const good = `{"process": 1, "type": "invoke", "f": "write", "key": "x", "value"
 const stale = `${good}{"process": 2, "type": "invoke", "f": "read", "key": "x", "value": null, "time": 2000000000}
 {"process": 2, "type": "ok", "f": "read", "key": "x", "value": null, "time": 2500000000}
 `;
+const { expectGolden } = goldenFile(import.meta.dirname, 'run');
 let directory: string;
 
 beforeAll(async () => {
@@ -52,11 +54,10 @@ describe('the exit code and the first word are the verdict', () => {
   });
 
   test('illegal: 1, with the anomaly and times in seconds', async () => {
-    expect(await command('check - --model cas-register', stale)).toMatchObject({
-      code: 1,
-      output:
-        'illegal\nstale read: Process 2 read nothing on key x (began at 2.000 s), although process 1 had already written the newer value a (ended at 1.500 s). No other answer shows whether only this one was stale, or a was lost.\n',
-    });
+    const { code, output } = await command('check - --model cas-register', stale);
+    expect(code).toBe(1);
+    expect(output).toMatch(/^illegal\nstale read: .*2\.000 s.*1\.500 s/);
+    expectGolden(output);
   });
 
   test('undecided: 3, with the reason', async () => {
@@ -66,7 +67,7 @@ describe('the exit code and the first word are the verdict', () => {
     const text = `${pairs.join('\n')}\n{:process 4 :type :invoke :f :get}\n{:process 4 :type :ok :f :get :value "9"}\n`;
     expect(await command('check - --model kv --format edn --steps 2', text)).toMatchObject({
       code: 3,
-      output: expect.stringMatching(/^undecided: the search ended after its 2 steps/),
+      output: expect.stringMatching(/^undecided: .* 2 steps.*--steps/),
     });
   });
 
@@ -88,7 +89,7 @@ describe('the exit code and the first word are the verdict', () => {
     });
   });
 
-  test('--html writes a picture, with the time at which the order ends', async () => {
+  test('--html writes a visualization that marks where the linearizable prefix ends', async () => {
     expect((await command('check @stale.jsonl --model register --html @out.html')).code).toBe(1);
     const page = await readFile(join(directory, 'out.html'), 'utf8');
     expect(page).toMatch(/<canvas/);
@@ -96,8 +97,8 @@ describe('the exit code and the first word are the verdict', () => {
   });
 
   test('transactions over several registers are one object', async () => {
-    const transaction = (process: number, asked: string, answered: string) =>
-      `{:process ${process} :type :invoke :f :txn :value ${asked}}\n{:process ${process} :type :ok :f :txn :value ${answered}}\n`;
+    const transaction = (process: number, argument: string, response: string) =>
+      `{:process ${process} :type :invoke :f :txn :value ${argument}}\n{:process ${process} :type :ok :f :txn :value ${response}}\n`;
     const write = '[[:w 1 10] [:w 2 20]]';
     const read = (seen: string) => transaction(1, '[[:r 2 nil] [:r 1 nil]]', seen);
     const check = (text: string) => command('check - --model multi-register --format edn', text);
@@ -106,12 +107,12 @@ describe('the exit code and the first word are the verdict', () => {
     expect((await check(both + read('[[:r 2 20] [:r 1 nil]]'))).code).toBe(1);
     expect(await check(transaction(0, '7', '7'))).toMatchObject({
       code: 64,
-      complaint: expect.stringMatching(/this model knows lists of \[f key value\]/),
+      complaint: expect.stringMatching(/\[f key value\]/),
     });
   });
 });
 
-test('the clients of an etcd are recorded in files of their own', async () => {
+test('the etcd model reads one file per client', async () => {
   const request = (Revision: number, Call: number) => {
     const Range = { KVs: [], Count: 0 };
     const Input = { Type: 'range', Range: { Start: 'a', End: '', Limit: 0, Revision: 0 } };
@@ -126,37 +127,36 @@ test('the clients of an etcd are recorded in files of their own', async () => {
   });
   expect(await command('check @one.json @good.jsonl --model etcd')).toMatchObject({
     code: 64,
-    complaint: expect.stringMatching(/good\.jsonl, line 1: this is no request as etcd records it/),
+    complaint: expect.stringMatching(/good\.jsonl, line 1: .*etcd/),
   });
 });
 
 test.each([
-  ['chek', /The command is chek: only "check" is known/],
-  ['check', /A history is missing/],
-  ['check a b --model register', /more than one history: b/],
-  ['check @good.jsonl', /The model is missing: give --model and one of register, cas-register/],
-  ['check @good.jsonl --model toString', /The model is toString/],
-  ['check @good.jsonl --model register --format xml', /The format is xml: it is jsonl, edn, txt, html/],
+  ['chek', /chek.*"check"/],
+  ['check', /standard input/],
+  ['check a b --model register', /: b\./],
+  ['check @good.jsonl', /--model .* register, cas-register/],
+  ['check @good.jsonl --model toString', /toString/],
+  ['check @good.jsonl --model register --format xml', /xml.* jsonl, edn/],
   ['check @good.jsonl --model register --steps few', /--steps is few/],
   ['check @good.jsonl --model register --what', /^Unknown option '--what'\.\nporcupine-ts --help/],
-  ['check - --model register', /The history is empty/],
-  ['check @ --model register', /must be a file/],
-  ['check @none.jsonl --model register', /no such file/],
-  ['check @queue.edn --model register --format jsonl', /Line 1: this is no JSON/],
-  ['check @text.edn --model mutex', /Line 1: an operation is write with the value 1/],
-  [
-    'check @good.jsonl --model mutex',
-    /^Line 1: an operation is write with the value "a"; this model knows acquire and release/,
-  ],
-])('bad use is 64, and says what to do: %p', async (line, message) => {
-  expect(await command(line)).toMatchObject({
+  ['check - --model register', /empty/],
+  ['check @ --model register', /EISDIR/],
+  ['check @none.jsonl --model register', /ENOENT.*none\.jsonl/],
+  ['check @queue.edn --model register --format jsonl', /Line 1: .*JSON/],
+  ['check @text.edn --model mutex', /Line 1: .*write .* 1/],
+  ['check @good.jsonl --model mutex', /^Line 1: .*write .*"a".* acquire and release/],
+])('invalid usage exits with code 64 and names the problem: %p', async (line, message) => {
+  const result = await command(line);
+  expectGolden(result.complaint.replaceAll(directory, 'DIRECTORY'));
+  expect(result).toMatchObject({
     code: 64,
     output: '',
     complaint: expect.stringMatching(message),
   });
 });
 
-test('without arguments it shows how it is used', async () => {
+test('prints the usage if called without arguments', async () => {
   const { code, complaint } = await command('');
   expect([code, complaint.split('\n')[0]]).toEqual([64, 'porcupine-ts check FILE --model MODEL [options]']);
 });

@@ -1,12 +1,12 @@
-/** The command `check`: reads a history, checks it, and prints the result. */
+/** The `check` command: reads a history, checks it, and prints the result. */
 import { writeFile } from 'node:fs/promises';
 import { checkOperations, checkOperationsVerbose, type CheckOptions } from '../check.ts';
-import { catalogue, type Subject } from '../formats/catalogue.ts';
+import { catalogue, type CatalogueEntry } from '../formats/catalogue.ts';
 import { TextError } from '../formats/decode-text.ts';
 import { HistoryError } from '../operation.ts';
 import type { CheckResult, Verdict, Wording } from '../result.ts';
 import { timeLimit } from '../time-limit.ts';
-import { drawHistory } from '../visualize/draw.ts';
+import { visualizeHistory } from '../visualize/draw.ts';
 import { type Arguments, parseArguments, usage, UsageError } from './arguments.ts';
 import { readHistory, type ReadHistory, readRequests } from './read-history.ts';
 import { hintsOn, timeOrderHint } from './hints.ts';
@@ -21,11 +21,11 @@ export interface Streams {
 
 const exitCodes: Readonly<Record<Verdict, number>> = { linearizable: 0, illegal: 1, undecided: 3 };
 const exitUsage = 64;
-/** An error that is the program's, not the user's. */
+/** Exit code for an internal error, as opposed to a usage error. */
 export const exitFailed = 70;
 const millisecondsInSecond = 1_000;
 const nanosecondsInMillisecond = 1_000_000;
-const hint = 'porcupine-ts --help shows all of it.';
+const hint = 'porcupine-ts --help lists all options.';
 
 /** @returns the exit code. */
 export async function run(argv: readonly string[], streams: Streams): Promise<number> {
@@ -56,29 +56,29 @@ export async function run(argv: readonly string[], streams: Streams): Promise<nu
   }
 }
 
-/** Says that the program failed, and not the history. */
+/** Formats an internal error so that it cannot be confused with a verdict on the history. */
 export function failure(error: unknown): string {
   const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `The checker itself failed, so the history was not judged. Please report this:\n${description}\n`;
+  return `The checker itself failed, so the history was not checked. Please report this:\n${description}\n`;
 }
 
 async function check(options: Arguments, { standardInput, print, complain }: Streams): Promise<number> {
-  const subject = catalogue[options.model]?.(options.initial);
-  if (subject === undefined) throw new UsageError(`There is no model ${options.model}.`);
+  const entry = catalogue[options.model]?.(options.initial);
+  if (entry === undefined) throw new UsageError(`There is no model ${options.model}.`);
   const read =
     options.model === 'etcd'
       ? await readRequests(options, standardInput)
-      : await readHistory(options, subject, standardInput);
+      : await readHistory(options, entry, standardInput);
   const wording = wordingOf(read);
   const { html } = options;
-  // Only the picture needs to know how far an order reaches.
+  // Only the visualization needs the longest linearizable prefix.
   const checkHistory = html === undefined ? checkOperations : checkOperationsVerbose;
-  const result = asChecked(checkHistory(subject.model, read.history, limitsOf(options)), read.history);
-  if (html !== undefined) await writePicture(html, subject, read, result, wording);
+  const result = asChecked(checkHistory(entry.model, read.history, limitsOf(options)), read.history);
+  if (html !== undefined) await writePicture(html, entry, read, result, wording);
   print(options.json ? `${JSON.stringify(asJson(result, wording), null, 2)}\n` : asText(result, wording));
-  for (const remark of read.remarks) complain(`${remark}\n`);
+  for (const warning of read.warnings) complain(`${warning}\n`);
   const checkAgain = (history: ReadHistory['history']) =>
-    checkOperations(subject.model, history, limitsOf(options));
+    checkOperations(entry.model, history, limitsOf(options));
   for (const hint of hintsOn(result, options, read, checkAgain)) complain(`${hint}\n`);
   const byTime = timeOrderHint(result, read, checkAgain);
   if (byTime !== undefined) complain(`${byTime}\n`);
@@ -95,7 +95,7 @@ function limitsOf({ steps, bytes, seconds, first }: Arguments): CheckOptions {
 
 async function writePicture(
   path: string,
-  { model }: Subject,
+  { model }: CatalogueEntry,
   { history, timeOf }: ReadHistory,
   result: CheckResult,
   wording: Wording,
@@ -103,10 +103,10 @@ async function writePicture(
   const time = (position: number) => (timeOf(position) ?? 0) / nanosecondsInMillisecond;
   const axis = history.every(({ call }) => timeOf(call) !== undefined) ? { time } : {};
   try {
-    await writeFile(path, drawHistory({ model, history, result, wording, ...axis }));
+    await writeFile(path, visualizeHistory({ model, history, result, wording, ...axis }));
   } catch (error) {
     if (!isFileError(error)) throw error;
-    throw new UsageError(`The picture cannot be written: ${error.message}.`);
+    throw new UsageError(`The visualization cannot be written: ${error.message}.`);
   }
 }
 

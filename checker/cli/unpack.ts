@@ -1,4 +1,4 @@
-/** The bytes of a history, decompressed if they are gzip. */
+/** Streams the bytes of a history, decompressing gzip input. */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { TextError } from '../formats/decode-text.ts';
@@ -6,14 +6,17 @@ import { packingOf, signatureBytes } from '../formats/packing.ts';
 
 export type Chunks = AsyncIterable<Uint8Array>;
 
-/** Histories shrink 10 to 30 times. Beyond the first bytes, a file that grows more is a decompression bomb. */
+/**
+ * Histories compress 10 to 30 times. A higher ratio beyond `unlimitedBytes` is treated as a decompression
+ * bomb.
+ */
 const ratioMax = 200;
 const unlimitedBytes = 64 * 2 ** 20;
 const chunkSize = 2 ** 20;
 
 /**
- * The first chunk is long enough to recognize the file by.
- * @throws TextError
+ * Yields the decompressed bytes. The first chunk is long enough to detect the file type.
+ * @throws TextError if the gzip data is damaged or expands too much.
  */
 export async function* unpacked(chunks: Chunks, name: string): AsyncGenerator<Uint8Array> {
   const source = withWholeHead(chunks);
@@ -38,7 +41,8 @@ async function* withWholeHead(chunks: Chunks): AsyncGenerator<Uint8Array, void> 
 
 async function* gunzipped(chunks: Chunks, name: string): AsyncGenerator<Uint8Array> {
   const gunzip = createGunzip({ chunkSize });
-  const damaged = (why: string) => new TextError(`${name} is gzip, and damaged: ${why}. Get the file again.`);
+  const damaged = (why: string) =>
+    new TextError(`${name} is a gzip file, but is damaged: ${why}. Get the file again.`);
   let [packedBytes, unpackedBytes] = [0, 0];
   const counted = async function* () {
     for await (const chunk of chunks) {
@@ -46,14 +50,14 @@ async function* gunzipped(chunks: Chunks, name: string): AsyncGenerator<Uint8Arr
       yield chunk;
     }
   };
-  // An error of either stream comes out of the loop below.
+  // An error in either stream is thrown by the loop below.
   pipeline(Readable.from(counted()), gunzip, () => undefined);
   try {
     for await (const chunk of gunzip as Chunks) {
       unpackedBytes += chunk.length;
       if (unpackedBytes > unlimitedBytes + ratioMax * gunzip.bytesWritten) {
         throw new TextError(
-          `${name} is gzip, and unpacks to more than ${ratioMax} times its size. If you trust it, unpack it with gunzip.`,
+          `${name} is a gzip file that expands to more than ${ratioMax} times its size. If you trust it, unpack it with gunzip.`,
         );
       }
       yield chunk;
@@ -62,6 +66,6 @@ async function* gunzipped(chunks: Chunks, name: string): AsyncGenerator<Uint8Arr
     const { code, message } = error as NodeJS.ErrnoException;
     throw code?.startsWith('Z_') === true ? damaged(message) : error;
   }
-  // zlib may stop without an error at bytes that are no further member. They may be events.
+  // zlib may silently stop at trailing bytes that are not a gzip member. Those bytes could be events.
   if (gunzip.bytesWritten < packedBytes) throw damaged('other bytes follow the compressed ones');
 }

@@ -1,4 +1,4 @@
-/** Checks columns of registers, as the operations that they stand for. */
+/** Checks a register history in columnar form, by converting it to operations. */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { checkOperations, type CheckOptions } from '../check.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';
@@ -11,15 +11,18 @@ export type ColumnsOptions = CheckOptions;
 type RegisterOperation = Operation<CasRegisterInput<RegisterValue>, RegisterOutput<RegisterValue>>;
 
 /**
- * As `checkOperations` with `casRegister`.
- * @throws HistoryError if the columns are no history.
+ * Like `checkOperations` with the `casRegister` model.
+ * @throws HistoryError if the columns are not a valid history.
  */
 export function checkColumns(columns: RegisterColumns, options: ColumnsOptions = {}): CheckResult {
   const { keys: _keys, values, ...numbers } = columns;
   const rows = columns.id.length;
   for (const { length } of Object.values(numbers)) {
     if (length !== rows)
-      throw new HistoryError('bad-format', `The columns have ${rows} and ${length} rows: give all as many.`);
+      throw new HistoryError(
+        'bad-format',
+        `The columns have ${rows} and ${length} rows: all must have the same length.`,
+      );
   }
   const model = casRegister<RegisterValue>({ initial: values[0] ?? null });
   const operations = Array.from({ length: rows }, (_, row) => operationAt(columns, row));

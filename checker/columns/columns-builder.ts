@@ -1,4 +1,4 @@
-/** Gathers operations of registers into columns. */
+/** Builds the columnar form of a register history. */
 import { actionOf } from '../blocks/actions.ts';
 import type { RegisterAction, RegisterValue } from '../blocks/register-view.ts';
 import type { Model, ModelState } from '../model.ts';
@@ -10,7 +10,7 @@ type Row = Record<Exclude<keyof RegisterColumns, 'keys' | 'values'>, number>;
 
 export class ColumnsBuilder {
   readonly #rows: Row[] = [];
-  /** Numbers in the order in which the keys, and the values, are first seen. */
+  /** Keys and values are numbered in order of first appearance. */
   readonly #keys = new Map<string, number>();
   readonly #values = new Map<RegisterValue, number>();
 
@@ -19,34 +19,35 @@ export class ColumnsBuilder {
     numberOf(this.#values, initial);
   }
 
-  /** Adds an operation that may still be open, with the effect that it would have, and returns its row. */
+  /** Adds an invoked operation with the effect that it would have, and returns its row. */
   begin(id: number, process: number, key: string, call: number, action: RegisterAction): number {
     const open = { return: Infinity, outcome: outcomes.indexOf('info') };
-    const its = { id, process, key: numberOf(this.#keys, key), call, value: 0, swappedTo: 0, seen: 0 };
+    const fields = { id, process, key: numberOf(this.#keys, key), call, value: 0, swappedTo: 0, seen: 0 };
     const effect = { ...this.#valuesOf(action), action: actions.indexOf(action.does) };
-    return this.#rows.push({ ...its, ...open, ...effect }) - 1;
+    return this.#rows.push({ ...fields, ...open, ...effect }) - 1;
   }
 
   /**
-   * Ends the operation of this row; `action` is its effect, or the one it would have had if it failed.
-   * @throws HistoryError if the outcome is none.
+   * Completes the operation in this row. `action` is its effect or, if it failed, the effect it would have
+   * had.
+   * @throws HistoryError if the outcome is invalid.
    */
   end(row: number, outcome: Outcome, position: number, action: RegisterAction): void {
     if (!isOutcome(outcome)) throw wrongOutcome(outcome, `Row ${row}`);
-    const its = this.#rows[row];
-    if (its === undefined) throw new RangeError(`There is no row ${row}: begin it first.`);
-    its.return = position;
-    its.outcome = outcomes.indexOf(outcome);
-    if (action.does === 'read' && its.action === actions.indexOf('swap')) {
-      // A compare-and-set that saw another value keeps the arguments of its call.
-      its.action = actions.indexOf('mismatch');
-      its.seen = numberOf(this.#values, action.value) + 1;
+    const fields = this.#rows[row];
+    if (fields === undefined) throw new RangeError(`There is no row ${row}: begin it first.`);
+    fields.return = position;
+    fields.outcome = outcomes.indexOf(outcome);
+    if (action.does === 'read' && fields.action === actions.indexOf('swap')) {
+      // An unmatched compare-and-set keeps the arguments of its call.
+      fields.action = actions.indexOf('mismatch');
+      fields.seen = numberOf(this.#values, action.value) + 1;
     } else {
-      Object.assign(its, this.#valuesOf(action), { action: actions.indexOf(action.does) });
+      Object.assign(fields, this.#valuesOf(action), { action: actions.indexOf(action.does) });
     }
   }
 
-  /** The operations gathered so far, in columns of their own. */
+  /** Returns the operations added so far, in newly allocated columns. */
   finish(): RegisterColumns {
     const column = (name: keyof Row) => this.#rows.map((row) => row[name]);
     return {
@@ -65,7 +66,9 @@ export class ColumnsBuilder {
     };
   }
 
-  /** The values of an action, as numbers. A refused compare-and-set keeps the value that it would have left. */
+  /**
+   * Returns the value numbers of an action. An unmatched compare-and-set keeps the `swappedTo` of its call.
+   */
   #valuesOf(action: RegisterAction): Partial<Row> {
     const number = (value: RegisterValue) => numberOf(this.#values, value);
     switch (action.does) {
@@ -84,9 +87,9 @@ export class ColumnsBuilder {
 }
 
 /**
- * The operations of any model that is a register, as columns.
- * @throws TypeError if the model is no register (`Model.register`).
- * @throws HistoryError if the operations are no history, or an output does not fit its input.
+ * Converts the operations of a register model to columns.
+ * @throws TypeError if the model does not define `Model.register`.
+ * @throws HistoryError if the history is invalid, or an output does not match its input.
  */
 export function toColumns<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
@@ -95,7 +98,7 @@ export function toColumns<State extends ModelState, Input, Output>(
   const view = model.register;
   if (view === undefined) {
     throw new TypeError(
-      `Columns hold registers, and ${model.name} does not say how it is one (Model.register): use checkOperations.`,
+      `Columns support only registers, but the model ${model.name} does not define Model.register. Use checkOperations instead.`,
     );
   }
   validateOperations(model, operations);

@@ -9,10 +9,12 @@ import type { CheckResult } from '../result.ts';
 import { checkColumns } from './check-columns.ts';
 import { toColumns } from './columns-builder.ts';
 import type { RegisterColumns } from './register-columns.ts';
+import { goldenFile } from '../testing/golden.ts';
 
+const { expectError } = goldenFile(import.meta.dirname, 'columns');
 const model = casRegister<number>({ initial: initialNumber });
 
-/** A result without its functions. */
+/** Converts a result to plain data for comparison. */
 const plain = ({ verdict, partitions }: CheckResult) => ({
   verdict,
   partitions: partitions.map(({ violation, ...partition }) => ({
@@ -20,7 +22,7 @@ const plain = ({ verdict, partitions }: CheckResult) => ({
     ...(violation && {
       ...violation,
       explain: undefined,
-      says: violation.explain(),
+      explanation: violation.explain(),
     }),
   })),
 });
@@ -30,7 +32,7 @@ const both = (history: readonly RegisterOperation[]) => [
 ];
 
 describe('columns', () => {
-  test('give what operations give: verdict, order, core and sentence', () => {
+  test('give the same verdict, order, core and explanation as operations', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 3_000; seed++) {
       const [columns, operations] = both(smallHistory(seededDraw(seed), 8));
@@ -45,7 +47,7 @@ describe('columns', () => {
     ]);
   });
 
-  test('are split by key, also where rows are in no order', () => {
+  test('are partitioned by key, even if the rows are unsorted', () => {
     const parts = ['a', 'b', 'c'].map((key, index) =>
       simulate(seededDraw(index + 1), {
         operations: 3_000,
@@ -69,40 +71,48 @@ describe('columns', () => {
     expect(again).toMatchObject({ verdict: 'illegal' });
   });
 
-  test('may lack the column of values that a compare-and-set saw, as where no answer told them', () => {
+  test('may omit `seen`, which means that no compare-and-set returned the observed value', () => {
     for (let seed = 1; seed <= 200; seed++) {
       const { seen, ...older } = toColumns(model, smallHistory(seededDraw(seed), 8));
-      const untold = { ...older, seen: new Uint32Array(older.id.length) };
-      expect({ seed, ...plain(checkColumns(older)) }).toEqual({ seed, ...plain(checkColumns(untold)) });
+      const allZeros = { ...older, seen: new Uint32Array(older.id.length) };
+      expect({ seed, ...plain(checkColumns(older)) }).toEqual({ seed, ...plain(checkColumns(allZeros)) });
       expect(seen).toHaveLength(older.id.length);
     }
   });
 
   const columns = toColumns(model, smallHistory(seededDraw(1), 8));
   const [rows] = [columns.id.length];
-  test.each<[string, RegisterColumns, RegExp]>([
-    ['of different lengths', { ...columns, call: columns.call.slice(1) }, /columns have \d+ and \d+ rows/],
+  test.each<[string, RegisterColumns, string, RegExp]>([
     [
-      'that run backwards',
+      'of different lengths',
+      { ...columns, call: columns.call.slice(1) },
+      'bad-format',
+      new RegExp(`${rows} .* ${rows - 1} `),
+    ],
+    [
+      'with a return before its call',
       { ...columns, call: new Float64Array(rows).fill(1e9) },
-      /has the return \d+: .* not less than the call, 1000000000/,
+      'bad-position',
+      /1000000000/,
     ],
-    ['with one id twice', { ...columns, id: new Float64Array(rows) }, /Two operations have the id 0/],
+    ['with a duplicate id', { ...columns, id: new Float64Array(rows) }, 'repeated-id', /id 0/],
     [
-      'with a value nowhere',
+      'with a value index out of range',
       { ...columns, value: new Uint32Array(rows).fill(99) },
-      /Row 0 has a value that is not in its table: 99 of \d+/,
+      'bad-format',
+      /^Row 0 .*value.* 99 /,
     ],
     [
-      'with a key nowhere',
+      'with a key index out of range',
       { ...columns, key: new Uint32Array(rows).fill(9) },
-      /Row 0 has a key that is not in its table: 9 of 1/,
+      'bad-format',
+      /^Row 0 .*key.* 9 /,
     ],
-  ])('%s are refused', (_name, wrong, message) => {
-    expect(() => checkColumns(wrong)).toThrow(message);
+  ])('%s are rejected', (_name, invalid, code, details) => {
+    expectError(() => checkColumns(invalid), code, details);
   });
 
   test('hold registers only', () => {
-    expect(() => toColumns(queue(), [])).toThrow(/queue does not say how it is one/);
+    expectError(() => toColumns(queue(), []), 'TypeError', 'queue', 'Model.register');
   });
 });

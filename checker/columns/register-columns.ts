@@ -1,4 +1,4 @@
-/** A history of registers as columns: a typed array for each field instead of an object for each operation. */
+/** A register history in columnar form: one typed array per field instead of one object per operation. */
 import type { RegisterAction, RegisterValue } from '../blocks/register-view.ts';
 import type { Outcome } from '../operation.ts';
 
@@ -19,7 +19,7 @@ export interface RegisterColumns {
   readonly id: Float64Array;
   readonly process: Float64Array;
   readonly call: Float64Array;
-  /** Read only if the outcome is `ok`. */
+  /** Ignored unless the outcome is `ok`. */
   readonly return: Float64Array;
   /** 0 `ok`, 1 `info`, 2 `fail`. */
   readonly outcome: Uint8Array;
@@ -30,13 +30,13 @@ export interface RegisterColumns {
   readonly action: Uint8Array;
   /** An index into `values`: the value that was read, written or compared with; 0 if there is none. */
   readonly value: Uint32Array;
-  /** An index into `values`: the value that a compare-and-set leaves, or would have left; 0 for others. */
+  /** An index into `values`: the new value of a compare-and-set, even if it did not swap; otherwise 0. */
   readonly swappedTo: Uint32Array;
   /**
-   * The value that a compare-and-set saw and did not match, as one more than its index in `values`; 0 if the
-   * answer did not tell, and for everything else. Without this column no answer told.
+   * The value that an unmatched compare-and-set observed, as its index in `values` plus one. 0 if the
+   * response did not include it, and for all other operations. A missing column means all zeros.
    */
   readonly seen?: Uint32Array;
-  /** Each value once; the first is the value of registers that were never written. */
+  /** The distinct values. The first is the initial value of all registers. */
   readonly values: readonly RegisterValue[];
 }

@@ -1,4 +1,6 @@
-/** Long histories of queues and stacks: too long for brute force, so each pass is proved by its order. */
+/**
+ * Queue and stack histories that are too long for brute force. Each pass is verified by its linearization.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
@@ -20,7 +22,7 @@ const key = 'k';
 interface Clients {
   readonly operations: number;
   readonly infoPercent?: number;
-  /** How many elements there are, if they repeat. */
+  /** Number of distinct element values. By default every element is unique. */
   readonly values?: number;
 }
 
@@ -73,7 +75,7 @@ function stackHistory(seed: number, options: Clients): Operation<StackInput, Sta
   }); // prettier-ignore
 }
 
-describe('the order that proves a pass comes with it', () => {
+describe('a pass comes with a valid linearization', () => {
   const wrongIn = <State extends ModelState, Input, Output>(
     model: Model<State, Input, Output>,
     history: readonly Operation<Input, Output>[],
@@ -82,7 +84,7 @@ describe('the order that proves a pass comes with it', () => {
     return verifyOrder(model, history, (typeof decided === 'function' ? decided() : undefined) ?? []);
   };
 
-  test.each([0, 5])('of containers with %i %% unknown outcomes', (infoPercent) => {
+  test.each([0, 5])('for containers with %i %% unknown outcomes', (infoPercent) => {
     for (let seed = 1; seed <= 20; seed++) {
       const options = { operations: 500, infoPercent };
       expect(wrongIn(queue(), queueHistory(seed, options))).toBeUndefined();
@@ -91,7 +93,7 @@ describe('the order that proves a pass comes with it', () => {
     }
   });
 
-  test('of queues whose elements repeat, and one wrong answer is found', () => {
+  test('for queues with repeated elements, where a single incorrect response is also found', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const history = queueHistory(seed, { operations: 800, values: 3 });
       const [right] = checkOperations(queue(), history).partitions;
@@ -108,7 +110,7 @@ describe('the order that proves a pass comes with it', () => {
   });
 });
 
-describe('one look decides a history', () => {
+describe('the single-pass check applies', () => {
   const model = queue();
   const at = (id: number, input: QueueInput, output: QueueOutput, call = 2 * id): Operation<QueueInput, QueueOutput> => ({
     ...{ id, process: id, input, output, call, return: call + 1, outcome: 'ok' },
@@ -119,7 +121,7 @@ describe('one look decides a history', () => {
     at(3, { f: 'dequeue', key }, { value: 'a' }),
   ];
 
-  test('only if it is valid to the end', () => {
+  test('only if every operation is valid', () => {
     expect(checkOperations(model, twice).verdict).toBe('illegal');
     const wrong: readonly [string, unknown][] = [
       ['bad-output', { output: {} }],
@@ -130,13 +132,13 @@ describe('one look decides a history', () => {
       ['bad-position', { return: 7 }],
       ['repeated-id', { id: 2 }],
     ];
-    for (const [code, its] of wrong) {
-      const last = { ...at(4, { f: 'dequeue', key }, { value: null }), ...(its as object) };
+    for (const [code, fields] of wrong) {
+      const last = { ...at(4, { f: 'dequeue', key }, { value: null }), ...(fields as object) };
       expect(() => checkOperations(model, [...twice, last])).toThrow(expect.objectContaining({ code }));
     }
   });
 
-  test('only if it is sorted, and about one key', () => {
+  test('only if the history is sorted and has one key', () => {
     const [put, take] = twice as [Operation<QueueInput, QueueOutput>, Operation<QueueInput, QueueOutput>];
     expect(checkOperations(model, [take, put]).verdict).toBe('linearizable');
     const other = at(5, { f: 'dequeue', key: 'other' }, { value: null });
@@ -148,7 +150,7 @@ describe('one look decides a history', () => {
   });
 });
 
-test('a look may be at an equal element that came after the queue was empty', () => {
+test('a peek may see an equal element that was enqueued after the queue was empty', () => {
   const calls: [QueueInput, QueueOutput, number, number][] = [
     [{ f: 'enqueue', key, value: 1 }, {}, 0, 2],
     [{ f: 'enqueue', key, value: 1 }, {}, 1, 9],
@@ -162,14 +164,14 @@ test('a look may be at an equal element that came after the queue was empty', ()
   expect(checkOperations(queue(), history).verdict).toBe('linearizable');
 });
 
-test('an order that does not explain the answers is never handed out', () => {
+test('an invalid linearization from the model is never returned', () => {
   const history = queueHistory(1, { operations: 20 });
   const model = { ...queue(), decideAtOnce: () => () => history.map(({ id }) => id).reverse() };
   const [part] = checkOperations(model, history).partitions;
   expect([part?.engine, verifyOrder(model, history, part?.order ?? [])]).toEqual(['patterns', undefined]);
 });
 
-test('values are sorted, whether they are whole numbers, fractions or infinite', () => {
+test('integers, fractions and infinite values are sorted correctly', () => {
   expect([...fromSmallest([3, -1, 2, 0])]).toEqual([1, 3, 2, 0]);
   expect([...fromSmallest([0.5, Infinity, 0.25, -Infinity])]).toEqual([3, 2, 0, 1]);
   expect([...fromSmallest([1e15 + 1, 0, 1e15])]).toEqual([1, 2, 0]);

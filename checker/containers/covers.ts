@@ -1,13 +1,13 @@
-/** Counts the intervals over each place, and finds places with none: a segment tree. */
+/** A segment tree that counts the intervals covering each position, and finds uncovered positions. */
 export class Covers {
   readonly #leaves: number;
   /**
-   * By node, how many lie over all of its places, and are counted by no node above. As much as both nodes below have
-   * is counted above them, so a place is free if no node on the way to it has any.
+   * For each tree node, the count that all its positions share and that no ancestor holds. The minimum of two
+   * siblings is moved to their parent, so a position is uncovered iff all counts on its path are 0.
    */
   readonly #counts: Int32Array;
 
-  /** @param counts how many intervals lie over each place at first. */
+  /** @param counts the initial number of intervals that cover each position. */
   constructor(counts: Int32Array) {
     this.#leaves = 2 ** Math.ceil(Math.log2(counts.length));
     this.#counts = new Int32Array(2 * this.#leaves);
@@ -15,7 +15,7 @@ export class Covers {
     for (let node = this.#leaves - 1; node > 0; node--) this.#lift(node);
   }
 
-  /** Adds to the counts from `from` to before `to`. */
+  /** Adds `count` to the positions in `[from, to)`. */
   add(from: number, to: number, count: number): void {
     if (from >= to) return;
     let [low, high] = [from + this.#leaves, to + this.#leaves];
@@ -27,12 +27,12 @@ export class Covers {
     for (let node = (to - 1 + this.#leaves) >> 1; node > 0; node >>= 1) this.#lift(node);
   }
 
-  /** The first place from `from` on over which nothing lies. There must be one. */
+  /** Returns the first uncovered position at or after `from`. One must exist. */
   firstFree(from: number): number {
     let covered = 0;
     for (let node = from + this.#leaves; node > 0; node >>= 1) if (this.#isOver(node)) covered = node;
     if (covered === 0) return from;
-    // On to the next node at the right, until one is free.
+    // Move right through the tree until a node has an uncovered position.
     let node = covered;
     do {
       while (node % 2 === 1) node >>= 1;

@@ -1,15 +1,15 @@
-/** Priority queues: an element comes out in a slot in which no smaller one is inside. */
+/** Priority queues: an element can be removed only in a slot in which no smaller element is present. */
 import { FreeSlots } from './free-slots.ts';
-import type { Rules, Stays } from './stay.ts';
+import type { Rules, Lifetimes } from './stay.ts';
 
 export const priorityQueueRules: Rules = {
   ...{ put: 'insert', take: 'extract', isLastFirst: false },
   ranks: places,
   bars: places,
-  place: ({ inBefore, outAfter, outBefore, elements, values, never }) => {
+  index: ({ inBefore, outAfter, outBefore, elements, values, never }) => {
     const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
     const free = new FreeSlots(never);
-    // A larger element never holds up a smaller one, so each is checked against the smaller ones only.
+    // A larger element never blocks a smaller one, so each is checked only against the smaller ones.
     const sorted = fromSmallest(values);
     for (let rank = 0; rank < outAfter.length; rank++) {
       const at = sorted[rank] ?? rank;
@@ -20,20 +20,20 @@ export const priorityQueueRules: Rules = {
       if (at >= elements) continue;
       ranks[at] = rank;
       begins[at] = Math.min(into, slot);
-      // Something smaller was inside all the time from `out` to `slot`, so no more slots are taken than these.
+      // Smaller elements already occupy the slots from `out` to `slot`, so only these need to be marked.
       free.take(into, out);
     }
     return { begins, ends, ranks };
   },
 };
 
-function places({ values }: Stays): Int32Array {
+function places({ values }: Lifetimes): Int32Array {
   const places = new Int32Array(values.length);
-  for (const [place, at] of fromSmallest(values).entries()) places[at] = place;
+  for (const [index, at] of fromSmallest(values).entries()) places[at] = index;
   return places;
 }
 
-/** The places of some values, from the smallest value to the largest. */
+/** Returns the indices of the values in ascending order of value. */
 export function fromSmallest(values: readonly unknown[]): Float64Array {
   let [least, most, isWhole] = [Infinity, -Infinity, true];
   for (const value of values) {
@@ -44,11 +44,11 @@ export function fromSmallest(values: readonly unknown[]): Float64Array {
   const sorted = new Float64Array(values.length);
   const width = 2 ** Math.ceil(Math.log2(values.length + 1));
   if (!isWhole || !((most - least + 1) * width < Number.MAX_SAFE_INTEGER)) {
-    const its = values as readonly number[];
+    const numbers = values as readonly number[];
     for (let at = 0; at < sorted.length; at++) sorted[at] = at;
-    return sorted.sort((a, b) => ((its[a] ?? 0) < (its[b] ?? 0) ? -1 : 1));
+    return sorted.sort((a, b) => ((numbers[a] ?? 0) < (numbers[b] ?? 0) ? -1 : 1));
   }
-  // Both in one number: to sort numbers alone takes a fifth of the time.
+  // Pack value and index into one number: sorting without a comparator is five times faster.
   for (let at = 0; at < sorted.length; at++) sorted[at] = ((values[at] as number) - least) * width + at;
   sorted.sort();
   for (let at = 0; at < sorted.length; at++) sorted[at] = (sorted[at] ?? 0) % width;

@@ -1,38 +1,41 @@
-/** Queues: an element that was put in before another one comes out before it. */
+/** Queues: elements are dequeued in the order in which they were enqueued. */
 import { FreeSlots } from './free-slots.ts';
-import { bySlot, type Placement, type Rules, type Stays } from './stay.ts';
+import { bySlot, type Placement, type Rules, type Lifetimes } from './stay.ts';
 
 export const queueRules: Rules = {
   ...{ put: 'enqueue', take: 'dequeue', isLastFirst: false },
   ranks: ({ inAfter }) => inAfter,
   bars: ({ inBefore }) => inBefore,
-  place: (stays) => {
-    const parted = part(stays);
+  place: (lifetimes) => {
+    const parted = part(lifetimes);
     return parted && lineUp(parted);
   },
 };
 
-/** Gives each answer that there was nothing a free slot, as if an element had gone in and out there. */
-function part(stays: Stays): Stays | undefined {
-  const { elements, never } = stays;
-  if (elements === stays.outAfter.length) return stays;
+/**
+ * Assigns each "empty" response a free slot, as if an element had been enqueued and dequeued in that slot.
+ */
+function part(lifetimes: Lifetimes): Lifetimes | undefined {
+  const { elements, never } = lifetimes;
+  if (elements === lifetimes.outAfter.length) return lifetimes;
   const free = new FreeSlots(never);
-  for (let at = 0; at < elements; at++) free.take(stays.inBefore[at] ?? 0, stays.outAfter[at] ?? 0);
-  const [inAfter, inBefore] = [stays.inAfter.slice(), stays.inBefore.slice()];
-  const [outAfter, outBefore] = [stays.outAfter.slice(), stays.outBefore.slice()];
+  for (let at = 0; at < elements; at++) free.take(lifetimes.inBefore[at] ?? 0, lifetimes.outAfter[at] ?? 0);
+  const [inAfter, inBefore] = [lifetimes.inAfter.slice(), lifetimes.inBefore.slice()];
+  const [outAfter, outBefore] = [lifetimes.outAfter.slice(), lifetimes.outBefore.slice()];
   for (let at = elements; at < outAfter.length; at++) {
     const slot = free.first(outAfter[at] ?? 0);
     if (slot > (outBefore[at] ?? 0)) return undefined;
     inAfter[at] = inBefore[at] = outAfter[at] = outBefore[at] = slot;
   }
-  return { ...stays, inAfter, inBefore, outAfter, outBefore };
+  return { ...lifetimes, inAfter, inBefore, outAfter, outBefore };
 }
 
 /**
- * Of the elements that are left, the one that must be in first comes next, or else the one that must be out first. If
- * neither can, the one went in before the other, and came out after it.
+ * Builds the FIFO order. The next element is the remaining one with the earliest enqueue deadline, or else
+ * the one with the earliest dequeue deadline. If neither can be next, one was certainly enqueued before the
+ * other and dequeued after it, which is a violation.
  */
-function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Stays): Placement | undefined {
+function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Lifetimes): Placement | undefined {
   const count = inAfter.length;
   const [byIn, byOut] = [bySlot(inBefore, never), bySlot(outBefore, never)];
   const [begins, ends, ranks] = [new Int32Array(count), new Int32Array(count), new Int32Array(count)];
@@ -50,7 +53,7 @@ function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Stays): Place
     latest = Math.max(latest, outAfter[at] ?? 0);
     ends[at] = latest;
   }
-  // Each goes in as late as it can, and comes out as early.
+  // Each element is enqueued as late and dequeued as early as possible.
   let earliest = never;
   for (let rank = count - 1; rank >= 0; rank--) {
     const at = line[rank] ?? 0;

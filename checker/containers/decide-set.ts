@@ -1,6 +1,6 @@
 /**
- * Sets of which each element is added once and removed once, at most. Either the elements are asked for one by one,
- * or nothing is removed and the whole is read.
+ * Checks sets in which each element is added at most once and removed at most once. The history may use
+ * `contains`, or read the whole set if it never removes.
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
@@ -13,17 +13,17 @@ type Operations<Value> = readonly Operation<
 >[];
 
 /**
- * The times that are kept of each element, in one array: millions of small objects would be moved and collected again
- * and again. Those that are looked for as early as possible are kept as negative numbers, so that each begins as
- * `never`, and the highest one counts.
+ * Number of times stored per element. They share one array, since millions of small objects would burden the
+ * garbage collector. Times whose minimum is needed are stored negated, so that every field starts as `never`
+ * and is updated with a maximum.
  */
 const width = 6;
 const [adding, firstIn, removing, removed, lastSeen, lastMissed] = [0, 1, 2, 3, 4, 5];
 const never = -Infinity;
 
 /**
- * @param keyOf if nobody has validated the operations, nor split them by key.
- * @returns undefined if only a search can tell, or an operation is not as it should be
+ * @param keyOf given if the operations have not yet been validated or partitioned by key.
+ * @returns undefined if a search is needed, or an operation is invalid.
  */
 export function decideSet<Value extends RegisterValue>(
   operations: Operations<Value>,
@@ -31,7 +31,9 @@ export function decideSet<Value extends RegisterValue>(
 ): boolean | undefined {
   const numbers = new ValueNumbers(null, operations.length);
   let times = new Float64Array(width * (2 + operations.length / 3)).fill(never);
-  /** Of answers that an element was not there though it had been: the place of its times, the call and the end. */
+  /**
+   * Triples (offset in `times`, call, return) for each `contains` that missed an element after it was added.
+   */
   const missed: number[] = [];
   let before: (typeof operations)[number] | undefined;
   for (const operation of operations) {
@@ -56,7 +58,7 @@ export function decideSet<Value extends RegisterValue>(
         times[at + lastSeen] = call;
       } else if (output?.contains === false) {
         times[at + lastMissed] = call;
-        // Operations come by call, so all that ended before this one began is known.
+        // Operations are sorted by call time, so all that returned before this call have been processed.
         if (-(times[at + firstIn] ?? 0) < call) missed.push(at, call, end);
       } else return undefined;
     } else if (f === 'add') {
@@ -79,9 +81,9 @@ export function decideSet<Value extends RegisterValue>(
 }
 
 /**
- * An element that goes in as late, and out as early, as it was seen agrees with the most that missed it.
- * Leaves the time at which it goes out as `lastSeen`.
- * @returns false if it cannot have gone in and out at all
+ * Adds the element as late and removes it as early as its observations allow, which satisfies the most
+ * negative `contains` responses. Stores the removal time in `lastSeen`.
+ * @returns false if no times for the addition and removal are possible.
  */
 function settle(times: Float64Array, at: number): boolean {
   const [added, seen] = [times[at + adding] ?? 0, times[at + lastSeen] ?? 0];
@@ -89,7 +91,7 @@ function settle(times: Float64Array, at: number): boolean {
   if (latestIn === Infinity && seen === never) return true;
   if (added === never || latestIn < -added) return false;
   const [called, gone] = [times[at + removing] ?? 0, times[at + removed] ?? 0];
-  // The element can stay in the set if its removal is unknown, or may precede its addition.
+  // The element can stay in the set if its removal is pending, or may precede its addition.
   const mayStay = called <= latestIn || gone === Infinity;
   if (mayStay && (times[at + lastMissed] ?? 0) <= latestIn) return true;
   if (called === never) return false;
@@ -98,7 +100,10 @@ function settle(times: Float64Array, at: number): boolean {
   return gone >= Math.max(earliestOut, -added);
 }
 
-/** Each read found all elements of every smaller read; its other elements were added between the two. */
+/**
+ * Checks a grow-only set: each read must include every smaller read, and its extra elements were added
+ * between them.
+ */
 function decideGrowing<Value>(operations: Operations<Value>): boolean | undefined {
   const additions = new Map<Value | undefined, Operation>();
   const reads: { readonly found: ReadonlySet<Value>; readonly operation: Operation }[] = [];
@@ -114,7 +119,7 @@ function decideGrowing<Value>(operations: Operations<Value>): boolean | undefine
   }
   const distinctValues = new Set<Value | undefined>();
   let latestCall = -Infinity;
-  /** Whether all of these can come after the operations before them. */
+  /** Appends these operations to the linearization, and returns whether that respects real time. */
   const follow = (operations: readonly Operation[]) => {
     const can = operations.every((operation) => deadline(operation) >= latestCall);
     for (const { call } of operations) latestCall = Math.max(latestCall, call);

@@ -1,6 +1,6 @@
-/** The slots in which no element was certainly inside. Each call of `take` leaves fewer of them. */
+/** A union-find over the slots in which no element was certainly in the container. */
 export class FreeSlots {
-  /** By slot, one at or behind it that may be free: the root of its tree is. */
+  /** For each slot, a slot at or after it that may be free. Following the links leads to a free slot. */
   readonly #next: Int32Array;
 
   constructor(never: number) {
@@ -8,7 +8,7 @@ export class FreeSlots {
     for (let slot = 0; slot < this.#next.length; slot++) this.#next[slot] = slot;
   }
 
-  /** Something was inside behind the slot `from`, and before the slot `to`. */
+  /** Marks the slots strictly between `from` and `to` as occupied. */
   take(from: number, to: number): void {
     for (let slot = from + 1; slot < to; slot++) {
       slot = this.first(slot);
@@ -16,11 +16,11 @@ export class FreeSlots {
     }
   }
 
-  /** The first free slot from this one on. */
+  /** Returns the first free slot at or after this one. */
   first(slot: number): number {
     let root = slot;
     for (let next = this.#next[root] ?? 0; next !== root; next = this.#next[root] ?? 0) {
-      // Each look halves the way for the next one.
+      // Path halving.
       root = this.#next[root] = this.#next[next] ?? 0;
     }
     return root;

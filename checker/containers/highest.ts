@@ -1,30 +1,30 @@
-/** Finds the highest of neighbouring numbers while they change: a tournament, whose winners are kept. */
+/** A tournament tree that finds the maximum in a range of an array that changes. */
 export class Highest {
   readonly #numbers: Int32Array;
-  /** By node, the place of the highest number below it; the leaves are the places. */
+  /** For each tree node, the index of the maximum below it. The leaves hold the indices themselves. */
   readonly #winners: Int32Array;
 
-  /** @param count of the numbers, which are 0 at first. */
+  /** @param count the length of the array, which starts with zeros. */
   constructor(count: number) {
     this.#numbers = new Int32Array(count);
     this.#winners = new Int32Array(2 * count);
-    for (let place = 0; place < count; place++) this.#winners[count + place] = place;
+    for (let index = 0; index < count; index++) this.#winners[count + index] = index;
     for (let node = count - 1; node > 0; node--) this.#winners[node] = this.#winners[2 * node] ?? 0;
   }
 
-  at(place: number): number {
-    return this.#numbers[place] ?? 0;
+  at(index: number): number {
+    return this.#numbers[index] ?? 0;
   }
 
-  set(place: number, number: number): void {
-    this.#numbers[place] = number;
-    for (let node = (this.#numbers.length + place) >> 1; node > 0; node >>= 1) {
+  set(index: number, number: number): void {
+    this.#numbers[index] = number;
+    for (let node = (this.#numbers.length + index) >> 1; node > 0; node >>= 1) {
       this.#winners[node] = this.#higher(this.#winners[2 * node] ?? 0, this.#winners[2 * node + 1] ?? 0);
     }
   }
 
-  /** The place of the highest number, from `from` to before `to`; there must be one. */
-  placeIn(from: number, to: number): number {
+  /** Returns the index of the maximum in `[from, to)`, which must not be empty. */
+  indexOfMax(from: number, to: number): number {
     let winner = from;
     let [low, high] = [from + this.#numbers.length, to + this.#numbers.length];
     for (; low < high; low >>= 1, high >>= 1) {

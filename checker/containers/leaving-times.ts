@@ -1,18 +1,20 @@
 /**
- * Finds for each element the slot by which it must have left, because an element left then that could not
- * leave before it.
+ * Finds for each element the slot by which it must have been removed, because otherwise it would have blocked
+ * the removal of another element.
  */
-import type { Rules, Stays } from './stay.ts';
+import type { Rules, Lifetimes } from './stay.ts';
 
-/** @returns `never` for an element that may stay for ever */
-export function latestLeaving(stays: Stays, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {
-  const { inBefore, outAfter, outBefore, elements, never } = stays;
-  const [ranks, bars] = [rules.ranks(stays), rules.bars(stays)];
-  // Every element must leave before an answer that the container is empty.
+/** @returns the deadline of each element; `never` if it may stay in the container. */
+export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {
+  const { inBefore, outAfter, outBefore, elements, never } = lifetimes;
+  const [ranks, bars] = [rules.ranks(lifetimes), rules.bars(lifetimes)];
+  // Every element must be removed before a response that the container is empty.
   const rankOf = (at: number) => (at < elements ? (ranks[at] ?? 0) : Infinity);
   const leaving = [...outBefore.keys()].filter((at) => (outBefore[at] ?? 0) < never);
   leaving.sort((a, b) => (rankOf(a) === rankOf(b) ? 0 : rankOf(b) - rankOf(a)));
-  /** A Fenwick tree: the earliest end of all that began in the last slots. */
+  /**
+   * A Fenwick tree over suffixes of slots: the earliest deadline of the removals that start in the suffix.
+   */
   const earliest = new Int32Array(never + 1).fill(never);
   const latest = new Int32Array(elements);
   let next = 0;

@@ -1,14 +1,14 @@
 /**
- * Orders the operations on a queue whose elements may repeat. It pairs the next element that goes in with the
- * next one that comes out, so no more than one element is ever held, however many are in the queue.
- * `checker/docs/containers.md` has the proof.
+ * Linearizes a queue whose elements may repeat. It pairs the next enqueued element with the next dequeued
+ * one, so the search state holds at most one element, however long the queue is. `checker/docs/containers.md`
+ * has the proof.
  */
 import type { Decision } from '../model.ts';
 import { type SlotSets, slotSets } from '../search/slot-sets.ts';
-import { layOut, type Timeline } from '../search/timeline.ts';
+import { buildTimeline, type Timeline } from '../search/timeline.ts';
 import type { ContainerOperation } from './container.ts';
 
-/** Operations of one kind that took effect: all that ended before the first return left, and these open there. */
+/** The linearized operations of one kind: all before return number `front`, plus the open ones in `taken`. */
 interface Front {
   readonly front: number;
   readonly taken: number;
@@ -16,64 +16,69 @@ interface Front {
 
 interface PairingState {
   readonly enqueued: Front;
-  readonly answered: Front;
-  /** The element at the front of the queue; `undefined` if each that went in came out. */
+  readonly responded: Front;
+  /** The element at the front of the queue; `undefined` if all enqueued elements have been dequeued. */
   readonly held: unknown;
-  readonly latestAnswer: number;
+  readonly latestResponseCall: number;
   readonly by: ContainerOperation | undefined;
   readonly before: PairingState | undefined;
 }
 
-/** With more, a search with a budget decides. */
+/** Beyond this many states, the general search with its budget takes over. */
 const mostStates = 100_000;
 const start: Front = { front: 0, taken: 0 };
 
 /**
- * @param operations by call: enqueues, and the answers of dequeues and of looks at the front.
- * @returns `undefined` if an outcome is unknown, somebody asked for the size, or it would take too long.
+ * @param operations enqueues, dequeues and peeks, sorted by call time.
+ * @returns `undefined` if an outcome is unknown, the history has `size` operations, or there are too many
+ * states.
  */
 export function pairUp(operations: readonly ContainerOperation[]): Decision {
   const needsSearch = ({ outcome, input: { f } }: ContainerOperation) =>
     outcome === 'info' ? f !== 'peek' : outcome === 'ok' && f === 'size';
   if (operations.some(needsSearch)) return undefined;
   const enqueues = operations.filter(({ outcome, input }) => outcome === 'ok' && input.value !== undefined);
-  const answers = operations.filter(({ outcome, input }) => outcome === 'ok' && input.value === undefined);
-  const [puts, takes] = [new Side(enqueues), new Side(answers)];
+  const responses = operations.filter(({ outcome, input }) => outcome === 'ok' && input.value === undefined);
+  const [puts, takes] = [new Side(enqueues), new Side(responses)];
   const visited = new Set<string>();
   const left: PairingState[] = [
     {
       enqueued: start,
-      answered: start,
+      responded: start,
       held: undefined,
-      latestAnswer: -Infinity,
+      latestResponseCall: -Infinity,
       by: undefined,
       before: undefined,
     },
   ];
   for (let at = left.pop(); at !== undefined; at = left.pop()) {
-    const { enqueued, answered, held, latestAnswer } = at;
-    if (takes.isOver(answered)) return () => merge(enqueues, at);
-    const state = `${enqueued.front} ${enqueued.taken} ${answered.front} ${answered.taken}`;
+    const { enqueued, responded, held, latestResponseCall } = at;
+    if (takes.isOver(responded)) return () => merge(enqueues, at);
+    const state = `${enqueued.front} ${enqueued.taken} ${responded.front} ${responded.taken}`;
     if (visited.has(state)) continue;
     if (visited.size === mostStates) return undefined;
     visited.add(state);
-    const open = takes.open(answered);
+    const open = takes.open(responded);
     const reach = (by: ContainerOperation): PairingState => ({
-      ...{ enqueued, answered: takes.after(answered, by), held: by.input.f === 'dequeue' ? undefined : held },
-      ...{ latestAnswer: Math.max(latestAnswer, by.call), by, before: at },
+      ...{
+        enqueued,
+        responded: takes.after(responded, by),
+        held: by.input.f === 'dequeue' ? undefined : held,
+      },
+      ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
     });
-    // An answer that changes nothing rules nothing out, unless it is later than all before it: it may be about an equal
-    // element that comes behind, after the queue was empty.
-    const look = open.find(({ input, output, call }) =>
+    // A peek or an "empty" response can be linearized greedily, since it changes nothing. The exception is a
+    // peek invoked after all linearized responses: it may have seen an equal element that was enqueued later.
+    const peek = open.find(({ input, output, call }) =>
       held === undefined
-        ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestAnswer, call)
-        : input.f !== 'dequeue' && output?.value === held && call <= latestAnswer,
+        ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestResponseCall, call)
+        : input.f !== 'dequeue' && output?.value === held && call <= latestResponseCall,
     );
-    if (look !== undefined) left.push(reach(look));
+    if (peek !== undefined) left.push(reach(peek));
     else if (held !== undefined) left.push(...open.filter(({ output }) => output?.value === held).map(reach));
     else {
-      // All answers that are left are about this element, or later ones.
-      const next = puts.open(enqueued).filter(({ call }) => call <= takes.firstEnd(answered));
+      // All remaining responses concern the next element or later ones.
+      const next = puts.open(enqueued).filter(({ call }) => call <= takes.firstEnd(responded));
       for (const by of next.reverse()) {
         left.push({ ...at, enqueued: puts.after(enqueued, by), held: by.input.value, by, before: at });
       }
@@ -82,17 +87,21 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
   return false;
 }
 
-/** The operations of one kind. */
+/** The operations of one kind: either the enqueues, or the dequeues and peeks. */
 class Side {
   readonly #operations: readonly ContainerOperation[];
   readonly #timeline: Timeline;
   readonly #sets: SlotSets;
-  readonly #places: ReadonlyMap<ContainerOperation, number>;
+  readonly #indices: ReadonlyMap<ContainerOperation, number>;
 
   constructor(operations: readonly ContainerOperation[]) {
     this.#operations = operations;
-    this.#places = new Map(operations.map((operation, place) => [operation, place]));
-    this.#timeline = layOut(operations, { isReadOnly: () => false, classOf: () => undefined }, 'calls');
+    this.#indices = new Map(operations.map((operation, index) => [operation, index]));
+    this.#timeline = buildTimeline(
+      operations,
+      { isReadOnly: () => false, classOf: () => undefined },
+      'calls',
+    );
     this.#sets = slotSets(this.#timeline.slots);
   }
 
@@ -100,46 +109,49 @@ class Side {
     return front === this.#timeline.ends.length;
   }
 
-  /** When the first ends that is left. */
+  /** Returns the earliest return time among the operations that are not yet linearized. */
   firstEnd({ front }: Front): number {
     return this.#operations[this.#timeline.ends[front] ?? -1]?.return ?? Infinity;
   }
 
-  /** The operations that can be next. */
+  /** Returns the operations that can be linearized next. */
   open({ front, taken }: Front): readonly ContainerOperation[] {
     const { open, openFrom, slot } = this.#timeline;
     return open
       .slice(openFrom[front], openFrom[front + 1])
-      .filter((place) => !this.#sets.has(taken, slot[place] ?? 0))
-      .flatMap((place) => this.#operations[place] ?? []);
+      .filter((index) => !this.#sets.has(taken, slot[index] ?? 0))
+      .flatMap((index) => this.#operations[index] ?? []);
   }
 
   after({ front, taken }: Front, operation: ContainerOperation): Front {
     const { ends, slot } = this.#timeline;
-    const slotOf = (place: number | undefined) => slot[place ?? 0] ?? 0;
-    let its = this.#sets.add(taken, slotOf(this.#places.get(operation)));
+    const slotOf = (index: number | undefined) => slot[index ?? 0] ?? 0;
+    let slots = this.#sets.add(taken, slotOf(this.#indices.get(operation)));
     let next = front;
-    for (; next < ends.length && this.#sets.has(its, slotOf(ends[next])); next++) {
-      its = this.#sets.remove(its, slotOf(ends[next]));
+    for (; next < ends.length && this.#sets.has(slots, slotOf(ends[next])); next++) {
+      slots = this.#sets.remove(slots, slotOf(ends[next]));
     }
-    return { front: next, taken: its };
+    return { front: next, taken: slots };
   }
 }
 
-/** One order of both kinds: an element goes in when it is needed, or when it had to. */
+/**
+ * Merges both sequences into one linearization. An enqueue comes when its element is needed or real time
+ * forces it.
+ */
 function merge(enqueues: readonly ContainerOperation[], last: PairingState): readonly number[] {
   const elements: ContainerOperation[] = [];
-  const answers: { readonly by: ContainerOperation; readonly after: number }[] = [];
+  const responses: { readonly by: ContainerOperation; readonly after: number }[] = [];
   const steps: PairingState[] = [];
   for (let at: PairingState | undefined = last; at !== undefined; at = at.before) steps.push(at);
   for (const { by, enqueued, before } of steps.reverse()) {
     if (by === undefined) continue;
-    if (enqueued === before?.enqueued) answers.push({ by, after: elements.length });
+    if (enqueued === before?.enqueued) responses.push({ by, after: elements.length });
     else elements.push(by);
   }
   const paired = new Set(elements);
   elements.push(...enqueues.filter((each) => !paired.has(each)));
-  /** By place, the first end from there on. */
+  /** For each index, the earliest return time of the enqueues from that index on. */
   const ends = new Float64Array(elements.length + 1).fill(Infinity);
   for (let at = elements.length - 1; at >= 0; at--) {
     ends[at] = Math.min(ends[at + 1] ?? 0, elements[at]?.return ?? 0);
@@ -151,7 +163,7 @@ function merge(enqueues: readonly ContainerOperation[], last: PairingState): rea
       order.push(elements[next]?.id ?? 0);
     }
   };
-  for (const { by, after } of answers) {
+  for (const { by, after } of responses) {
     putUntil(after, by.call);
     order.push(by.id);
   }

@@ -1,66 +1,73 @@
-/** The elements of a container, as far as a history tells of them, and the rules of each kind of container. */
+/**
+ * The lifetimes of a container's elements as a history constrains them, and the rules of each container type.
+ */
 
 /**
- * Times are slots: slot `n` lies between the nth call and the next one, slot 0 before all calls, and `never` behind
- * everything. An operation takes effect in one of the slots from its call to its end, and two that do so in the same
- * slot do so in any order.
+ * Times are slots: slot `n` lies between the nth call and the next, slot 0 before all calls, and `never`
+ * after everything. An operation takes effect in a slot between its call and its return. Operations in the
+ * same slot may take effect in any order.
  *
- * The answers that there was nothing stand behind the elements, as if each had taken out something that lay there from
- * the beginning. There is one array for each field: millions of small objects would be moved and collected again and
- * again.
+ * "Empty" responses are stored after the elements, as if each had removed an element that was there from the
+ * start. Each field is an array, since millions of small objects would burden the garbage collector.
  */
-export interface Stays {
-  /** An element went in between these slots, the first of which is that of the call, … */
+export interface Lifetimes {
+  /**
+   * The first and last slot in which each element can have been inserted. The first is the slot of the call.
+   */
   readonly inAfter: Int32Array;
   readonly inBefore: Int32Array;
-  /** … and came out between these, which are `never` if it stayed. */
+  /** The first and last slot in which each element can have been removed; `never` if it was not removed. */
   readonly outAfter: Int32Array;
   readonly outBefore: Int32Array;
-  /** The slot of the call that took it out, or 0. */
+  /** The call slot of the operation that removed the element, or 0. */
   readonly takenBy: Int32Array;
-  /** By element, the slots in which somebody may have seen it on top. */
-  readonly looks: ReadonlyMap<number, readonly Look[]>;
-  /** How many elements there are. */
+  /** For each element, the peeks that saw it. */
+  readonly peeks: ReadonlyMap<number, readonly Peek[]>;
+  /** The number of elements, not counting "empty" responses. */
   readonly elements: number;
   readonly values: readonly unknown[];
   readonly never: number;
 }
 
-export interface Look {
-  /** The slot of its call, and the last in which it can have taken effect. */
+export interface Peek {
+  /** The first and last slot in which the peek can have taken effect. */
   readonly call: number;
   readonly last: number;
 }
 
-/** By stay, the slots in which an element goes in and comes out in some order that explains every answer. */
+/** The slots in which each element is inserted and removed in one linearization. */
 export interface Placement {
   readonly begins: Int32Array;
   readonly ends: Int32Array;
-  /** Of two elements that go in in one slot, and stay, the one with the lower rank does so first. */
+  /** Orders the insertions within one slot: the lower rank comes first. */
   readonly ranks: Int32Array;
-  /** By element, the slots of its looks; without them they share that in which it goes in and comes out. */
-  readonly lookSlots?: ReadonlyMap<number, readonly number[]>;
+  /**
+   * For each element, the slots of its peeks. By default they are in the slot of its insertion and removal.
+   */
+  readonly peekSlots?: ReadonlyMap<number, readonly number[]>;
 }
 
 export interface Rules {
   /** The names of the operations. */
   readonly put: string;
   readonly take: string;
-  /** If the rules know it. */
-  readonly look?: string;
-  /** Whether elements that come out in one slot do so from the highest rank to the lowest. */
+  /** The name of the peek operation, if these rules support it. */
+  readonly peek?: string;
+  /** Whether removals within one slot go from the highest rank to the lowest. */
   readonly isLastFirst: boolean;
-  /** Undefined if no order explains all of this. An element that has no end may leave after everything else. */
-  readonly place: (stays: Stays) => Placement | undefined;
   /**
-   * By element: it must leave before another one does if the other's rank is above its own bar, and the other
-   * left after it was certainly inside.
+   * Returns undefined if no linearization exists. An element that is never removed may outlast all others.
    */
-  readonly ranks: (stays: Stays) => Int32Array;
-  readonly bars: (stays: Stays) => Int32Array;
+  readonly index: (lifetimes: Lifetimes) => Placement | undefined;
+  /**
+   * Element A must be removed before element B if B's rank exceeds A's bar, and B was removed after A had
+   * certainly been inserted.
+   */
+  readonly ranks: (lifetimes: Lifetimes) => Int32Array;
+  readonly bars: (lifetimes: Lifetimes) => Int32Array;
 }
 
-/** The places of some slots, from the earliest slot to the latest. Those of equal slots keep their order. */
+/** Returns the indices of `slots` in ascending order of slot, using a stable counting sort. */
 export function bySlot(slots: Int32Array, never: number): Int32Array {
   const starts = new Int32Array(never + 2);
   for (const slot of slots) starts[slot + 1] = (starts[slot + 1] ?? 0) + 1;
@@ -68,9 +75,9 @@ export function bySlot(slots: Int32Array, never: number): Int32Array {
   const sorted = new Int32Array(slots.length);
   for (let at = 0; at < slots.length; at++) {
     const slot = slots[at] ?? 0;
-    const place = starts[slot] ?? 0;
-    sorted[place] = at;
-    starts[slot] = place + 1;
+    const index = starts[slot] ?? 0;
+    sorted[index] = at;
+    starts[slot] = index + 1;
   }
   return sorted;
 }

@@ -1,12 +1,12 @@
-/** The reduction of hardness.md, carried out: formulas to coverings to histories, against truth tables. */
+/** Runs the reduction of hardness.md (formula to covering to history) and compares it with truth tables. */
 import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
 
-/** A literal is a variable's number, from 1, or its negative. */
+/** A literal is a variable number starting at 1, negative if the variable is negated. */
 type Clause = readonly number[];
-/** First and last point. */
+/** The first and last point of the interval. */
 type Interval = readonly [number, number];
 
 interface Covering {
@@ -105,7 +105,7 @@ describe('the reduction from satisfiability', () => {
     [[1, 2], [-1], [2]],
   ];
 
-  test('keeps the answer, for all formulas of two short clauses', () => {
+  test('preserves satisfiability for all formulas of two short clauses', () => {
     const seen = { satisfiable: 0, unsatisfiable: 0 };
     for (const clauses of formulas) {
       const expected = isSatisfiable(clauses, 2);

@@ -1,6 +1,5 @@
 /**
- * Every `ts` block of the documents compiles against this package and prints what the `text` block after it
- * says.
+ * Every `ts` block in the docs must compile against this package and print the `text` block that follows it.
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -61,14 +60,14 @@ afterAll(() => {
   rmSync(project, { recursive: true });
 });
 
-/** Runs a program of this repository, or Node itself, in the project of the samples. */
+/** Runs Node with these arguments in the temporary project that holds the samples. */
 function runIn(argv: readonly string[]): string {
   const { stdout, stderr, status } = spawnSync(process.execPath, argv, { cwd: project, encoding: 'utf8' });
   return status === 0 ? stdout : `exit ${status}\n${stdout}${stderr}`;
 }
 
-describe('the samples of the documents', () => {
-  test('are there, and no ts block goes without its output', () => {
+describe('the code samples in the docs', () => {
+  test('exist, and every ts block has an output block', () => {
     expect(samples.length).toBeGreaterThan(3);
     for (const document of documents) {
       const text = readFileSync(join(home, document), 'utf8');
@@ -81,7 +80,7 @@ describe('the samples of the documents', () => {
     expect(runIn([join(home, '..', 'node_modules', 'typescript', 'bin', 'tsc'), '-p', '.'])).toBe('');
   });
 
-  test.each(samples)('$name prints what it says', ({ name, output }) => {
+  test.each(samples)('$name prints its documented output', ({ name, output }) => {
     expect(runIn(['--conditions=raft-lab:source', `${name}.ts`])).toBe(output);
   });
 });

@@ -1,15 +1,16 @@
-/** Finds, by bisection, the first return up to which the history has no order. */
+/** Finds by binary search the first return at which the history stops being linearizable. */
 import type { Model } from '../model.ts';
 import { type Operation, withoutEnd } from '../operation.ts';
 import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
 /**
- * @param possible the operations of an illegal key, by call, without refused ones.
- * @param guess the id of an operation that ended no later than the breaking one; it is tried first.
- * @returns an operation up to whose return the history has no order; it is the first such, unless the allowance ended.
+ * @param possible the operations of an illegal key, sorted by call time, without failed ones.
+ * @param guess the id of an operation that returned no later than the one sought. It is tried first.
+ * @returns an operation at whose return the history is illegal. It is the first one unless the budget ran
+ * out.
  */
-export function breakingEnd(
+export function findIllegalReturn(
   model: Model,
   possible: readonly Operation[],
   allowance: Allowance,
@@ -19,22 +20,22 @@ export function breakingEnd(
   const guessed = ends.findIndex(({ id }) => id === guess);
   let legal = Math.max(0, guessed) - 1;
   let illegal = ends.length - 1;
-  let place = guessed >= 0 ? guessed : (legal + illegal) >> 1;
-  for (; illegal - legal > 1; place = (legal + illegal) >> 1) {
-    const position = ends[place]?.return ?? Infinity;
+  let index = guessed >= 0 ? guessed : (legal + illegal) >> 1;
+  for (; illegal - legal > 1; index = (legal + illegal) >> 1) {
+    const position = ends[index]?.return ?? Infinity;
     const kind = hasOrder(
       model,
       prefix(possible, position, (end) => end <= position),
       allowance,
     );
     if (kind === 'undecided') return { operation: ends[illegal], isFirst: false };
-    if (kind === 'illegal') illegal = place;
-    else legal = place;
+    if (kind === 'illegal') illegal = index;
+    else legal = index;
   }
   return { operation: ends[illegal], isFirst: true };
 }
 
-/** The operations called by `position`, open unless `isOver` accepts their return. */
+/** Returns the operations invoked by `position`. Those whose return time `isOver` rejects become pending. */
 export function prefix(
   possible: readonly Operation[],
   position: number,

@@ -1,18 +1,16 @@
-/** Cuts long texts for a sentence: a value of megabytes explains nothing. */
+/** Truncates long values for use in an explanation. */
 
-/** Shorter texts stay whole. */
+/** Strings up to this length are not truncated. */
 const longestWhole = 80;
-/**
- * The characters that are kept of a longer one: of its beginning, before the place of the difference, and
- * after it.
- */
+/** Characters kept of a longer string: from its start, before the first difference, and after it. */
 const head = 12;
 const before = 20;
 const after = 40;
 
 /**
- * The text, if it is short, and else the part in which it begins to differ from the most similar of the others.
- * @param others the texts beside which it is read, perhaps itself among them.
+ * Returns a short string unchanged. For a long one, returns the part where it starts to differ from the most
+ * similar of `others`.
+ * @param others the strings that it is shown with. May include `text` itself.
  */
 export function excerpt(text: string, others: Iterable<string> = []): string {
   if (text.length <= longestWhole) return text;
@@ -24,7 +22,7 @@ export function excerpt(text: string, others: Iterable<string> = []): string {
   return `${text.slice(0, head)}${gap}${text.slice(from, to)}${to < text.length ? '…' : ''} (${text.length} characters)`;
 }
 
-/** How many characters two texts begin with alike. */
+/** Returns the length of the common prefix of two strings. */
 export function sharedLength(a: string, b: string): number {
   const most = Math.min(a.length, b.length);
   let shared = 0;

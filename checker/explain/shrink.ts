@@ -1,32 +1,33 @@
-/** Delta debugging: reduces a violation to a few answers that contradict each other in every order. */
+/** Delta debugging: reduces a violation to a few responses that contradict each other in every order. */
 import type { Model } from '../model.ts';
 import { type Operation, withoutEnd } from '../operation.ts';
 import { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
-/** The limit in all, in operations laid out and steps tried; the core reached by then is the answer. */
-const mostEffort = 500_000;
 /**
- * The limit of one attempt, beyond laying out the history: a weakened operation may make a search endless.
+ * Total budget for shrinking, in operations processed plus search steps. When it runs out, the current core
+ * is kept.
  */
+const mostEffort = 500_000;
+/** Step budget for one attempt, because weakening an operation can make the search very long. */
 const mostEffortOnce = 20_000;
 const mostBytes = 100_000_000;
 
 /**
- * Weakens operations for as long as no order explains the rest: a weakened one may have taken effect at any
- * time after its call, or never, and its answer counts for nothing. Removing operations instead would leave
- * reads without their writes, and blame the reads.
+ * Weakens operations as long as the history stays illegal. A weakened operation is treated as pending: its
+ * response is ignored, and it may take effect at any time after its call, or never. Removing operations
+ * instead would leave reads without their writes, and blame the reads.
  */
 export class Shrinker {
   readonly #model: Model;
   readonly #operations: readonly Operation[];
   #effort = 0;
-  /** The operations whose answers still count; no order explains them all. */
+  /** The operations that have not been weakened. No linearization satisfies all their responses. */
   kept: ReadonlySet<Operation>;
 
   /**
-   * @param operations by call, none refused.
-   * @param kept some of them, illegal even if all others are weakened.
+   * @param operations sorted by call time, without failed ones.
+   * @param kept a subset that is illegal even if all other operations are weakened.
    */
   constructor(model: Model, operations: readonly Operation[], kept: Iterable<Operation>) {
     this.#model = model;
@@ -35,9 +36,8 @@ export class Shrinker {
   }
 
   /**
-   * Weakens as many of `candidates` as it can, first `atOnce` together and in the end one by one. Of those
-   * that remain no single one can be weakened, if it returns true; else the effort was used up before that
-   * was known.
+   * Weakens as many `candidates` as possible, first in batches of `atOnce` and finally one by one. Returns
+   * true if no remaining candidate can be weakened on its own, and false if the budget ran out first.
    */
   shrink(candidates: Iterable<Operation>, atOnce: number): boolean {
     let left = [...candidates].filter((operation) => this.kept.has(operation));
@@ -53,14 +53,16 @@ export class Shrinker {
         shrunk = true;
       }
       left = left.filter((operation) => this.kept.has(operation));
-      // A pass without success at one operation a time is the end: nothing more can go.
+      // Stop when a pass over single operations weakens nothing.
       if (size === 1 && !shrunk) break;
       size = Math.min(left.length, Math.max(1, size >> 1));
     }
     return true;
   }
 
-  /** `undefined` if the effort is used up. An attempt that is cut short has shown nothing. */
+  /**
+   * Returns `undefined` if the total budget is used up. An attempt that exceeds its own budget returns false.
+   */
   #isIllegal(kept: ReadonlySet<Operation>): boolean | undefined {
     const left = mostEffort - this.#effort - this.#operations.length;
     if (left <= 0) return undefined;

@@ -11,7 +11,9 @@ import type { Operation } from '../operation.ts';
 import { anyModel } from '../model.ts';
 import { Allowance } from '../search/budget.ts';
 import { search } from '../search/search.ts';
+import { goldenFile } from '../testing/golden.ts';
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'stuck');
 const key = 'jobs';
 const enqueue = (call: number, value: string): Operation<QueueInput, QueueOutput> => ({
   id: call,
@@ -29,7 +31,7 @@ const dequeue = (call: number, value: string | null): Operation<QueueInput, Queu
 });
 
 describe('a violation that the search found', () => {
-  test('is shrunk to the answers that contradict each other', () => {
+  test('is shrunk to the responses that contradict each other', () => {
     const history = [
       enqueue(0, 'a'),
       enqueue(2, 'b'),
@@ -40,13 +42,11 @@ describe('a violation that the search found', () => {
     ];
     const violation = checkOperations(queue(), history).partitions[0]?.violation;
     expect(violation).toMatchObject({ anomaly: 'no order', core: [0, 6] });
-    expect(violation?.explain()).toBe(
-      'No order of the operations on key jobs explains these answers together, whenever the others took effect: process 0: enqueue "a" (began at 0, ended at 1); process 6: dequeue → "b" (began at 6, ended at 7).',
-    );
+    expectGolden(violation?.explain());
   });
 
   describe('in a long history', () => {
-    /** One after the other: an element goes in and comes out again. */
+    /** Sequential operations: each element is enqueued and then dequeued. */
     const pairs = (count: number) =>
       Array.from({ length: count }, (_, index) => [
         enqueue(index * 4, String(index)),
@@ -59,7 +59,7 @@ describe('a violation that the search found', () => {
       return: Infinity,
     });
 
-    test('is shrunk all the same, from its end', () => {
+    test('is still shrunk, starting from its end', () => {
       const history = [
         ...pairs(500),
         ...[enqueue(8_000, 'a'), enqueue(8_002, 'b'), dequeue(8_004, 'b'), dequeue(8_006, 'a')],
@@ -67,7 +67,7 @@ describe('a violation that the search found', () => {
       ]; // prettier-ignore
       const violation = checkOperations(queue(), history).partitions[0]?.violation;
       const { core = [], support = [] } = violation ?? {};
-      // Operations after the break have no part in it, and those long before are not shown.
+      // Operations after the violation are irrelevant, and those long before it are not shown.
       expect(core.slice(-2)).toEqual([8_000, 8_004]);
       expect(core.length).toBeLessThan(24);
       const named = new Set([...core, ...support]);
@@ -76,9 +76,9 @@ describe('a violation that the search found', () => {
       expect(search(anyModel(queue()), others, allowance).kind).toBe('illegal');
     });
 
-    test('ends within its effort where a search would be endless, and says what it takes for granted', () => {
+    test('is shrunk within the budget even if a full search would not finish', () => {
       const model = casRegister<number>({ initial: initialNumber });
-      // Values repeat, so every weakened write may be what a read saw.
+      // Values repeat, so any weakened write could explain a read.
       const history = simulate(seededDraw(5), { operations: 3_000, clients: 5, values: 4 });
       const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
       const wrong = reads[800];
@@ -86,11 +86,11 @@ describe('a violation that the search found', () => {
       const violation = checkOperations(model, planted, { engine: 'search' }).partitions[0]?.violation;
       expect(violation?.core).toContain(wrong?.id);
       expect(violation?.core.length).toBeLessThan(10);
-      expect(violation?.explain()).toMatch(/^No order of the operations on key x explains/);
+      expectGolden(violation?.explain());
     });
   });
 
-  test('has a core that is illegal whatever the others did, and legal without any one of it', () => {
+  test('has a core that is illegal on its own, and legal without any one of its operations', () => {
     const model = casRegister<number>({ initial: initialNumber });
     const unknown = (operation: RegisterOperation): RegisterOperation =>
       operation.outcome === 'fail' ? operation : { ...operation, outcome: 'info', output: undefined };

@@ -1,25 +1,25 @@
-/** Explains a violation that the search found, by the answers that contradict each other there. */
+/** Explains a violation found by the search, by listing responses that contradict each other. */
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Violation } from '../result.ts';
 import { excerpt } from './excerpt.ts';
 import { Shrinker } from './shrink.ts';
-import { inModelWords, sentence, speech } from './wording.ts';
+import { describeWithModel, sentence, phrasesOf } from './wording.ts';
 
-/** Histories up to this length, counted to the answer at which they break, are shrunk as a whole. */
+/** A history with at most this many operations before the violation is shrunk as a whole. */
 const mostShrunkWhole = 40;
-/** In longer ones, this many operations that ended last are weakened first, and then the others. */
+/** In a longer history, this many most recently completed operations are weakened first, then the rest. */
 const windowLength = 32;
 /**
- * A long answer is cut to the part in which it differs from the answers of the core and of this many
- * operations before it.
+ * A long response is truncated to where it differs from those of the core and of this many earlier
+ * operations.
  */
-const mostBeside = 20;
+const comparedOperationsMax = 20;
 
 /**
- * @param operations by call.
- * @param completing the index of the operation at whose completion no order was left; `undefined` for the end
- * of the history.
+ * @param operations sorted by call time.
+ * @param completing the index of the operation at whose return the history became illegal; `undefined` for
+ * the end of the history.
  */
 export function explainStuck(
   model: Model,
@@ -33,16 +33,16 @@ export function explainStuck(
   const shrinker = new Shrinker(model, alongside(possible, before), before);
   const isWhole = before.length <= mostShrunkWhole;
   const window = new Set(isWhole ? before : latest(before));
-  /** Whether no single one of the core can be left out. */
+  /** Whether no single operation can be removed from the core. */
   let isMinimal = shrinker.shrink(window, Math.max(1, window.size >> 1));
   const others = before.filter((operation) => !window.has(operation));
   const isDone = isWhole || shrinker.shrink(others, others.length);
-  // With less taken for granted, more of the window may have become dispensable.
+  // Now that more operations are weakened, more of the window may be unnecessary.
   if (!isWhole && isDone) isMinimal = shrinker.shrink(shrinker.kept, 1);
   const kept = operations.filter((each) => shrinker.kept.has(each));
-  const its = kept.filter((each) => isDone || window.has(each));
-  const core = its.map(({ id }) => id);
-  // Answers that are taken for granted: within its effort the shrinking could not do without them.
+  const coreOperations = kept.filter((each) => isDone || window.has(each));
+  const core = coreOperations.map(({ id }) => id);
+  // Responses that shrinking could not eliminate within its budget. The explanation assumes them as given.
   const support = kept.filter((each) => !isDone && !window.has(each)).map(({ id }) => id);
   const violation: Violation = {
     anomaly: 'no order',
@@ -50,28 +50,33 @@ export function explainStuck(
     bounding: isMinimal || stuck === undefined ? core : [stuck.id],
     support,
     explain: (wording) => {
-      const say = speech(wording);
+      const phrases = phrasesOf(wording);
       const on = key === '' ? '' : ` on key ${excerpt(key)}`;
-      const place = operations.findLastIndex(({ id }) => id === core.at(-1));
-      const beside = [...its, ...operations.slice(Math.max(0, place - mostBeside), place)];
-      const others = beside.map((each) => inModelWords(model, each));
-      const sentences = its.map(
+      const index = operations.findLastIndex(({ id }) => id === core.at(-1));
+      const neighbours = [
+        ...coreOperations,
+        ...operations.slice(Math.max(0, index - comparedOperationsMax), index),
+      ];
+      const others = neighbours.map((each) => describeWithModel(model, each));
+      const sentences = coreOperations.map(
         (each) =>
-          `${say.who(each)}: ${excerpt(inModelWords(model, each), others)} (${say.began(each)}, ${say.ended(each)})`,
+          `${phrases.who(each)}: ${excerpt(describeWithModel(model, each), others)} (${phrases.began(each)}, ${phrases.ended(each)})`,
       );
       const given =
         support.length === 0
-          ? 'whenever the others took effect'
-          : `given what ${support.length === 1 ? 'another' : `${support.length} others`} answered`;
+          ? 'regardless of when the others took effect'
+          : `given ${support.length === 1 ? 'one other response' : `${support.length} other responses`}`;
       return sentence(
-        `no order of the operations${on} explains these answers together, ${given}: ${sentences.join('; ')}.`,
+        `no order of the operations${on} explains these responses together, ${given}: ${sentences.join('; ')}.`,
       );
     },
   };
   return { completing: stuck?.id, violation };
 }
 
-/** The operations, and those called while one of them was open, since it may have seen their effect. */
+/**
+ * Returns the operations invoked before the last of `before` returned, since that one may have observed them.
+ */
 function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;
   for (const operation of before) {

@@ -1,4 +1,4 @@
-/** The models by name, each with the words that recorded histories use for its operations. */
+/** The built-in models by name, each with a translator for the operations in recorded histories. */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { anyModel, type Model, type ModelState } from '../model.ts';
 import { etcd } from '../models/etcd.ts';
@@ -11,72 +11,78 @@ import { queue } from '../models/queue.ts';
 import { casRegister, register, type RegisterOutput } from '../models/register.ts';
 import { set } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
-import { keyText, type RecordedCall, type Words } from './event.ts';
+import { keyText, type RecordedCall, type Translator } from './event.ts';
 import {
   done,
   element,
-  gives,
+  withResult,
   list,
-  noAnswer,
+  invalidResponse,
   number,
   orNull,
   type Scalar,
   scalar,
-  takes,
+  withArgument,
   text,
   unknownCall,
-  type Word,
+  type OperationTranslator,
 } from './words.ts';
 
-/** A model with the words of recorded histories. Operations are in its words. */
-export interface Subject extends Words<unknown, unknown> {
+/** A model, and the translator from recorded calls and responses to its inputs and outputs. */
+export interface CatalogueEntry extends Translator<unknown, unknown> {
   readonly model: Model;
 }
 
-const read = gives(scalar);
-const write = takes(scalar);
-const front = gives(orNull(element));
-const texts = { get: gives(orNull(text)), put: takes(text), append: takes(text), delete: {} };
+const read = withResult(scalar);
+const write = withArgument(scalar);
+const front = withResult(orNull(element));
+const texts = {
+  get: withResult(orNull(text)),
+  put: withArgument(text),
+  append: withArgument(text),
+  delete: {},
+};
 
-/** The models whose objects may hold something at first. */
+/** The models that accept `--initial`. */
 export const withInitial: readonly string[] = ['register', 'cas-register', 'multi-register'];
 
-/** By the names that the command line knows. */
-export const catalogue: Readonly<Record<string, (initial?: unknown) => Subject>> = {
+/** Keyed by the value of `--model`. */
+export const catalogue: Readonly<Record<string, (initial?: unknown) => CatalogueEntry>> = {
   register: (initial = null) =>
-    subject(register<RegisterValue>({ initial: initialValue(initial) }), { read, write }),
+    entry(register<RegisterValue>({ initial: initialValue(initial) }), { read, write }),
   'cas-register': (initial = null) =>
-    subject(casRegister<RegisterValue>({ initial: initialValue(initial) }), {
+    entry(casRegister<RegisterValue>({ initial: initialValue(initial) }), {
       read,
       write,
       cas: { input: fromTo, output: swapped },
     }),
-  kv: () => subject(kv(), texts),
-  /** For stores that answer an empty string for an absent key. */
-  'kv-empty': () => subject(kv({ absent: '' }), texts),
+  kv: () => entry(kv(), texts),
+  /** For stores that return an empty string for an absent key. */
+  'kv-empty': () => entry(kv({ absent: '' }), texts),
   'list-append': () =>
-    subject(listAppend(), {
-      append: takes(element),
-      read: gives((value, call) => (value === null ? [] : list(value, call))),
+    entry(listAppend(), {
+      append: withArgument(element),
+      read: withResult((value, call) => (value === null ? [] : list(value, call))),
     }),
   queue: () =>
-    subject(queue(), { enqueue: takes(element), dequeue: front, peek: front, size: gives(number) }),
-  stack: () => subject(stack(), { push: takes(element), pop: front, peek: front }),
-  'priority-queue': () => subject(priorityQueue(), { insert: takes(number), extract: gives(orNull(number)) }),
+    entry(queue(), { enqueue: withArgument(element), dequeue: front, peek: front, size: withResult(number) }),
+  stack: () => entry(stack(), { push: withArgument(element), pop: front, peek: front }),
+  'priority-queue': () =>
+    entry(priorityQueue(), { insert: withArgument(number), extract: withResult(orNull(number)) }),
   set: () =>
-    subject(set(), {
-      add: takes(element),
-      remove: takes(element),
-      contains: { ...takes(element), output: contains },
-      read: gives(list),
+    entry(set(), {
+      add: withArgument(element),
+      remove: withArgument(element),
+      contains: { ...withArgument(element), output: contains },
+      read: withResult(list),
     }),
-  mutex: () => subject(mutex(), { acquire: { input: owner }, release: { input: owner } }),
-  /** Needs no words: the reader of etcd's histories translates them. */
-  etcd: () => subject(etcd(), {}),
+  mutex: () => entry(mutex(), { acquire: { input: owner }, release: { input: owner } }),
+  /** Needs no translators, because `EtcdReader` produces the model's inputs and outputs. */
+  etcd: () => entry(etcd(), {}),
   'multi-register': (initial = {}) =>
-    subject(multiRegister<Scalar>({ initial: initialValues(initial) }), {
+    entry(multiRegister<Scalar>({ initial: initialValues(initial) }), {
       any: {
         input: (value, call) => ({ f: 'txn', value: microOperations(value, call) }),
         output: (value, call) => ({ value: sameTransaction(microOperations(value, call), call) }),
@@ -84,22 +90,22 @@ export const catalogue: Readonly<Record<string, (initial?: unknown) => Subject>>
     }),
 };
 
-/** @param words by the `f` of the recorded operation; `any` is for those that have no entry. */
-function subject<State extends ModelState, Input, Output>(
+/** @param translators keyed by the `f` of the recorded operation. `any` is the fallback. */
+function entry<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
-  words: Readonly<Record<string, Word>>,
-): Subject {
-  const byName = new Map(Object.entries(words));
-  const wordOf = (call: RecordedCall) => {
-    const word = byName.get(call.f) ?? byName.get('any');
-    if (word === undefined) throw unknownCall(call, new Intl.ListFormat('en').format(byName.keys()));
-    return word;
+  translators: Readonly<Record<string, OperationTranslator>>,
+): CatalogueEntry {
+  const byName = new Map(Object.entries(translators));
+  const translatorOf = (call: RecordedCall) => {
+    const translator = byName.get(call.f) ?? byName.get('any');
+    if (translator === undefined) throw unknownCall(call, new Intl.ListFormat('en').format(byName.keys()));
+    return translator;
   };
   return {
-    // The model gets only what `input` and `output`, or its own reader, have made.
+    // Erasing the types is safe: the model receives only values from `input`, `output` or its own reader.
     model: anyModel(model),
-    input: (call) => ({ f: call.f, key: call.key ?? '', ...wordOf(call).input?.(call.value, call) }),
-    output: (call, answer) => (wordOf(call).output ?? done)(answer, call),
+    input: (call) => ({ f: call.f, key: call.key ?? '', ...translatorOf(call).input?.(call.value, call) }),
+    output: (call, response) => (translatorOf(call).output ?? done)(response, call),
   };
 }
 
@@ -113,19 +119,19 @@ function initialValues(values: unknown): Readonly<Record<string, Scalar>> {
   if (!isMap || !entries.every(([, value]) => typeof value !== 'object')) {
     throw new HistoryError(
       'bad-input',
-      `several registers begin as ${inWords(values)}: it must be a value for each key, such as {"x": 0, "y": 0}.`,
+      `the initial state of a multi-register is ${formatValue(values)}: it must have a value for each key, such as {"x": 0, "y": 0}.`,
     );
   }
   return Object.fromEntries(entries);
 }
 
-/** A set answers whether it contains an element; 1 may be the element, given back. */
-function contains(answer: unknown, call: RecordedCall): object {
-  if (typeof answer !== 'boolean') throw noAnswer(answer, call, 'true or false');
-  return { contains: answer };
+/** Requires a boolean, because a response of 1 could also be the element echoed back. */
+function contains(response: unknown, call: RecordedCall): object {
+  if (typeof response !== 'boolean') throw invalidResponse(response, call, 'true or false');
+  return { contains: response };
 }
 
-/** The owner of a lock has any name, or none. */
+/** The owner of a lock is optional, and may be any value. */
 function owner(value: unknown): object {
   if (value === undefined || value === null) return {};
   return { owner: keyText(value) };
@@ -142,20 +148,21 @@ function fromTo(value: unknown, call: RecordedCall): { readonly from: unknown; r
   return { from: scalar(from, call), to: scalar(to, call) };
 }
 
-/** Clients answer true or false, `{swapped, value}`, or as if it was any other operation. */
-function swapped(answer: unknown, call: RecordedCall): RegisterOutput<Scalar | null> {
-  if (typeof answer === 'boolean') return { swapped: answer };
-  if (typeof answer === 'object' && answer !== null && 'swapped' in answer) {
-    if (typeof answer.swapped !== 'boolean') throw noAnswer(answer, call, 'true or false as "swapped"');
+/** Accepts true or false, `{swapped, value}`, or a plain acknowledgement, which means that it swapped. */
+function swapped(response: unknown, call: RecordedCall): RegisterOutput<Scalar | null> {
+  if (typeof response === 'boolean') return { swapped: response };
+  if (typeof response === 'object' && response !== null && 'swapped' in response) {
+    if (typeof response.swapped !== 'boolean')
+      throw invalidResponse(response, call, 'true or false as "swapped"');
     const valueField =
-      'value' in answer && answer.value !== undefined ? { value: scalar(answer.value, call) } : {};
-    return { swapped: answer.swapped, ...valueField };
+      'value' in response && response.value !== undefined ? { value: scalar(response.value, call) } : {};
+    return { swapped: response.swapped, ...valueField };
   }
-  done(answer, call);
+  done(response, call);
   return { swapped: true };
 }
 
-/** Jepsen's words, and those of Knossos. */
+/** The names that Jepsen and Knossos use for micro-operations. */
 const micro = new Map<unknown, 'r' | 'w'>([
   ['r', 'r'],
   ['read', 'r'],
@@ -172,7 +179,7 @@ function microOperations(value: unknown, call: RecordedCall): readonly MicroOper
     if (f === 'append' || Array.isArray(held)) {
       throw new HistoryError(
         'bad-input',
-        `a transaction has ${inWords(each)}: there is no model for transactions that append to lists, only for those that read and write registers.`,
+        `a transaction has ${formatValue(each)}: there is no model for transactions that append to lists, only for those that read and write registers.`,
       );
     }
     const its = micro.get(f);
@@ -181,18 +188,18 @@ function microOperations(value: unknown, call: RecordedCall): readonly MicroOper
   });
 }
 
-/** @throws HistoryError if the answer is that of another transaction. */
+/** @throws HistoryError if the response does not list the same micro-operations as the request. */
 function sameTransaction(
-  answer: readonly MicroOperation<Scalar>[],
+  response: readonly MicroOperation<Scalar>[],
   call: RecordedCall,
 ): readonly MicroOperation<Scalar>[] {
   const requests = microOperations(call.value, call);
-  const isSame = requests.every(([f, key], place) => {
-    const its = answer[place];
+  const isSame = requests.every(([f, key], index) => {
+    const its = response[index];
     return its?.[0] === f && its[1] === key;
   });
-  if (!isSame || answer.length !== requests.length) {
-    throw noAnswer(answer, call, 'a list of the same operations, with the values that were read,');
+  if (!isSame || response.length !== requests.length) {
+    throw invalidResponse(response, call, 'a list of the same operations, with the values that were read,');
   }
-  return answer;
+  return response;
 }

@@ -1,18 +1,18 @@
 /**
- * Reads values written in EDN, the data notation of Clojure, or in JSON, one after the other, from text that
- * comes in pieces. https://github.com/edn-format/edn
+ * A streaming parser for a sequence of values in JSON or in EDN, Clojure's data notation
+ * (https://github.com/edn-format/edn).
  *
- * Both become the plain data that `JSON.parse` gives, with three differences: keywords are strings, sets are
- * arrays, and numbers that a `number` cannot hold keep all their digits.
+ * Both yield the same plain data as `JSON.parse`, with three differences: keywords become strings, sets
+ * become arrays, and numbers that do not fit a `number` keep all their digits.
  */
 import { HistoryError } from '../operation.ts';
 import { structuralKey } from '../search/structural-key.ts';
 import { exactNumber, isExact } from './exact-number.ts';
 import { cutOff, type Records, type Take } from './records.ts';
 
-/** How deep values may be nested. Recorded ones are two or three deep. */
+/** Maximum nesting depth. Values in real histories are two or three levels deep. */
 export const deepest = 200;
-/** A value that spans more characters has lost its closing bracket. */
+/** A value with more characters than this is assumed to be missing its closing bracket. */
 const longestValue = 1 << 26;
 
 const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
@@ -32,7 +32,7 @@ const constants = new Map<string, unknown>([
   ['##-Inf', -Infinity],
 ]);
 
-/** By code of character: 1 for a blank, 2 for another character that ends a token. */
+/** Indexed by character code: 1 for whitespace, 2 for any other character that ends a token. */
 const ends = new Uint8Array(128);
 for (const blank of ' \t\r\n\f,') ends[blank.charCodeAt(0)] = 1;
 for (const delimiter of '()[]{}";') ends[delimiter.charCodeAt(0)] = 2;
@@ -40,18 +40,18 @@ const [colon, quote, hash, semicolon, backslash] = [':', '"', '#', ';', '\\'].ma
   each.charCodeAt(0),
 );
 
-/** The text ends in a value: more may come. */
+/** The input ended in the middle of a value, which the next chunk may complete. */
 class TooShort extends HistoryError {}
 
-/** All values of a text that is whole. @throws HistoryError if it is not in this notation. */
+/** Parses all values of a complete text. @throws HistoryError if the syntax is invalid. */
 export function valuesIn(text: string, notation: 'edn' | 'json'): unknown[] {
   const values: unknown[] = [];
   const take = (value: unknown) => values.push(value);
   const reader = new DataReader(notation);
-  // In a list of their own, since one around all values is taken off.
+  // Wrap the text in a list, because the reader strips an outermost list.
   reader.add(`[${text}\n]`, take);
   if (reader.end(take) === undefined) return values;
-  throw new HistoryError('bad-format', `this is no ${notation.toUpperCase()}: a value does not end.`);
+  throw new HistoryError('bad-format', `invalid ${notation.toUpperCase()}: unterminated value.`);
 }
 
 export class DataReader implements Records {
@@ -59,11 +59,11 @@ export class DataReader implements Records {
   #text = '';
   #at = 0;
   #depth = 0;
-  /** The bracket that will end a list around all values. */
+  /** The closing bracket of the outermost list, while the reader is inside one. */
   #around: string | undefined;
-  /** Whether there are values of JSON without such a list: then a list is one of them. */
+  /** Whether the input has top-level JSON values. A later top-level list is then an ordinary value. */
   #isLines = false;
-  /** The beginning of the value that is being read. */
+  /** The offset of the value that is being parsed. */
   #from = 0;
   #linesBefore = 0;
 
@@ -76,12 +76,15 @@ export class DataReader implements Records {
     return this.#linesBefore + this.#text.slice(0, this.#from).split('\n').length;
   }
 
-  /** A value whose end is missing waits for the next piece. A list around all values is taken off. */
-  add(piece: string, take: Take): void {
+  /**
+   * Parses a chunk. An incomplete last value is buffered for the next chunk. An outermost list is stripped.
+   */
+  add(chunk: string, take: Take): void {
     const rest = this.#text.slice(this.#from);
-    if (rest.length > longestValue) throw this.#fail(`a value has no end within ${longestValue} characters`);
+    if (rest.length > longestValue)
+      throw this.#fail(`a value is not terminated within ${longestValue} characters`);
     this.#linesBefore = this.line - 1;
-    this.#text = rest + piece;
+    this.#text = rest + chunk;
     this.#at = this.#from = this.#depth = 0;
     try {
       while (this.#next()) {
@@ -96,15 +99,17 @@ export class DataReader implements Records {
 
   end(take: Take): string | undefined {
     const hasEnded = this.#text.endsWith('\n');
-    // The end of a line ends a last word as well.
+    // A newline terminates the last token.
     this.add('\n', take);
     const rest = this.#text.slice(this.#from).trim();
     if (rest === '' && this.#around === undefined) return undefined;
-    if (rest.includes('\n') || (rest !== '' && hasEnded)) throw this.#fail('a value does not end');
+    if (rest.includes('\n') || (rest !== '' && hasEnded)) throw this.#fail('unterminated value');
     return cutOff(this.line);
   }
 
-  /** Goes to the next value, into and out of a list around all of them. */
+  /**
+   * Advances to the next value, entering or leaving an outermost list. Returns false at the end of the input.
+   */
   #next(): boolean {
     for (;;) {
       this.#skip();
@@ -123,10 +128,10 @@ export class DataReader implements Records {
   }
 
   #fail(problem: string, Kind = HistoryError): HistoryError {
-    return new Kind('bad-format', `this is no ${this.#isJson ? 'JSON' : 'EDN'}: ${problem}.`);
+    return new Kind('bad-format', `invalid ${this.#isJson ? 'JSON' : 'EDN'}: ${problem}.`);
   }
 
-  /** Passes over blanks, comments and discarded values. */
+  /** Skips whitespace, comments and discarded (`#_`) values. */
   #skip(): void {
     for (;;) {
       const code = this.#text.charCodeAt(this.#at);
@@ -136,7 +141,7 @@ export class DataReader implements Records {
         return;
       } else if (code === semicolon) {
         const end = this.#text.indexOf('\n', this.#at);
-        if (end < 0) throw this.#fail('a comment does not end', TooShort);
+        if (end < 0) throw this.#fail('unterminated comment', TooShort);
         this.#at = end;
       } else if (code === hash && this.#text.startsWith('#_', this.#at)) {
         this.#at += 2;
@@ -148,18 +153,18 @@ export class DataReader implements Records {
     }
   }
 
-  /** Most events are JSON on a line of their own, which the engine reads many times as fast. */
+  /** Fast path: most events are one line of JSON, which `JSON.parse` reads many times faster. */
   #line(): object | undefined {
     const end = this.#isJson && this.#around === undefined ? this.#text.indexOf('\n', this.#at) : -1;
     if (end === -1 || this.#text[this.#at] !== '{') return undefined;
     try {
       const event = JSON.parse(this.#text.slice(this.#at, end)) as Readonly<Record<string, unknown>>;
-      // A clock's nanoseconds may be rounded: a difference of some hundreds decides nothing.
+      // Nanosecond timestamps may be rounded, since an error of a few hundred nanoseconds is harmless.
       for (const name in event) if (name !== 'time' && !isExact(event[name], deepest)) return undefined;
       this.#at = end;
       return event;
     } catch {
-      // The slower reader takes over: it reads on behind the line, or reports the mistake with its place.
+      // Fall back to the slow parser, which handles multi-line values and reports the line of a syntax error.
       return undefined;
     }
   }
@@ -168,7 +173,7 @@ export class DataReader implements Records {
     const character = this.#text[this.#at];
     switch (character) {
       case undefined:
-        throw this.#fail('it ends in the middle of a value', TooShort);
+        throw this.#fail('the input ends in the middle of a value', TooShort);
       case '"':
         return this.#string();
       case '{':
@@ -212,13 +217,13 @@ export class DataReader implements Records {
       this.#skip();
       if (this.#isJson) {
         if (this.#text.charCodeAt(this.#at) === colon) this.#at++;
-        else if (this.#at < this.#text.length) throw this.#fail('a name has no colon behind it');
+        else if (this.#at < this.#text.length) throw this.#fail('a property name is not followed by a colon');
         this.#skip();
       }
       if (this.#text[this.#at] === '}') throw this.#fail('a map has a key without a value');
       const name = typeof key === 'string' ? key : structuralKey(key);
       const value = this.#value();
-      // By assignment this one would change the object's prototype.
+      // A plain assignment to `__proto__` would change the object's prototype.
       if (name === '__proto__') Object.defineProperty(map, name, { value, enumerable: true });
       else map[name] = value;
       this.#skip();
@@ -249,7 +254,7 @@ export class DataReader implements Records {
       if (code === quote) break;
       if (code === backslash) this.#at++;
       if (code === backslash || code < 0x20) isPlain = false;
-      if (this.#at >= this.#text.length) throw this.#fail('a string does not end', TooShort);
+      if (this.#at >= this.#text.length) throw this.#fail('unterminated string', TooShort);
     }
     this.#at++;
     let written = this.#text.slice(from, this.#at);
@@ -282,8 +287,8 @@ export class DataReader implements Records {
       if (ends[code] || (this.#isJson && code === colon)) break;
       this.#at++;
     }
-    if (this.#at === length) throw this.#fail('it ends in the middle of a value', TooShort);
-    if (this.#at === from) throw this.#fail(`there is a stray ${this.#text[this.#at]}`);
+    if (this.#at === length) throw this.#fail('the input ends in the middle of a value', TooShort);
+    if (this.#at === from) throw this.#fail(`unexpected ${this.#text[this.#at]}`);
     return this.#text.slice(from, this.#at);
   }
 
@@ -294,8 +299,8 @@ export class DataReader implements Records {
     if (constant !== undefined) return constant;
     const number = exactNumber(token);
     if (number !== undefined) return number;
-    if (this.#isJson) throw this.#fail(`there is a stray ${token}`);
-    // Symbols occur in no history; as text they do no harm.
+    if (this.#isJson) throw this.#fail(`unexpected ${token}`);
+    // EDN symbols do not occur in real histories, so treating them as strings is harmless.
     return token;
   }
 }

@@ -1,4 +1,6 @@
-/** Translates requests as etcd's robustness tests record them into the model's words. */
+/**
+ * Converts the requests that etcd's robustness tests record into the inputs and outputs of the etcd model.
+ */
 import type {
   EtcdAction,
   EtcdCondition,
@@ -19,7 +21,7 @@ export interface RequestRecord {
   readonly Output: Response;
 }
 
-/** Of the fields that name a kind of request, the one that `Type` says is set. */
+/** `Type` determines which of the other fields is set. */
 interface Request {
   readonly Type: string;
   readonly Range: Range & { readonly Revision: number };
@@ -55,7 +57,7 @@ interface Action {
 
 interface Value {
   readonly Value?: string;
-  /** Instead of a long value. */
+  /** Recorded instead of a long value. */
   readonly Hash?: number;
 }
 
@@ -63,9 +65,9 @@ interface Response {
   readonly Revision: number;
   readonly Range: Result | null;
   readonly Txn: { readonly Failure: boolean; readonly Results: readonly Result[] | null } | null;
-  /** The client does not know whether the request took effect. */
+  /** Set if the client does not know whether the request took effect. */
   readonly Error?: string;
-  /** The server refused it. */
+  /** Set if the server rejected the request. */
   readonly ClientError?: string;
   readonly Persisted?: boolean;
   readonly PersistedRevision?: number;
@@ -89,12 +91,12 @@ export function operationOf(
   id: number,
 ): Operation<EtcdInput, EtcdOutput> {
   const input = inputOf(Input);
-  const its = { id, process: ClientId, input, call: Call };
+  const fields = { id, process: ClientId, input, call: Call };
   if ((Output.Error ?? '') === '')
-    return { ...its, output: outputOf(input, Output), return: Return, outcome: 'ok' };
-  // Nobody knows the lease that was perhaps granted, so nobody can use it.
+    return { ...fields, output: outputOf(input, Output), return: Return, outcome: 'ok' };
+  // The id of a lease whose grant got no response is unknown, so no client can use that lease.
   const isUnusable = input.f === 'leaseGrant' && input.lease === '0';
-  return { ...its, output: undefined, return: Infinity, outcome: isUnusable ? 'fail' : 'info' };
+  return { ...fields, output: undefined, return: Infinity, outcome: isUnusable ? 'fail' : 'info' };
 }
 
 function inputOf(request: Request): EtcdInput {
@@ -135,7 +137,7 @@ function rangeOf({ Start, End, Limit, KeysOnly }: Range): EtcdRange {
   };
 }
 
-/** If a version is expected, the revision does not count. */
+/** An expected version takes precedence over an expected revision. */
 function conditionOf({ Key, ExpectedRevision, ExpectedVersion = 0 }: Condition): EtcdCondition {
   return ExpectedVersion > 0
     ? { key: Key, version: ExpectedVersion }
@@ -170,7 +172,7 @@ function outputOf(input: EtcdInput, output: Response): EtcdOutput {
     case 'txn': {
       const { Failure = false, Results } = output.Txn ?? {};
       const actions = Failure ? input.failure : input.success;
-      const results = (Results ?? []).map((result, place) => resultOf(actions[place], result));
+      const results = (Results ?? []).map((result, index) => resultOf(actions[index], result));
       return { revision: Revision, succeeded: !Failure, results };
     }
     case 'compact':
@@ -205,7 +207,7 @@ function keyValueOf({ Key, Value, ModRevision, Version }: KeyValue): EtcdKeyValu
   };
 }
 
-/** From this length on, in bytes, answers have the hash of a value instead. */
+/** etcd's tests record a hash instead of any value of at least this many bytes. */
 const hashedFrom = 20;
 
 function valueOf({ Value = '', Hash = 0 }: Value): string {

@@ -2,8 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
 import { etcd } from '../models/etcd.ts';
 import { parseEtcd } from './etcd.ts';
+import { goldenFile } from '../testing/golden.ts';
 
-/** One request with the fields that the recorder writes, most of which say nothing. */
+const { expectError } = goldenFile(import.meta.dirname, 'etcd');
+
+/** Returns a request with all the fields that etcd's recorder writes, most of them empty. */
 function recorded(input: object, output: object, call = 1): object {
   const requests = {
     Range: null,
@@ -13,7 +16,7 @@ function recorded(input: object, output: object, call = 1): object {
     Defragment: null,
     Compact: null,
   };
-  const answers = {
+  const responses = {
     ...requests,
     ClientError: '',
     Revision: 0,
@@ -21,7 +24,7 @@ function recorded(input: object, output: object, call = 1): object {
     PersistedRevision: 0,
     Error: '',
   };
-  const Output = { ...answers, ...output };
+  const Output = { ...responses, ...output };
   return {
     ClientId: 3,
     Input: { ...requests, ...input },
@@ -70,7 +73,7 @@ describe('requests that the robustness tests of etcd recorded', () => {
     expect(checkOperations(etcd(), history).verdict).toBe('illegal');
   });
 
-  test('have every kind of request and answer', () => {
+  test('include every kind of request and response', () => {
     const conditions = [{ Key: 'a', ExpectedRevision: 4 }, { Key: 'b', ExpectedRevision: 0, ExpectedVersion: 2 }];
     const remove = { ...put(''), Type: 'delete-operation', Delete: { Key: 'a' } };
     const both = { Conditions: conditions, OperationsOnSuccess: [remove], OperationsOnFailure: [{ ...put(''), Type: 'range-operation', Range: { Start: 'a', End: 'c', Limit: 7 } }] };
@@ -107,7 +110,7 @@ describe('requests that the robustness tests of etcd recorded', () => {
     ]);
   }); // prettier-ignore
 
-  test('are unanswered where the client saw an error, and leave no lease that anybody knows', () => {
+  test('are pending if the client saw an error, except for a grant of an unknown lease', () => {
     const failed = { Error: 'context deadline exceeded' };
     const granted = recorded({ Type: 'leaseGrant', LeaseGrant: { LeaseID: 0 } }, failed);
     const history = parse(recorded(txn(put('1')), failed), granted);
@@ -117,7 +120,7 @@ describe('requests that the robustness tests of etcd recorded', () => {
     ]);
   });
 
-  test('have leases that no number can hold, and hashes for long values', () => {
+  test('keep 63-bit lease ids exact, and hash long values', () => {
     const text = JSON.stringify(recorded(txn(put('a value of some length', 1)), written));
     const exact = text.replace('"LeaseID":1', '"LeaseID": 7587886124023409419');
     expect(parseEtcd([{ name: 'x', text: exact }])[0]?.input).toMatchObject({
@@ -126,15 +129,15 @@ describe('requests that the robustness tests of etcd recorded', () => {
   });
 
   test.each([
-    ['{"ClientId": 1', /operations.json, line 2: this is no request as etcd records it: /],
-    ['{"ClientId": 1}', /line 2: this is no request/],
-    [JSON.stringify(recorded({ Type: 'watch' }, {})), /its type is "watch"/],
+    ['{"ClientId": 1', /operations.json, line 2: .*JSON/],
+    ['{"ClientId": 1}', /line 2: /],
+    [JSON.stringify(recorded({ Type: 'watch' }, {})), /line 2: .*"watch"/],
     [
       JSON.stringify(recorded({ Type: 'compact', Compact: { Revision: 3 } }, { ClientError: 'no' })),
-      /its error is "no"/,
+      /line 2: .*"no"/,
     ],
-  ])('are errors with their line where they are none: %s', (line, message) => {
+  ])('are rejected with their line number if invalid: %s', (line, message) => {
     const text = `${JSON.stringify(recorded(txn(put('1')), written))}\n${line}\n`;
-    expect(() => parseEtcd([{ name: 'operations.json', text }])).toThrow(message);
+    expectError(() => parseEtcd([{ name: 'operations.json', text }]), 'bad-format', message);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Requests as the robustness tests of etcd record them, in `client-*\/operations.json`: one JSON object after
- * the other, each on one line or on many.
+ * Parses the requests that etcd's robustness tests record in `client-*\/operations.json`: a sequence of JSON
+ * objects, each on one or more lines.
  */
 import type { EtcdInput, EtcdOutput } from '../models/etcd/requests.ts';
 import { HistoryError, type Operation } from '../operation.ts';
@@ -8,12 +8,14 @@ import { operationOf, type RequestRecord } from './etcd-words.ts';
 
 /** The requests of one client. */
 export interface Recording {
-  /** Named in errors. */
+  /** The file name, for error messages. */
   readonly name: string;
   readonly text: string;
 }
 
-/** Positions are nanoseconds; ids count through all recordings. */
+/**
+ * Parses the recordings into one history. Positions are nanoseconds, and ids are unique across recordings.
+ */
 export function parseEtcd(recordings: readonly Recording[]): Operation<EtcdInput, EtcdOutput>[] {
   const reader = new EtcdReader();
   for (const { name, text } of recordings) {
@@ -23,12 +25,12 @@ export function parseEtcd(recordings: readonly Recording[]): Operation<EtcdInput
   return reader.finish();
 }
 
-/** Reads recordings one after the other, each in pieces. */
+/** Parses several recordings in sequence, each in chunks. */
 export class EtcdReader {
   readonly #history: Operation<EtcdInput, EtcdOutput>[] = [];
   #name = '';
   #line = 1;
-  /** A request whose end has not come yet. */
+  /** The buffered start of an incomplete request. */
   #rest = '';
 
   begin(name: string): void {
@@ -37,14 +39,14 @@ export class EtcdReader {
     this.#line = 1;
   }
 
-  add(piece: string): void {
-    // A brace at the beginning of a line begins a request: all others are indented, or in strings.
-    const requests = (this.#rest + piece).split(/^(?=\{)/m);
+  add(chunk: string): void {
+    // A brace at the start of a line starts a request. All other braces are indented or inside strings.
+    const requests = (this.#rest + chunk).split(/^(?=\{)/m);
     this.#rest = requests.pop() ?? '';
     for (const request of requests) this.#read(request);
   }
 
-  /** All that was recorded so far. */
+  /** Returns all operations parsed so far. */
   finish(): Operation<EtcdInput, EtcdOutput>[] {
     this.#read(this.#rest);
     this.#rest = '';
@@ -63,12 +65,15 @@ function parseRequest(text: string, id: number, where: string): Operation<EtcdIn
   try {
     return operationOf(JSON.parse(withExactLeases(text)) as RequestRecord, id);
   } catch (error) {
-    const problem = error instanceof Error ? error.message : 'it is no JSON';
-    throw new HistoryError('bad-format', `${where}: this is no request as etcd records it: ${problem}.`);
+    const problem = error instanceof Error ? error.message : 'invalid JSON';
+    throw new HistoryError(
+      'bad-format',
+      `${where}: not a request in the format of etcd's robustness tests: ${problem}.`,
+    );
   }
 }
 
-/** Leases are numbers of 63 bits, more than those of JavaScript have; so they become strings. */
+/** Quotes lease ids, which have 63 bits and would lose precision as JavaScript numbers. */
 function withExactLeases(text: string): string {
   return text.replaceAll(/("LeaseID":\s*)(\d+)/g, '$1"$2"');
 }

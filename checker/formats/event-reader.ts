@@ -1,9 +1,9 @@
 /**
- * Reads the events of a history in any notation. It refuses a line that it does not understand: a field that
- * is left out in silence makes any history right, or a right one illegal.
+ * Parses the events of a history in any supported format. Lines that it does not understand are rejected,
+ * because silently ignoring a field could make any history pass, or a correct one fail.
  */
 import { excerpt } from '../explain/excerpt.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { HistoryError, type Outcome } from '../operation.ts';
 import { DataReader } from './data-reader.ts';
 import { keyText } from './event.ts';
@@ -23,7 +23,7 @@ const notations = {
 export type Format = keyof typeof notations;
 export const formats = Object.keys(notations) as readonly Format[];
 
-/** The notation of a history, by its beginning; its name counts only if that may be either. */
+/** Detects the format from the start of the file. The file name is used only if that is ambiguous. */
 export function formatOf(name: string, beginning: string): Format {
   if (/^\s*[^\s{[(;#"]+\s+:(invoke|ok|fail|info)\s/.test(beginning)) return 'txt';
   if (/^[\s[{]*[:;#(]/.test(beginning)) return 'edn';
@@ -32,7 +32,7 @@ export function formatOf(name: string, beginning: string): Format {
   return /\.edn(\.gz)?$/.test(name) && !/^[\s[{]*"[^"]*"\s*:/.test(beginning) ? 'edn' : 'jsonl';
 }
 
-/** A `HistoryEvent` with all that its line says; `undefined` stands for a field that is not there. */
+/** A `HistoryEvent` with all fields of its line. Missing fields are `undefined`. */
 export interface ReadEvent {
   readonly process: number;
   readonly type: 'invoke' | Outcome;
@@ -49,67 +49,69 @@ export interface ReadOptions {
   readonly hasKeys?: boolean | undefined;
 }
 
-/** Their lines tell of faults and of the cluster, and of no operation. */
+/** Processes whose lines describe faults or the cluster instead of client operations. */
 const observers: ReadonlySet<unknown> = new Set(['nemesis', 'operator', 'observer']);
 const fields = new Set([
   ...['process', 'type', 'f', 'value', 'key', 'time', 'index'],
   // These fields are allowed, and have no effect on the verdict.
   ...['error', 'node', 'attempts', 'exception', 'latency'],
 ]);
-/** Other names for a key. */
+/** Matches misspellings of the field name `key`. */
 const likeKey = /^k(ey)?$/i;
 const forms =
-  'A history has a line for each call and for each answer, such as {"process": 3, "type": "invoke", "f": "write", "value": 1}, or for each operation, with its "start" and "end".';
+  'A history has a line for each call and for each response, such as {"process": 3, "type": "invoke", "f": "write", "value": 1}, or for each operation, with its "start" and "end".';
 
 export class EventReader {
-  /** Fields that no line should have had. */
+  /** The names of unrecognized fields. */
   readonly unread = new Set<string>();
   readonly #records: Records;
   readonly #hasKeys: boolean;
   readonly #take: (event: ReadEvent) => void;
-  /** Clients that have a name instead of a number, with the number that stands for it. */
+  /** The process numbers assigned to clients that are identified by a name. */
   readonly #numbers = new Map<string, number>();
   #hasBegun = false;
-  /** The names of both times, if each line is a whole operation. */
+  /** The names of the start and end fields, if each line is a whole operation. */
   #times: ReturnType<typeof startAndEndIn>;
   #unit = 1;
-  /** Stands in for `time` if the first event has none. */
+  /** The field used instead of `time`, if the first event has no `time`. */
   #timeField: TimeField | undefined;
   #mayHaveUnreadTime = false;
 
-  /** @param take is called with each event of a client; its errors are given the line. */
+  /**
+   * @param take is called with each client event. A `HistoryError` that it throws gets the line number added.
+   */
   constructor({ format, hasKeys = false }: ReadOptions, take: (event: ReadEvent) => void) {
     this.#records = notations[format]();
     this.#hasKeys = hasKeys;
     this.#take = take;
   }
 
-  /** @throws HistoryError with the number of a line that is no event. */
-  add(piece: string): void {
-    this.#withLine(() => this.#records.add(piece, this.#read));
+  /** @throws HistoryError with the line number, if a line is not a valid event. */
+  add(chunk: string): void {
+    this.#withLine(() => this.#records.add(chunk, this.#read));
   }
 
-  /** After the last piece. @returns a remark if the last event was cut off, and therefore left out. */
+  /** Call after the last chunk. @returns a warning if the last event was truncated, and therefore dropped. */
   end(): string | undefined {
     return this.#withLine(() => this.#records.end(this.#read));
   }
 
-  /** Whether each line is a whole operation. Then their order says nothing, and only their times do. */
+  /** Whether each line is a whole operation. If so, only the timestamps determine the order. */
   get hasWholeOperations(): boolean {
     return this.#times !== undefined;
   }
 
-  /** Whether a field other than `time` may hold the time, be it read or not. */
+  /** Whether a field other than `time` may hold a timestamp, even if it was not used. */
   get mayHaveOtherTime(): boolean {
     return this.#timeField !== undefined || this.#mayHaveUnreadTime;
   }
 
-  /** Says which field was taken for `time`, or why not. */
-  get timeRemark(): string | undefined {
-    return this.#timeField?.remark;
+  /** A warning about which field was used instead of `time`, or why it was not used. */
+  get timeWarning(): string | undefined {
+    return this.#timeField?.warning;
   }
 
-  /** The names of clients by the numbers that stand for them. */
+  /** The names of clients, by the process numbers assigned to them. */
   get names(): ReadonlyMap<number, string> {
     return new Map([...this.#numbers].map(([name, number]) => [number, name]));
   }
@@ -119,7 +121,7 @@ export class EventReader {
       return read();
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
-      const unread = this.unread.size === 0 ? '' : ` ${notRead(this.unread)}`;
+      const unread = this.unread.size === 0 ? '' : ` ${describeIgnored(this.unread)}`;
       const form = this.#hasBegun ? '' : ` ${forms}`;
       throw new HistoryError(error.code, `Line ${this.#records.line}: ${error.message}${unread}${form}`);
     }
@@ -127,7 +129,7 @@ export class EventReader {
 
   readonly #read = (data: unknown): void => {
     if (typeof data !== 'object' || data === null || Array.isArray(data)) {
-      throw bad(`this is no event, but ${inWords(data)}`);
+      throw bad(`expected an event object, but found ${formatValue(data)}`);
     }
     const event = data as Readonly<Record<string, unknown>>;
     if (observers.has(event.process)) return;
@@ -140,7 +142,7 @@ export class EventReader {
       return;
     }
     const { [this.#times[0]]: start, [this.#times[1]]: end, ...operation } = event;
-    if (nanosecondsOf(start) === undefined) throw bad(`it has no time as its ${this.#times[0]}`);
+    if (nanosecondsOf(start) === undefined) throw bad(`the field "${this.#times[0]}" has no timestamp`);
     const isOver = end !== undefined && end !== null;
     const scaled = (time: unknown): unknown => {
       const number = numberIn(time);
@@ -155,18 +157,20 @@ export class EventReader {
     if (type !== 'invoke' && type !== 'ok' && type !== 'info' && type !== 'fail') {
       const list = Object.keys(event).find((name) => Array.isArray(event[name]));
       if (type === undefined && list !== undefined) {
-        throw bad(`it has no type, but a list ${inWords(list)}: if that is the history, give it alone`);
+        throw bad(
+          `the object has no "type", but has a list ${formatValue(list)}. If that list is the history, pass only the list`,
+        );
       }
       this.#addUnread(event);
-      throw bad(`its type is ${inWords(type)}, not invoke, ok, info or fail`);
+      throw bad(`the field "type" is ${formatValue(type)}, but must be invoke, ok, info or fail`);
     }
     if (process === undefined) {
       this.#addUnread(event);
-      throw bad('its process is missing: the field that names the client must have this name');
+      throw bad('the field "process", which identifies the client, is missing');
     }
     const client = this.#numberOf(process, type);
     if (client === undefined) return;
-    if (typeof f !== 'string') throw bad('its f is no name');
+    if (typeof f !== 'string') throw bad('the field "f" must be a string that names the operation');
     const ownTime = nanosecondsOf(time);
     if (!this.#hasBegun && ownTime === undefined)
       this.#timeField = TimeField.of(event, (name) => !fields.has(name));
@@ -191,11 +195,11 @@ export class EventReader {
   #numberOf(process: unknown, type: ReadEvent['type']): number | undefined {
     if (typeof process === 'number' && process >= 0) return process;
     if (typeof process !== 'string' && typeof process !== 'number' && typeof process !== 'bigint') {
-      throw bad('its process is neither a number nor a name');
+      throw bad('the field "process" must be a number or a string');
     }
     const name = String(process);
     const earlierNumber = this.#numbers.get(name);
-    // This process never began an operation, so it is no client.
+    // An `info` event from a process that never invoked an operation is not from a client.
     if (earlierNumber !== undefined || type === 'info') return earlierNumber;
     const number = -1 - this.#numbers.size;
     this.#numbers.set(name, number);
@@ -207,16 +211,16 @@ export class EventReader {
     if (key !== undefined && key !== null) return keyText(key);
     const other = this.unread.size === 0 ? undefined : Object.keys(event).find((name) => likeKey.test(name));
     if (other !== undefined && other !== 'key') {
-      throw bad(`it has a field ${inWords(other)}, which must have the name "key"`);
+      throw bad(`the field ${formatValue(other)} must be named "key"`);
     }
     return undefined;
   }
 }
 
-/** @param names of fields; the first few are told. */
-export function notRead(names: ReadonlySet<string>): string {
-  const firstNames = [...names].slice(0, 5).map((name) => excerpt(inWords(name)));
-  return `Not read: ${firstNames.join(', ')}${names.size > firstNames.length ? ' and others' : ''}.`;
+/** Formats a warning that lists the first few unrecognized fields. */
+export function describeIgnored(names: ReadonlySet<string>): string {
+  const firstNames = [...names].slice(0, 5).map((name) => excerpt(formatValue(name)));
+  return `Ignored fields: ${firstNames.join(', ')}${names.size > firstNames.length ? ' and others' : ''}.`;
 }
 
 function bad(problem: string): HistoryError {
@@ -227,10 +231,12 @@ function keyed(f: string, value: unknown): Pick<ReadEvent, 'key' | 'value'> {
   const parts = keyAndValue(f, value);
   if (parts !== undefined) return parts;
   const form = f === 'cas' ? '[key [old new]] or [key old new]' : '[key value]';
-  throw bad(`its value is not ${form}. If the values have no keys, leave out --keyed`);
+  throw bad(`the value is not ${form}. If the values have no keys, leave out --keyed`);
 }
 
-/** Takes `[key value]` apart, and the `[key old new]` of a compare-and-set; `undefined` for any other value. */
+/**
+ * Splits `[key value]`, or the `[key old new]` of a compare-and-set. Returns `undefined` for any other value.
+ */
 export function keyAndValue(
   f: string,
   parts: unknown,

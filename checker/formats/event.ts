@@ -1,6 +1,6 @@
-/** One event of a recorded history in Jepsen's words, independent of the file's format. */
+/** Jepsen-style history events, independent of the file format, and their pairing into operations. */
 import { excerpt } from '../explain/excerpt.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { HistoryError, openOperation, type Operation, type Outcome, withEnd } from '../operation.ts';
 import { structuralKey } from '../search/structural-key.ts';
 
@@ -8,25 +8,25 @@ export interface HistoryEvent {
   readonly process: number;
   readonly type: 'invoke' | Outcome;
   readonly f: string;
-  /** On `invoke` the arguments, on `ok` the answer. */
+  /** The arguments for `invoke`, the response for `ok`. */
   readonly value: unknown;
-  /** If the history keeps it apart from the value. */
+  /** Set if the history records the key separately from the value. */
   readonly key?: string;
   /** Nanoseconds since the recording began. */
   readonly time?: number;
 }
 
-/** An operation in a file's words, not yet a model's input. */
+/** A call as it was recorded, before translation into a model's input. */
 export interface RecordedCall {
   readonly f: string;
   readonly value: unknown;
   readonly key?: string;
 }
 
-/** A key, or any other name, as text. It may have several parts, for example a table and a row. */
+/** Converts a key or other name to a string. It may be composite, for example a table and a row. */
 export function keyText(key: unknown): string {
   if (typeof key === 'string') return key;
-  return typeof key === 'object' ? structuralKey(key) : inWords(key);
+  return typeof key === 'object' ? structuralKey(key) : formatValue(key);
 }
 
 /** The fields of an event that belong to its operation. */
@@ -34,22 +34,22 @@ type OperationFields = Pick<HistoryEvent, 'process' | 'type' | 'f' | 'value'> & 
   readonly key?: string | undefined;
 };
 
-/** Translates recorded calls and answers into a model's inputs and outputs. */
-export interface Words<Input, Output> {
+/** Translates recorded calls and responses into a model's inputs and outputs. */
+export interface Translator<Input, Output> {
   input(call: RecordedCall): Input;
-  output(call: RecordedCall, answer: unknown): Output;
+  output(call: RecordedCall, response: unknown): Output;
 }
 
 /** Pairs invocations with completions. Ids and positions are indices of events. */
 export class Pairing<Input, Output> {
   readonly operations: Operation<Input, Output>[] = [];
-  readonly #words: Words<Input, Output>;
-  /** By process: its open operation as recorded, and its place in `operations`. */
-  readonly #open = new Map<number, { readonly place: number; readonly call: RecordedCall }>();
+  readonly #translator: Translator<Input, Output>;
+  /** For each process, its open call and the index of that call in `operations`. */
+  readonly #open = new Map<number, { readonly index: number; readonly call: RecordedCall }>();
   #events = 0;
 
-  constructor(words: Words<Input, Output>) {
-    this.#words = words;
+  constructor(translator: Translator<Input, Output>) {
+    this.#translator = translator;
   }
 
   /** The number of events so far. */
@@ -57,30 +57,30 @@ export class Pairing<Input, Output> {
     return this.#events;
   }
 
-  /** @throws HistoryError if a process has two operations open, or ends one that it did not begin. */
+  /** @throws HistoryError if a process has two open operations, or completes one that it did not invoke. */
   add({ process, type, f, value, key }: OperationFields): void {
     const open = this.#open.get(process);
     if (type === 'invoke') {
       if (open !== undefined) {
-        throw badPosition(`process ${process} begins a ${f}, but has a ${open.call.f} that is still open`);
+        throw badPosition(`process ${process} invokes a ${f}, but has a ${open.call.f} that is still open`);
       }
       const call = key === undefined ? { f, value } : { f, value, key };
-      const operation = openOperation(this.#events, process, this.#words.input(call), this.#events);
-      this.#open.set(process, { place: this.operations.length, call });
+      const operation = openOperation(this.#events, process, this.#translator.input(call), this.#events);
+      this.#open.set(process, { index: this.operations.length, call });
       this.operations.push(operation);
     } else {
-      if (open === undefined) throw badPosition(`process ${process} ends a ${f}, but has none open`);
-      const { place, call } = open;
+      if (open === undefined) throw badPosition(`process ${process} completes a ${f}, but has none open`);
+      const { index, call } = open;
       if (f !== call.f || (key !== undefined && key !== call.key)) {
         throw badPosition(
-          `process ${process} ends a ${describeCall({ f, key })}, but began a ${describeCall(call)}`,
+          `process ${process} completes a ${describeCall({ f, key })}, but invoked a ${describeCall(call)}`,
         );
       }
       this.#open.delete(process);
-      const operation = this.operations[place];
+      const operation = this.operations[index];
       if (operation !== undefined && type !== 'info') {
-        const output = type === 'ok' ? this.#words.output(call, value) : undefined;
-        this.operations[place] = withEnd(operation, type, output, this.#events);
+        const output = type === 'ok' ? this.#translator.output(call, value) : undefined;
+        this.operations[index] = withEnd(operation, type, output, this.#events);
       }
     }
     this.#events++;
@@ -95,12 +95,15 @@ function describeCall({ f, key }: { readonly f: string; readonly key?: string | 
   return key === undefined ? f : `${f} of key ${excerpt(key)}`;
 }
 
-const asRecorded: Words<RecordedCall, unknown> = { input: (call) => call, output: (_, answer) => answer };
+const asRecorded: Translator<RecordedCall, unknown> = {
+  input: (call) => call,
+  output: (_, response) => response,
+};
 
 /**
- * Pairs invocations with completions. Ids and positions are indices of events; an operation without a
- * completion is `info`.
- * @throws HistoryError if a process has two operations open, or ends one that it did not begin.
+ * Pairs invocations with completions. Ids and positions are event indices. An operation without a completion
+ * is `info`.
+ * @throws HistoryError if a process has two open operations, or completes one that it did not invoke.
  */
 export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedCall>[] {
   const pairing = new Pairing(asRecorded);
@@ -113,7 +116,7 @@ export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedC
   return pairing.operations;
 }
 
-/** The reverse: events in order of position. Operations of unknown outcome end with an `info` at the end. */
+/** The inverse of `pairEvents`. The `info` events of pending operations come at the end of the history. */
 export function eventsOf(operations: readonly Operation<RecordedCall>[]): HistoryEvent[] {
   const placed = operations.flatMap((operation) => {
     const { process, input, outcome } = operation;
@@ -126,6 +129,6 @@ export function eventsOf(operations: readonly Operation<RecordedCall>[]): Histor
       { at: endsAt, rank: 1, event: end },
     ];
   });
-  // Infinity - Infinity is no number; equal positions are told apart by rank.
+  // Compare for equality first, because Infinity - Infinity is NaN. At equal positions, calls come first.
   return placed.sort((a, b) => (a.at === b.at ? a.rank - b.rank : a.at - b.at)).map(({ event }) => event);
 }

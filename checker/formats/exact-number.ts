@@ -1,19 +1,21 @@
 /**
- * Numbers as they were written. A `number` tells whole numbers apart up to 2^53 only: nanoseconds of the clock
- * and ids of 64 bits would become equal.
+ * Parses numbers without losing digits. A `number` is exact only up to 2^53, so distinct nanosecond
+ * timestamps or 64-bit ids would become equal.
  */
 
 const whole = /^[+-]?\d+N?$/;
 const decimal = /^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/;
-/** Whole numbers with fewer digits are read without looking twice. */
+/** Integers with fewer digits than this always fit a `number`, and use the fast path. */
 const fewDigits = 16;
-/** Decimals with more digits than these may be told apart by their text only. */
+/** Decimals with more significant digits than this are kept as strings. */
 const digitsOfNumber = 17;
 
-/** The number that the text says, with all its digits; `undefined` if it is no number. */
+/**
+ * Parses a number, as a bigint or string if a `number` would lose digits. Returns `undefined` for other text.
+ */
 export function exactNumber(text: string): number | bigint | string | undefined {
   const first = text.charCodeAt(0);
-  // Neither a digit nor a sign.
+  // The first character is neither a digit nor a sign.
   if (first > 0x39 || first < 0x2b) return undefined;
   const small = text.length < fewDigits ? smallNumber(text) : undefined;
   if (small !== undefined) return small;
@@ -32,7 +34,7 @@ export function exactNumber(text: string): number | bigint | string | undefined 
   return significant.length <= digitsOfNumber && Number.isFinite(number) ? number : written;
 }
 
-/** Most numbers have a few digits and nothing else. */
+/** Fast path for short unsigned integers, which most numbers are. */
 function smallNumber(text: string): number | undefined {
   let number = 0;
   for (let at = 0; at < text.length; at++) {
@@ -44,8 +46,8 @@ function smallNumber(text: string): number | undefined {
 }
 
 /**
- * Whether all numbers in plain data of `JSON.parse` are certainly as they were written.
- * @param depth to which the data is looked into; deeper data counts as not exact.
+ * Whether `JSON.parse` certainly lost no precision in any number of this value.
+ * @param depth how deep to check. Deeper data counts as inexact.
  */
 export function isExact(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return Number.isSafeInteger(value);

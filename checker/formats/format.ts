@@ -1,11 +1,11 @@
-/** Writes histories as others read them. */
+/** Serializes histories for other tools. */
 import type { HistoryEvent } from './event.ts';
 
 export function formatJsonLines(events: readonly HistoryEvent[]): string {
   return events.map((event, index) => `${JSON.stringify({ index, ...event })}\n`).join('');
 }
 
-/** As Knossos and Elle read it. A key is written into the value, as `[key value]`. */
+/** Formats events as EDN for Knossos and Elle. A key is written into the value, as `[key value]`. */
 export function formatEdn(events: readonly HistoryEvent[]): string {
   return events
     .map(({ process, type, f, value, key, time }, index) => {
@@ -30,7 +30,7 @@ function edn(value: unknown): string {
   return typeof value === 'boolean' ? String(value) : 'nil';
 }
 
-/** Numbers beyond the safe integers are inexact, and are written so. */
+/** Integers beyond the safe range are inexact, so they are written as floating-point numbers. */
 function number(value: number): string {
   if (!Number.isFinite(value)) return 'nil';
   const digits = String(value);

@@ -7,13 +7,16 @@ import { DataReader } from './data-reader.ts';
 import { eventsOf, type HistoryEvent, Pairing, pairEvents } from './event.ts';
 import { formatEdn, formatJsonLines } from './format.ts';
 import { parseEdn, parseJsonLines } from './parse.ts';
+import { goldenFile } from '../testing/golden.ts';
+
+const { expectError } = goldenFile(import.meta.dirname, 'formats');
 
 const value = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 2 },
     fc.constantFrom(null, true, false),
     fc.integer(),
-    // Whole numbers that a `number` rounds are read as they are written.
+    // Avoid unsafe integers: the parser reads them as bigints, so they would not round-trip.
     fc
       .double({ noNaN: true, noDefaultInfinity: true })
       .map((number) => (Number.isInteger(number) && !Number.isSafeInteger(number) ? 0.5 : number + 0)),
@@ -37,7 +40,7 @@ const event: fc.Arbitrary<HistoryEvent> = fc
   })
   .map((each) => each);
 
-describe('both formats give back what was written', () => {
+describe('both formats round-trip', () => {
   test('JSON lines', () => {
     fc.assert(
       fc.property(fc.array(event), (events) => {
@@ -54,7 +57,7 @@ describe('both formats give back what was written', () => {
     );
   });
 
-  test('operations become events and operations again', () => {
+  test('operations can be converted to events and back', () => {
     const text = [
       '{:process 0, :type :invoke, :f :write, :value 5}',
       '{:process 1, :type :invoke, :f :read, :value nil}',
@@ -78,7 +81,7 @@ describe('EDN', () => {
     ]);
   });
 
-  test('knows its literals', () => {
+  test('supports all literal types', () => {
     const read: unknown[] = [];
     new DataReader('edn').add(
       '[1 -2 +3 4N 12345678901234567890 1.5 2e3 3.0M nil true ##NaN \\a \\newline \\u0041 #{1} (a b)]\n',
@@ -90,54 +93,55 @@ describe('EDN', () => {
   });
 
   test.each(['{:a', '[1 2', '"never ends', '{:a 1 :b}', ']', '['.repeat(300), '\\'])(
-    'that is broken is an error: %p',
+    'with a syntax error is rejected: %p',
     (text) => {
       expect(() => parseEdn(`{:process 1, :type :ok, :f :read}\n${text}`)).toThrow(HistoryError);
     },
   );
 });
 
-describe('lines that are no events', () => {
+describe('invalid event lines', () => {
   test.each([
-    ['{"process": 1', /^Line 2: this is no JSON/],
-    ['[]', /Line 2: this is no event, but \[\]/],
-    ['7', /no event, but 7/],
-    ['{"process": 1, "type": "done", "f": "read"}', /type is "done", not invoke, ok, info or fail/],
-    ['{"process": 1, "type": "ok"}', /f is no name/],
-  ])('are refused with their number: %s', (line, message) => {
-    expect(() => parseJsonLines(`{"process": 1, "type": "invoke", "f": "read"}\n${line}\n`)).toThrow(message);
+    ['{"process": 1', /^Line 2: .*JSON/],
+    ['[]', /Line 2: .*\[\]/],
+    ['7', /Line 2: .* 7/],
+    ['{"process": 1, "type": "done", "f": "read"}', /Line 2: .*"type".*"done"/],
+    ['{"process": 1, "type": "ok"}', /Line 2: .*"f"/],
+  ])('are rejected with their line number: %s', (line, message) => {
+    expectError(
+      () => parseJsonLines(`{"process": 1, "type": "invoke", "f": "read"}\n${line}\n`),
+      'bad-format',
+      message,
+    );
   });
 
-  test('the nemesis is left out', () => {
+  test('nemesis events are skipped', () => {
     expect(parseJsonLines('{"process": "nemesis", "type": "info", "f": "kill", "value": {}}\n')).toEqual([]);
   });
 
-  test('a process that does two things at once, or ends what it did not begin, is an error', () => {
+  test('a process may not have two open operations, or complete one that it did not invoke', () => {
     const invoke = { process: 1, type: 'invoke', f: 'read', key: 'x', value: null } as const;
-    const refused = (...events: HistoryEvent[]) => expect(() => pairEvents(events));
-    refused(invoke, invoke).toThrow('Event 1: process 1 begins a read, but has a read that is still open.');
-    refused({ ...invoke, type: 'ok' }).toThrow('Event 0: process 1 ends a read, but has none open.');
-    refused(invoke, { ...invoke, type: 'ok', f: 'write' }).toThrow(
-      /ends a write of key x, but began a read of key x/,
-    );
-    refused(invoke, { ...invoke, type: 'ok', key: 'y' }).toThrow(
-      /ends a read of key y, but began a read of key x/,
-    );
+    const expectRejected = (events: HistoryEvent[], details: RegExp) =>
+      expectError(() => pairEvents(events), 'bad-position', details);
+    expectRejected([invoke, invoke], /^Event 1: process 1 /);
+    expectRejected([{ ...invoke, type: 'ok' }], /^Event 0: process 1 /);
+    expectRejected([invoke, { ...invoke, type: 'ok', f: 'write' }], /^Event 1: .*write.*read/);
+    expectRejected([invoke, { ...invoke, type: 'ok', key: 'y' }], /^Event 1: .*key y.*key x/);
   });
 });
 
 describe('the catalogue', () => {
   const check = (model: string, lines: readonly object[]) => {
-    const subject = catalogue[model]?.();
-    if (subject === undefined) throw new RangeError(`There is no model ${model}.`);
-    const pairing = new Pairing(subject);
+    const entry = catalogue[model]?.();
+    if (entry === undefined) throw new RangeError(`There is no model ${model}.`);
+    const pairing = new Pairing(entry);
     for (const event of parseJsonLines(lines.map((line) => JSON.stringify(line)).join('\n')))
       pairing.add(event);
-    return checkOperations(subject.model, pairing.operations);
+    return checkOperations(entry.model, pairing.operations);
   };
-  const pair = (f: string, asked: unknown, answered: unknown, process = 1) => [
-    { process, type: 'invoke', f, key: 'k', value: asked },
-    { process, type: 'ok', f, key: 'k', value: answered },
+  const pair = (f: string, argument: unknown, response: unknown, process = 1) => [
+    { process, type: 'invoke', f, key: 'k', value: argument },
+    { process, type: 'ok', f, key: 'k', value: response },
   ];
 
   test.each([
@@ -149,12 +153,12 @@ describe('the catalogue', () => {
     ['queue', [...pair('enqueue', 1, 1), ...pair('dequeue', null, 1)], [...pair('dequeue', null, 1)]],
     ['set', [...pair('add', 1, 1), ...pair('read', null, [1]), ...pair('contains', 1, true)], [...pair('contains', 1, true)]],
     ['mutex', [...pair('acquire', null, null), ...pair('release', null, null)], [...pair('release', null, null)]],
-  ])('knows %s', (model, right, wrong) => {
+  ])('supports %s', (model, right, wrong) => {
     expect(check(model, right)).toMatchObject({ verdict: 'linearizable', partitions: [{ key: 'k' }] });
     expect(check(model, wrong)).toMatchObject({ verdict: 'illegal' });
   }); // prettier-ignore
 
-  test('says which words it knows', () => {
-    expect(() => check('mutex', pair('read', null, 1))).toThrow(/this model knows acquire and release/);
+  test('lists the supported operations when it rejects one', () => {
+    expectError(() => check('mutex', pair('read', null, 1)), 'bad-input', 'read', 'acquire', 'release');
   });
 });

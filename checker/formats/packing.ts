@@ -6,7 +6,7 @@ export interface Packing {
   readonly command: string;
 }
 
-/** No signature ends later. */
+/** All signatures lie within this many bytes from the start of the file. */
 export const signatureBytes = 512;
 
 /** Each signature is matched against the first bytes, read as Latin-1. */

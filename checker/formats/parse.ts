@@ -1,20 +1,20 @@
-/** Reads histories that are in memory as a whole. */
+/** Parses histories that are already in memory. */
 import { HistoryError } from '../operation.ts';
 import type { HistoryEvent } from './event.ts';
 import { EventReader, type ReadOptions } from './event-reader.ts';
 
 /**
- * JSON lines: `{"process": 3, "type": "invoke", "f": "write", "key": "x", "value": "a", …}`, one event a line.
- * Lines of a nemesis or an observer are left out, and fields that decide nothing. A client that has a name in the
- * place of a number gets a number below 0.
+ * Parses JSON lines with one event per line: `{"process": 3, "type": "invoke", "f": "write", "key": "x",
+ * "value": "a", …}`. Nemesis and observer lines are skipped, as are fields that do not affect the verdict. A
+ * client that is identified by a name gets a negative process number.
  */
 export function parseJsonLines(text: string): HistoryEvent[] {
   return parse(text, { format: 'jsonl' });
 }
 
 /**
- * Jepsen's EDN: `{:process 0, :type :invoke, :f :write, :value [1 5]}`. A value `[key value]`, as Jepsen's
- * independent keys are written, is taken apart if `hasKeys`.
+ * Parses Jepsen's EDN: `{:process 0, :type :invoke, :f :write, :value [1 5]}`. With `hasKeys`, each value is
+ * split as `[key value]`, the form that `jepsen.independent` uses.
  */
 export function parseEdn(text: string, hasKeys = false): HistoryEvent[] {
   return parse(text, { format: 'edn', hasKeys });
@@ -30,7 +30,10 @@ function parse(text: string, options: ReadOptions): HistoryEvent[] {
   const cutOff = reader.end();
   if (cutOff !== undefined) throw new HistoryError('bad-format', cutOff);
   if (reader.hasWholeOperations) {
-    throw new HistoryError('bad-format', 'Each line is a whole operation. Give them to checkOperations.');
+    throw new HistoryError(
+      'bad-format',
+      'Each line is a whole operation, not an event. Pass the operations to checkOperations.',
+    );
   }
   return events;
 }

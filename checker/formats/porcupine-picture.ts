@@ -1,8 +1,8 @@
 /**
- * The picture that Porcupine draws of a history. The tests of MIT's courses leave nothing else of one that is not
- * linearizable. It has each operation as a sentence, in the words of their key-value models.
+ * Extracts a history from a Porcupine visualization, which is all that the tests of MIT's courses save of a
+ * non-linearizable history. Operations are parsed from the descriptions that their key-value model prints.
  */
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 import type { Records, Take } from './records.ts';
 
@@ -10,7 +10,7 @@ interface Bar {
   readonly ClientId: number;
   readonly Start: number;
   readonly End: number;
-  /** Missing in older pictures. */
+  /** Missing in visualizations from older versions of Porcupine. */
   readonly OriginalStart?: string;
   readonly OriginalEnd?: string;
   readonly Description: string;
@@ -26,20 +26,20 @@ export class PorcupinePicture implements Records {
   readonly line = 1;
   #text = '';
 
-  add(piece: string): void {
-    this.#text += piece;
+  add(chunk: string): void {
+    this.#text += chunk;
   }
 
   end(take: Take): undefined {
     const data = /^\s*const data = ([{[].*[}\]])/m.exec(this.#text)?.[1];
-    if (data === undefined) throw bad('this page is no picture of a history that Porcupine drew');
+    if (data === undefined) throw bad('this HTML page is not a Porcupine visualization');
     const picture = JSON.parse(data) as readonly Partition[] | { readonly Partitions: readonly Partition[] };
     const partitions = 'Partitions' in picture ? picture.Partitions : picture;
     for (const each of partitions.flatMap(({ History }) => History)) {
       const [, f, key, put, got] = sentence.exec(each.Description) ?? [];
       if (f === undefined) {
         throw bad(
-          `the picture has ${inWords(each.Description)}, and only get, put and append are read from one`,
+          `the visualization contains ${formatValue(each.Description)}, but only get, put and append are supported`,
         );
       }
       const [start, end] = [each.OriginalStart ?? each.Start, each.OriginalEnd ?? each.End];

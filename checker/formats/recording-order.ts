@@ -1,11 +1,11 @@
 /**
- * The order of a recording. It is that of its lines, which the clocks of clients follow only roughly: a call may
- * be written down after an answer that it preceded by some milliseconds. But logs of several clients or runs that
- * were joined in one file are in no order.
+ * Determines the order of the events in a recording. Normally it is the line order, which client timestamps
+ * follow only roughly: a call may be logged after a response that it preceded by a few milliseconds. But if
+ * the logs of several clients or runs were concatenated, the line order is meaningless.
  */
 import { HistoryError, type Operation } from '../operation.ts';
 
-/** The events of one process. */
+/** The first and last event index of one process, and its latest timestamp. */
 interface Span {
   readonly first: number;
   last: number;
@@ -13,7 +13,7 @@ interface Span {
 }
 
 export class RecordingOrder {
-  /** By event. */
+  /** The timestamp of each event. */
   readonly times: (number | undefined)[] = [];
   readonly #spans = new Map<number, Span>();
   #index = -Infinity;
@@ -21,9 +21,9 @@ export class RecordingOrder {
   #isIndexed = true;
   #isTimed = true;
 
-  /** @throws HistoryError if this event was certainly not recorded after those before it. */
+  /** @throws HistoryError if this event certainly did not occur after the previous ones. */
   add(process: number, time: number | undefined, index: number | undefined): void {
-    const place = this.times.push(time) - 1;
+    const position = this.times.push(time) - 1;
     if (time === undefined) this.#isTimed = false;
     if (index === undefined || !(index > this.#index)) {
       this.#isIndexed = false;
@@ -34,19 +34,20 @@ export class RecordingOrder {
     this.#index = index ?? -Infinity;
     const span = this.#spans.get(process);
     if (span === undefined) {
-      this.#spans.set(process, { first: place, last: place, time });
+      this.#spans.set(process, { first: position, last: position, time });
       return;
     }
     if (time !== undefined && span.time !== undefined && time < span.time) {
       throw outOfOrder('the time of its process', span.time, time);
     }
-    span.last = place;
+    span.last = position;
     span.time = time;
   }
 
   /**
-   * A history whose calls come as early as the times allow: those of one moment may have come in any order, but for
-   * those of one process. `undefined` if the lines tell the order for certain.
+   * Returns the history with each call moved as early as the timestamps allow: events with the same timestamp
+   * may have occurred in any order, except within one process. Returns `undefined` if the line order is
+   * certain.
    */
   withEarlyCalls<Input, Output>(
     history: readonly Operation<Input, Output>[],
@@ -69,8 +70,8 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether an operation ended before a line above its call was written: more than a call that was written down late, and
-   * what buffered logs of several clients look like in one file.
+   * Whether the timestamp of some return is earlier than that of a line above its call. Late logging of a
+   * call cannot cause that, but buffered logs of several clients in one file do.
    */
   isContradictedBy(history: readonly Operation[]): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
@@ -82,8 +83,8 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether these are logs of several clients, one after the other: no process of one is in another, and their
-   * times overlap. Then only the times tell the order.
+   * Whether the file concatenates the logs of several clients: sections that share no process, and whose
+   * times overlap. Only the timestamps then determine the order.
    */
   get isJoined(): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
@@ -92,7 +93,7 @@ export class RecordingOrder {
     let latestBefore = -Infinity;
     // In the order in which the processes first appear.
     for (const { first, last } of this.#spans.values()) {
-      // No earlier process has an event from here on, so another log may begin.
+      // No earlier process has any further event, so another client's log may start here.
       if (first > end) latestBefore = latest;
       while (end < last) {
         const time = this.times[++end] ?? 0;

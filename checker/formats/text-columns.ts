@@ -1,13 +1,13 @@
 /**
- * The `history.txt` of Jepsen: process, type, f and value in EDN, with tabs between them, then perhaps an error.
- * Its log has the same columns, behind the words that a log puts before them, and other lines between them.
+ * Parses Jepsen's `history.txt`: tab-separated process, type, f and value in EDN, and an optional error.
+ * `jepsen.log` has the same columns after a log prefix, with unrelated lines in between.
  */
 import { HistoryError } from '../operation.ts';
 import { valuesIn } from './data-reader.ts';
 import type { Records, Take } from './records.ts';
 
 const columns = 4;
-/** The first two columns. */
+/** Matches the first two columns. */
 const beginning = /(?<=^|\s)\S+\s+:(invoke|ok|fail|info)\s/;
 
 export class TextColumns implements Records {
@@ -19,8 +19,8 @@ export class TextColumns implements Records {
     return this.#line;
   }
 
-  add(piece: string, take: Take): void {
-    const lines = (this.#rest + piece).split('\n');
+  add(chunk: string, take: Take): void {
+    const lines = (this.#rest + chunk).split('\n');
     this.#rest = lines.pop() ?? '';
     for (const each of lines) {
       this.#line++;
@@ -36,10 +36,10 @@ export class TextColumns implements Records {
   end(): undefined {
     if (this.#rest.trim() === '') return;
     this.#line++;
-    // Half of a number is a number.
+    // A truncated number would still parse, so an unterminated last line cannot be trusted.
     throw new HistoryError(
       'bad-format',
-      'the last line has no end, so it may be cut off. End it with a newline if it is whole, or take it out.',
+      'the last line has no newline, so it may be truncated. Add a newline if it is complete, or remove it.',
     );
   }
 }
@@ -47,7 +47,7 @@ export class TextColumns implements Records {
 function parse(line: string): unknown {
   const [process, type, f, value, ...more] = valuesIn(line.split('\t', columns).join(' '), 'edn');
   if (value === undefined || more.length > 1) {
-    throw new HistoryError('bad-format', 'this is no process, type, f and value with tabs between them.');
+    throw new HistoryError('bad-format', 'expected process, type, f and value, separated by tabs.');
   }
   return { process, type, f, value };
 }

@@ -1,6 +1,6 @@
-/** Finds the times of events in fields that are not called `time`, `start` and `end`. */
+/** Detects timestamps in fields with names other than `time`, `start` and `end`. */
 import { excerpt } from '../explain/excerpt.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { dateIn, numberIn } from './time.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -14,7 +14,10 @@ const units = new Map([
 ]);
 const timeWord =
   /^(t|ts|at|when|now|time|timestamp|tstamp|stamp|date|datetime|nanotime|walltime|clock|instant|epoch|unix)$/;
-/** Other words make it a duration (`timeout_ms`) or a time of the database (`commit_ts`). */
+/**
+ * Words allowed in a timestamp's name. Others suggest a duration (`timeout_ms`) or a database time
+ * (`commit_ts`).
+ */
 const qualifier = /^(wall|real|mono|monotonic|utc|rel|relative|event|client|created|logged|recorded|in)$/;
 const plainNames = [
   ['start', 'end'],
@@ -23,7 +26,7 @@ const plainNames = [
 const startWord = /^(start|started|begin|call|invoke|invoked|invocation)$/;
 const endWord = /^(end|ended|return|returned|finish|finished|complete|completed|completion)$/;
 
-/** `timeNs`, `time_ns` and `@time-ns` have the same words. */
+/** Splits a field name into words, so that `timeNs`, `time_ns` and `@time-ns` are equivalent. */
 function wordsOf(name: string): string[] {
   return (
     name
@@ -39,12 +42,15 @@ function isOfTime(word: string): boolean {
 
 function isTimeName(name: string): boolean {
   const words = wordsOf(name);
-  // Alone, these more often name a latency, a logical clock or a term.
+  // On their own, these names usually mean a latency, a logical clock or a term.
   if (units.has(words.join()) || /^(clock|epoch)$/.test(words.join())) return false;
   return words.every(isOfTime) && words.some((word) => !qualifier.test(word));
 }
 
-/** A number has the unit that the name of its field says, or else nanoseconds. Only explanations depend on the unit. */
+/**
+ * Returns the nanoseconds per unit named in the field name, 1 by default. Only explanations depend on the
+ * unit.
+ */
 export function unitOf(name: string): number {
   return (
     wordsOf(name)
@@ -53,7 +59,7 @@ export function unitOf(name: string): number {
   );
 }
 
-/** The names of both times in a line that is a whole operation. */
+/** Returns the names of the start and end fields, if the line is a whole operation. */
 export function startAndEndIn(event: Fields): readonly [start: string, end: string] | undefined {
   const plain = plainNames.find((pair) => pair.every((name) => name in event));
   if (plain !== undefined) return plain;
@@ -68,8 +74,8 @@ export function startAndEndIn(event: Fields): readonly [start: string, end: stri
 }
 
 /**
- * A field that seems to hold the time. That is a guess, so it never makes a history unreadable: the field is dropped
- * as soon as it does not behave like a clock.
+ * A field that appears to hold the timestamp. Since that is a guess, it never causes an error: the field is
+ * ignored as soon as it does not behave like a clock.
  */
 export class TimeField {
   readonly name: string;
@@ -77,7 +83,9 @@ export class TimeField {
   readonly #latest = new Map<number, number>();
   #problem: string | undefined;
 
-  /** The field of the first event that has the name of a time, or else a date as its value. */
+  /**
+   * Picks the field of the first event whose name suggests a timestamp, or else one whose value is a date.
+   */
   static of(event: Fields, isUnknown: (name: string) => boolean): TimeField | undefined {
     const names = Object.keys(event).filter(isUnknown);
     const name = names.find(isTimeName) ?? names.find((each) => dateIn(event[each]) !== undefined);
@@ -89,15 +97,17 @@ export class TimeField {
     this.#unit = unitOf(name);
   }
 
-  /** Says that the field was read as the time, or why not. */
-  get remark(): string {
-    const field = excerpt(inWords(this.name));
+  /** A warning that the field was used as the timestamp, or why it was not. */
+  get warning(): string {
+    const field = excerpt(formatValue(this.name));
     return this.#problem === undefined
       ? `The field ${field} was read as the time.`
       : `The field ${field} was not read as the time, since ${this.#problem}.`;
   }
 
-  /** In nanoseconds; `undefined` from the first event on at which the field is no time. */
+  /**
+   * Returns the timestamp in nanoseconds, or `undefined` once any event had no valid timestamp in this field.
+   */
   read(event: Fields, process: number, line: number): number | undefined {
     if (this.#problem !== undefined) return undefined;
     const value = event[this.name];
@@ -111,7 +121,7 @@ export class TimeField {
   }
 }
 
-/** Whether a value may be a time in some form: a number, a text with digits, or several parts. */
+/** Whether a value could be a timestamp in some form: a number, a string with digits, or an object. */
 export function mayBeTime(value: unknown): boolean {
   if (typeof value === 'string') return /\d/.test(value);
   return typeof value === 'object' ? value !== null : numberIn(value) !== undefined;

@@ -1,15 +1,18 @@
-/** The times of events, as recorders write them. */
-import { inWords } from '../in-words.ts';
+/** Parses event timestamps. */
+import { formatValue } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 
-/** ISO 8601, also without separators, seconds or zone, with a blank for the T, and with the zone's name as Go and Java add it. */
+/**
+ * ISO 8601. Separators, seconds and zone are optional, a space may replace the T, and a zone name may follow,
+ * as Go and Java print it.
+ */
 const date =
   /^(\d{4})[-/]?(\d\d)[-/]?(\d\d)[T ](\d\d):?(\d\d)(?::?(\d\d)(?:[.,](\d+))?)?\s*(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5})?)?(?:\[[\w/+-]+\])?$/i;
 const [nanosecondsInSecond, nanosecondsInMillisecond] = [1e9, 1e6];
 
 /**
- * A number counts as nanoseconds; `undefined` if there is no time.
- * @throws HistoryError if it is neither a number nor a date: without its time the event might stand in another order.
+ * Returns a timestamp in nanoseconds, or `undefined` if it is missing. A number is read as nanoseconds.
+ * @throws HistoryError if it is neither a number nor a date. Ignoring it could change the order of events.
  */
 export function nanosecondsOf(time: unknown): number | undefined {
   const number = numberIn(time);
@@ -18,13 +21,13 @@ export function nanosecondsOf(time: unknown): number | undefined {
   if (nanoseconds === undefined) {
     throw new HistoryError(
       'bad-format',
-      `its time is ${inWords(time)}: it must be a number, or a date such as 2026-03-01T12:00:05.250Z.`,
+      `the field "time" is ${formatValue(time)}: it must be a number, or a date such as 2026-03-01T12:00:05.250Z.`,
     );
   }
   return nanoseconds;
 }
 
-/** A date as nanoseconds since 1970; `undefined` if the value is none. */
+/** Returns a date as nanoseconds since 1970, or `undefined` if the value is not a date. */
 export function dateIn(value: unknown): number | undefined {
   const parts = typeof value === 'string' ? date.exec(value) : null;
   if (parts === null) return undefined;
@@ -35,7 +38,7 @@ export function dateIn(value: unknown): number | undefined {
   return milliseconds * nanosecondsInMillisecond + Number(`0.${fraction}`) * nanosecondsInSecond;
 }
 
-/** A number that may be written as a text, or have many digits; `undefined` if it is none. */
+/** Converts a number, bigint or numeric string to a number. Returns `undefined` for any other value. */
 export function numberIn(value: unknown): number | undefined {
   if (typeof value === 'number') return value;
   const number =

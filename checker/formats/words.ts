@@ -1,29 +1,29 @@
 /**
- * Reads the recorded arguments and answers of operations. A model would take a missing value for nothing, and
- * a refusal for a success, so both are errors here.
+ * Translates the recorded arguments and responses of operations. A missing value or an error response is
+ * rejected here, because a model would treat the former as null and the latter as a success.
  */
 import { excerpt } from '../explain/excerpt.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { HistoryError } from '../operation.ts';
 import { sameStructure } from '../search/structural-hash.ts';
 import { keyText, type RecordedCall } from './event.ts';
 
-/** Numbers beyond those of JavaScript are kept as they are: models only compare them. */
+/** Integers too large for a `number` stay bigints, which works because models only compare values. */
 export type Scalar = string | number | bigint | boolean;
 
-/** @throws HistoryError if the model cannot have the value. */
+/** @throws HistoryError if the model does not support the value. */
 export type ValueReader<Result> = (value: unknown, call: RecordedCall) => Result;
 
-/** One operation of a model as histories record it. */
-export interface Word {
-  /** The fields of the input besides `f` and `key`. */
+/** Translates one kind of recorded operation into a model's input and output. */
+export interface OperationTranslator {
+  /** Returns the fields of the input other than `f` and `key`. */
   readonly input?: ValueReader<object>;
-  /** The output. By default the answer only says that the operation was done. */
+  /** Returns the output. By default the response must be a plain acknowledgement. */
   readonly output?: ValueReader<object>;
 }
 
-/** An operation that has one argument. */
-export function takes(read: ValueReader<unknown>): Word {
+/** Returns the translator for an operation with one argument. */
+export function withArgument(read: ValueReader<unknown>): OperationTranslator {
   return {
     input: (value, call) => {
       if (value === undefined) throw bad('bad-input', `${anOperation(call)} has no value`);
@@ -32,35 +32,35 @@ export function takes(read: ValueReader<unknown>): Word {
   };
 }
 
-/** An operation that is answered with a value. */
-export function gives(read: ValueReader<unknown>): Word {
+/** Returns the translator for an operation that returns a value. */
+export function withResult(read: ValueReader<unknown>): OperationTranslator {
   return {
     output: (value, call) => {
-      if (value === undefined) throw bad('bad-output', `${anOperation(call)} was answered without a value`);
+      if (value === undefined) throw bad('bad-output', `${anOperation(call)} returned no value`);
       return { value: read(value, call) };
     },
   };
 }
 
-/** Answers that only say yes. */
+/** Responses that are plain acknowledgements. */
 const yes: readonly unknown[] = [undefined, null, true, 'ok', 'OK', 'Ok'];
 
-/** The output of operations whose answer says no more. */
+/** The output of operations that return no value. */
 const nothing = {};
 
-/** An answer that says that the operation was done: as Jepsen's clients do, by its value. */
-export function done(answer: unknown, call: RecordedCall): object {
-  if (answer === call.value || yes.includes(answer) || sameStructure(answer, {})) return nothing;
-  // As texts, since a client of a text protocol may write 1 and be told "1".
-  if (keyText(answer) === keyText(call.value)) return nothing;
-  throw noAnswer(answer, call, 'its value again, null, true or "OK"');
+/** Accepts a plain acknowledgement, or the argument echoed back, as Jepsen clients do. */
+export function done(response: unknown, call: RecordedCall): object {
+  if (response === call.value || yes.includes(response) || sameStructure(response, {})) return nothing;
+  // Compare as strings, since a client of a text protocol may write 1 and get "1" back.
+  if (keyText(response) === keyText(call.value)) return nothing;
+  throw invalidResponse(response, call, 'its value again, null, true or "OK"');
 }
 
-/** The error for an answer that may mean anything. */
-export function noAnswer(answer: unknown, call: RecordedCall, expectation: string): HistoryError {
+/** Returns the error for an ambiguous response. */
+export function invalidResponse(response: unknown, call: RecordedCall, expectation: string): HistoryError {
   return bad(
     'bad-output',
-    `${anOperation(call)} was answered ${quote(answer)}; as an answer to it only ${expectation} is understood. If it was refused, so that it had no effect, its type must be fail`,
+    `${anOperation(call)} returned ${quote(response)}, but only ${expectation} is accepted as its response. If the operation had no effect, its type must be "fail"`,
   );
 }
 
@@ -69,18 +69,18 @@ function anOperation({ f }: RecordedCall): string {
 }
 
 function quote(value: unknown): string {
-  return excerpt(inWords(value));
+  return excerpt(formatValue(value));
 }
 
 export function unknownCall({ f, value }: RecordedCall, expectation: string): HistoryError {
   const held = value === undefined ? '' : ` with the value ${quote(value)}`;
-  return bad('bad-input', `an operation is ${f}${held}; this model knows ${expectation}`);
+  return bad('bad-input', `unsupported operation ${f}${held}; this model supports ${expectation}`);
 }
 
 function unknownValue(value: unknown, call: RecordedCall, expectation: string): HistoryError {
   return bad(
     'bad-input',
-    `${anOperation(call)} has the value ${quote(value)}; this model knows ${expectation}`,
+    `${anOperation(call)} has the value ${quote(value)}; this model supports ${expectation}`,
   );
 }
 
@@ -113,7 +113,7 @@ export function orNull<Result>(read: ValueReader<Result>): ValueReader<Result | 
 }
 
 export function list(value: unknown, call: RecordedCall): readonly (string | number | bigint)[] {
-  if (!Array.isArray(value)) throw unknownValue(value, call, 'lists as what a read answers');
+  if (!Array.isArray(value)) throw unknownValue(value, call, 'only lists as the result of a read');
   return value.map((each) => element(each, call));
 }
 

@@ -19,10 +19,10 @@ const alone = (action: EtcdAction): EtcdInput => ({
 });
 const all = { f: 'range', key: 'a', end: 'z' } as const;
 
-/** Without an output it is unanswered. */
+/** A request and its response. Without a response it is pending. */
 type Step = readonly [EtcdInput, EtcdOutput?];
 
-/** On the requests one after the other. */
+/** Returns the verdict on the requests, run sequentially. */
 function verdictOf(...steps: readonly Step[]): string {
   const history = steps.map(([input, output], id): Operation<EtcdInput, EtcdOutput> => {
     const its = { id, process: id, input, output, call: 2 * id };
@@ -60,7 +60,7 @@ describe('etcd', () => {
     }
   });
 
-  test('limits the keys of an answer, not their count, and leaves values out if asked to', () => {
+  test('limits the returned keys but not their count, and omits values with keysOnly', () => {
     const puts = [alone(put('a', '1')), written(2)] as const;
     const more = [alone(put('b', '1')), written(3)] as const;
     const range = { ...all, limit: 1, keysOnly: true };
@@ -82,7 +82,7 @@ describe('etcd', () => {
     expect(verdictOf([create('a'), written(2)], [create('a'), written(3)])).toBe('illegal');
   });
 
-  test('deletes the keys of a lease with it, at one revision', () => {
+  test('deletes the keys of a revoked lease in one revision', () => {
     const lease = 'L';
     const granted = [{ f: 'leaseGrant', lease }, { revision: 1 }] as const;
     const puts = [alone(put('a', '1', lease)), written(2)] as const;
@@ -92,7 +92,7 @@ describe('etcd', () => {
     expect(verdictOf(granted, puts, [revoke, { revision: 3 }], [all, { revision: 3, ...empty }])).toBe(
       'linearizable',
     );
-    // A put without the lease takes the key from it.
+    // A put without the lease detaches the key from it.
     expect(verdictOf(granted, puts, again, [revoke, { revision: 3 }])).toBe('linearizable');
     expect(verdictOf(granted, puts, again, [revoke, { revision: 4 }])).toBe('illegal');
     expect(verdictOf(puts)).toBe('illegal');
@@ -113,7 +113,7 @@ describe('etcd', () => {
     );
   });
 
-  test('may have done what it did not answer, where a revision is missing', () => {
+  test('may have applied a pending write at a missing revision', () => {
     const lost = [alone(put('a', '1'))] as const;
     const next = [alone(put('b', '2')), written(3)] as const;
     expect(verdictOf(lost, next)).toBe('linearizable');
@@ -121,7 +121,7 @@ describe('etcd', () => {
     expect(verdictOf([alone({ f: 'delete', key: 'a' })], next)).toBe('illegal');
   });
 
-  test('may have changed what was known, where a revision is missing', () => {
+  test('may have overwritten a known value at a missing revision', () => {
     const steps = [
       [alone(put('a', '1')), written(2)],
       [alone(put('a', '2'))],
@@ -135,7 +135,7 @@ describe('etcd', () => {
     expect(verdictOf(...steps, reads('1', 2, 1))).toBe('illegal');
   });
 
-  test('did what a watch has shown, at the revision that it showed', () => {
+  test('applied a persisted write at the revision that a watch showed', () => {
     const shown = (revision: number) => [alone(put('a', '1')), { persisted: true, revision }] as const;
     expect(verdictOf(shown(2), [all, { revision: 2, kvs: [kv('a', '1', 2)], count: 1 }])).toBe(
       'linearizable',
@@ -144,7 +144,7 @@ describe('etcd', () => {
     expect(verdictOf(shown(3))).toBe('illegal');
   });
 
-  test('may grant a lease late that it revoked before', () => {
+  test('may apply a pending lease grant after a revocation of that lease', () => {
     const grant = { f: 'leaseGrant', lease: 'L' } as const;
     const revoked = [{ f: 'leaseRevoke', lease: 'L' }, { revision: 1 }] as const;
     const puts = [alone(put('a', '1', 'L')), written(2)] as const;
@@ -152,7 +152,7 @@ describe('etcd', () => {
     expect(verdictOf([grant, { revision: 1 }], revoked, puts)).toBe('illegal');
   });
 
-  test('counts versions anew after a deletion', () => {
+  test('restarts the version count after a deletion', () => {
     const gone = { revision: 3, succeeded: true, results: [{ deleted: 1 }] };
     const read = [all, { revision: 4, kvs: [kv('a', '2', 4)], count: 1 }] as const;
     const deleted = [alone({ f: 'delete', key: 'a' }), gone] as const;
@@ -161,7 +161,7 @@ describe('etcd', () => {
     );
   });
 
-  test('is decided as brute force does', () => {
+  test('gets the same verdict as from brute force', () => {
     const seen = { linearizable: 0, illegal: 0, undecided: 0 };
     fc.assert(
       fc.property(fc.gen(), (generate) => {
@@ -176,7 +176,7 @@ describe('etcd', () => {
   });
 });
 
-test('a sorted map is a map in order, whose shape does not tell how it came about', () => {
+test('a sorted map iterates in key order, and its shape is independent of the order of updates', () => {
   const changes = fc.array(fc.tuple(fc.string({ maxLength: 2 }), fc.option(fc.nat(5))), { maxLength: 30 });
   fc.assert(
     fc.property(changes, fc.string({ maxLength: 2 }), fc.string({ maxLength: 2 }), (steps, start, end) => {
@@ -191,10 +191,10 @@ test('a sorted map is a map in order, whose shape does not tell how it came abou
       const sorted = [...expected].sort(([a], [b]) => (a < b ? -1 : 1));
       expect([...between(map)]).toEqual(sorted);
       expect([...between(map, start, end)]).toEqual(sorted.filter(([key]) => start <= key && key < end));
-      const anew = sorted.reduce((its: SortedMap<number>, [key, value]) => set(its, key, value), null);
-      expect(anew).toEqual(map);
-      expect(same(anew, map)).toBe(true);
-      expect(same(set(anew, 'other', 9), map)).toBe(false);
+      const rebuilt = sorted.reduce((its: SortedMap<number>, [key, value]) => set(its, key, value), null);
+      expect(rebuilt).toEqual(map);
+      expect(same(rebuilt, map)).toBe(true);
+      expect(same(set(rebuilt, 'other', 9), map)).toBe(false);
     }),
   );
 });

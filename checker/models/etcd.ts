@@ -1,5 +1,5 @@
-/** An etcd store under its requests: ranges, transactions, leases and compactions, with their revisions. */
-import { inWords } from '../in-words.ts';
+/** A model of the etcd API: ranges, transactions, leases and compactions, with their revisions. */
+import { formatValue } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import { contradict } from './etcd/contradict.ts';
 import { admitUnknown, foresee } from './etcd/foresee.ts';
@@ -9,12 +9,12 @@ import { settle } from './etcd/settle.ts';
 import { emptyStore, type EtcdState, hashOfState, respond, sameState } from './etcd/store.ts';
 import { between } from './etcd/sorted-map.ts';
 
-/** The store is empty at first. All keys are one object, since transactions and revisions span them. */
+/** The store starts empty. It is not partitioned, since transactions and revisions span all keys. */
 export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
   return {
     name: 'etcd',
     knows: ['range', 'txn', 'leaseGrant', 'leaseRevoke', 'compact', 'defragment'],
-    isAnswer,
+    isValidOutput,
     init: () => emptyStore,
     step,
     equal: sameState,
@@ -26,18 +26,18 @@ export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
     admitUnknown,
     describeOperation,
     describeState: ({ revision, keys }) =>
-      `revision ${revision}: ${inWords(Object.fromEntries([...between(keys)].map(([key, { value }]) => [key, value])))}`,
+      `revision ${revision}: ${formatValue(Object.fromEntries([...between(keys)].map(([key, { value }]) => [key, value])))}`,
   };
 }
 
 function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined): EtcdState | undefined {
-  // Most requests are tried at many revisions, and fit one.
+  // Fast rejection: the search tries most requests at many revisions, of which only one matches.
   const ahead = (output?.revision ?? state.revision) - state.revision;
   if (ahead !== 0 && ahead !== 1) return undefined;
   const { state: next, output: given } = respond(state, input);
   if (output !== undefined) return given !== undefined && isGiven(output, given) ? next : undefined;
   if (next.revision > state.revision) return { ...next, isAnswered: false };
-  // No answer can tell that a lease without keys is gone, and with it more is possible.
+  // No response reveals that a lease without keys was revoked, and keeping the lease allows more behaviours.
   return input.f === 'leaseRevoke' ? state : next;
 }
 
@@ -48,32 +48,33 @@ function isGiven(output: EtcdOutput, given: EtcdOutput): boolean {
     output.error === given.error &&
     revision === given.revision &&
     output.succeeded === given.succeeded &&
-    (given.results ?? []).every((each, place) => isSameResult(results[place] ?? {}, each)) &&
-    // The store keeps no history, so an answer from an older revision cannot be compared.
+    (given.results ?? []).every((each, index) => isSameResult(results[index] ?? {}, each)) &&
+    // The model keeps no old revisions, so the keys that a read at an older revision returned are not
+    // checked.
     (given.kvs === undefined || isSameResult(output, given))
   );
 }
 
-function isSameResult(answer: EtcdResult, { kvs = [], count, deleted }: EtcdResult): boolean {
-  const { kvs: answerKvs = [] } = answer;
+function isSameResult(response: EtcdResult, { kvs = [], count, deleted }: EtcdResult): boolean {
+  const { kvs: responseKvs = [] } = response;
   return (
-    answer.count === count &&
-    answer.deleted === deleted &&
-    answerKvs.length === kvs.length &&
-    kvs.every((each, place) => isSameKeyValue(answerKvs[place], each))
+    response.count === count &&
+    response.deleted === deleted &&
+    responseKvs.length === kvs.length &&
+    kvs.every((each, index) => isSameKeyValue(responseKvs[index], each))
   );
 }
 
-function isSameKeyValue(answer: EtcdKeyValue | undefined, stored: EtcdKeyValue): boolean {
+function isSameKeyValue(response: EtcdKeyValue | undefined, stored: EtcdKeyValue): boolean {
   return (
-    answer?.key === stored.key &&
-    answer.value === stored.value &&
-    answer.modRevision === stored.modRevision &&
-    (answer.version ?? stored.version) === stored.version
+    response?.key === stored.key &&
+    response.value === stored.value &&
+    response.modRevision === stored.modRevision &&
+    (response.version ?? stored.version) === stored.version
   );
 }
 
-/** Whether the request changed nothing, as far as its answer tells. */
+/** Whether the request changed nothing, as far as its response shows. */
 function isReadOnly(input: EtcdInput, output: EtcdOutput | undefined): boolean {
   if (output?.error !== undefined || input.f === 'range' || input.f === 'defragment') return true;
   if (input.f !== 'txn') return false;
@@ -81,7 +82,7 @@ function isReadOnly(input: EtcdInput, output: EtcdOutput | undefined): boolean {
   return changes.every(({ f }) => f === 'range');
 }
 
-function isAnswer(input: EtcdInput, output: EtcdOutput): boolean {
+function isValidOutput(input: EtcdInput, output: EtcdOutput): boolean {
   const { revision, succeeded, results = [], persisted = false, error } = output;
   if (persisted || error !== undefined || input.f === 'compact' || input.f === 'defragment') return true;
   if (typeof revision !== 'number') return false;
@@ -104,7 +105,7 @@ function describeInput(input: EtcdInput): string {
       const { conditions, success, failure } = input;
       const then = success.map(describeAction).join(', ');
       if (conditions.length === 0) return then;
-      const wanted = conditions.map(({ key, ...rest }) => `${key} has ${inWords(rest)}`).join(' and ');
+      const wanted = conditions.map(({ key, ...rest }) => `${key} has ${formatValue(rest)}`).join(' and ');
       return `if ${wanted} then (${then}) else (${failure.map(describeAction).join(', ')})`;
     }
     case 'compact':
@@ -118,7 +119,7 @@ function describeInput(input: EtcdInput): string {
 
 function describeAction(action: EtcdAction): string {
   const { f, key } = action;
-  if (f === 'put') return `put ${key} = ${inWords(action.value)}`;
+  if (f === 'put') return `put ${key} = ${formatValue(action.value)}`;
   return f === 'range' && action.end !== undefined ? `range ${key} to ${action.end}` : `${f} ${key}`;
 }
 
@@ -134,7 +135,7 @@ function describeOutput({ revision, error, persisted, results, ...result }: Etcd
 function describeResult({ kvs, deleted }: EtcdResult): string {
   if (kvs === undefined) return deleted === undefined ? 'ok' : `deleted ${deleted}`;
   const descriptions = kvs.map(
-    ({ key, value, modRevision }) => `${key} = ${inWords(value)} of ${modRevision}`,
+    ({ key, value, modRevision }) => `${key} = ${formatValue(value)} of ${modRevision}`,
   );
   return `[${descriptions.join(', ')}]`;
 }

@@ -1,4 +1,4 @@
-/** Foresight changes how soon a search ends, and never its verdict. */
+/** Pruning with `foresee` may speed up a search, but must never change its verdict. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { bruteForce } from '../brute-force.ts';
@@ -8,7 +8,7 @@ import { kv, type KvInput, type KvOutput } from './kv.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
 const key = 'x';
-/** Marks that can be told apart by their beginning, by their end, or not at all. */
+/** Tokens that are delimited by their first character, by their last character, or not at all. */
 const alphabets = [
   ['a1', 'a2', 'a3', 'a4'],
   ['1;', '2;', '3;', '4;'],
@@ -32,11 +32,11 @@ const histories = fc.constantFrom(...alphabets).chain((marks) => {
   });
 });
 
-test('as brute force says', () => {
+test('the pruned search agrees with brute force', () => {
   const seen = { true: 0, false: 0 };
   fc.assert(
-    fc.property(histories, (drawn) => {
-      const history = drawn.map(([does, call, length, outcome], id): KvOperation => {
+    fc.property(histories, (generated) => {
+      const history = generated.map(([does, call, length, outcome], id): KvOperation => {
         const input = does.f === 'get' ? { f: does.f, key: does.key } : does;
         const output = does.f === 'get' ? { value: does.value === '' ? null : does.value } : {};
         const times = { call, return: outcome === 'ok' ? call + length : Infinity };

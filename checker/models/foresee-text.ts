@@ -1,24 +1,24 @@
 /**
- * Foresees texts that grow by marks like `x 3 17 y`. A mark that was written once was appended to one text.
- * All reads that have the mark must show that same text before it, and the search need not append the mark to
- * any other.
+ * Prunes the search for strings that grow by appending unique tokens ("marks") such as `x 3 17 y`. A mark
+ * that was written once was appended to exactly one string. So all reads that contain the mark must show the
+ * same prefix before it, and the search need not try appending it to any other string.
  */
 import { deadline, type Operation } from '../operation.ts';
 
-/** Operations on a text: `get` answers it, and others may write or append a value. */
+/** An operation on a string: `get` returns it, and the others may overwrite it or append to it. */
 type TextOperation = Operation<
   { readonly f: string; readonly value?: string },
   { readonly value?: string | null }
 >;
 
-/** @returns false for a text that contradicts some read, so that no later operation can help */
+/** @returns a predicate that is false for a string that contradicts some read, whatever happens later. */
 export function foreseeText(operations: readonly TextOperation[]): (state: string | null) => boolean {
   const writers = writersOf(operations);
   const marks = marksOf([...writers.keys()]);
   if (marks === undefined) return () => true;
-  /** By mark, the text that ends with it. */
+  /** Maps each mark to the whole string up to and including that mark. */
   const grown = new Map<string, string>();
-  // The last reads come first: most others are beginnings of them, and tell nothing more.
+  // Process the last reads first: most earlier reads are prefixes of them, and add no information.
   for (const { input, outcome, output, return: end } of operations.toReversed()) {
     const text = input.f === 'get' && outcome === 'ok' ? output?.value : undefined;
     if (text == null) continue;
@@ -31,11 +31,11 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
       from = to;
       const writer = writers.get(mark);
       if (writer == null) continue;
-      // A mark before it in the text was appended only after the append of this one had ended.
+      // An earlier mark in the string was invoked only after the append of this mark had returned.
       if (deadline(writer) < latestCall) return () => false;
       latestCall = Math.max(latestCall, writer.call);
       const until = text.slice(0, to);
-      // Two reads tell different texts before one mark: nothing explains both.
+      // Two reads show different prefixes before the same mark, which no linearization allows.
       if ((grown.get(mark) ?? until) !== until) return () => false;
       grown.set(mark, until);
     }
@@ -47,7 +47,7 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
   };
 }
 
-/** The operation that may have written each text; null if there are several. */
+/** Maps each written value to the operation that may have written it, or to null if there are several. */
 function writersOf(operations: readonly TextOperation[]): ReadonlyMap<string, TextOperation | null> {
   const writers = new Map<string, TextOperation | null>();
   for (const operation of operations) {
@@ -58,41 +58,41 @@ function writersOf(operations: readonly TextOperation[]): ReadonlyMap<string, Te
   return writers;
 }
 
-/** How a text is made of marks. */
+/** Splits a string into marks. */
 interface Marks {
-  /** The end of each mark. */
+  /** Returns the end offset of each mark. */
   readonly ends: (text: string) => readonly number[];
-  /** The beginning of the last one. */
+  /** Returns the start offset of the last mark. */
   readonly lastFrom: (text: string) => number;
 }
 
 /**
- * Marks can be told apart if all begin, or all end, with one character that none has elsewhere. Other texts
- * cannot: two of them together may look like a third.
+ * Marks can be split if all start, or all end, with a character that occurs nowhere else in them. Otherwise
+ * returns `undefined`, since two concatenated marks could look like a third.
  */
 function marksOf(written: readonly string[]): Marks | undefined {
   const [some = ''] = written;
   const first = some.charAt(0);
   if (first !== '' && written.every((mark) => mark.lastIndexOf(first) === 0)) {
     return {
-      ends: (text) => [...placesOf(first, text).slice(1), text.length],
+      ends: (text) => [...indicesOf(first, text).slice(1), text.length],
       lastFrom: (text) => Math.max(0, text.lastIndexOf(first)),
     };
   }
   const last = some.charAt(some.length - 1);
   if (last !== '' && written.every((mark) => mark !== '' && mark.indexOf(last) === mark.length - 1)) {
     return {
-      ends: (text) => placesOf(last, text).map((place) => place + 1),
+      ends: (text) => indicesOf(last, text).map((index) => index + 1),
       lastFrom: (text) => text.lastIndexOf(last, text.length - 2) + 1,
     };
   }
   return undefined;
 }
 
-function placesOf(character: string, text: string): number[] {
-  const places: number[] = [];
-  for (let place = text.indexOf(character); place >= 0; place = text.indexOf(character, place + 1)) {
-    places.push(place);
+function indicesOf(character: string, text: string): number[] {
+  const indices: number[] = [];
+  for (let index = text.indexOf(character); index >= 0; index = text.indexOf(character, index + 1)) {
+    indices.push(index);
   }
-  return places;
+  return indices;
 }

@@ -1,5 +1,5 @@
-/** A store of strings by key, with get, put, append and delete; each key is checked on its own. */
-import { inWords } from '../in-words.ts';
+/** A key-value store of strings with get, put, append and delete. Each key is checked separately. */
+import { formatValue } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import { foreseeText } from './foresee-text.ts';
 
@@ -10,13 +10,13 @@ export type KvInput =
   | { readonly f: 'append'; readonly key: string; readonly value: string }
   | { readonly f: 'delete'; readonly key: string };
 
-/** A get answers `{value}`, null if the key is absent or as the options say; everything else `{}`. */
+/** A get returns `{value}`, with `KvOptions.absent` for an absent key. All other operations return `{}`. */
 export interface KvOutput {
   readonly value?: string | null;
 }
 
 export interface KvOptions {
-  /** The answer of a get if the key is absent. Default: null. */
+  /** What a get returns for an absent key. Default: null. */
   readonly absent?: '' | null;
 }
 
@@ -24,7 +24,7 @@ export function kv({ absent = null }: KvOptions = {}): Model<string | null, KvIn
   return {
     name: 'kv',
     knows: ['get', 'put', 'append', 'delete'],
-    isAnswer: (input, output) => input.f !== 'get' || isText(output.value),
+    isValidOutput: (input, output) => input.f !== 'get' || isText(output.value),
     init: () => absent,
     partition: (input) => input.key,
     readOnly: (input) => input.f === 'get',
@@ -43,14 +43,14 @@ export function kv({ absent = null }: KvOptions = {}): Model<string | null, KvIn
     },
     describeOperation: (input, output) =>
       input.f === 'get'
-        ? `get → ${inWords(output?.value)}`
+        ? `get → ${formatValue(output?.value)}`
         : input.f === 'delete'
           ? 'delete'
-          : `${input.f} ${inWords(input.value)}`,
+          : `${input.f} ${formatValue(input.value)}`,
   };
 }
 
-/** Of a caller without types it may be anything. */
+/** Checked at run time, because untyped callers may pass anything. */
 function isText(value: unknown): boolean {
   return value === null || typeof value === 'string';
 }

@@ -1,5 +1,5 @@
-/** Lists that only grow, one for each key: a read answers the whole list. */
-import { inWords } from '../in-words.ts';
+/** Append-only lists, one per key. A read returns the whole list. */
+import { formatValue } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { structuralHash } from '../search/structural-hash.ts';
@@ -10,14 +10,14 @@ export type ListAppendInput =
   | { readonly f: 'append'; readonly key: string; readonly value: ListValue }
   | { readonly f: 'read'; readonly key: string };
 
-/** A read answers `{value}`, from the oldest element to the newest; an append `{}`. */
+/** A read returns `{value}`, oldest element first. An append returns `{}`. */
 export interface ListAppendOutput {
   readonly value?: readonly ListValue[];
 }
 
 /**
- * A list as its last element and the list before that, so that appending copies nothing and lists share their
- * common beginnings. The empty list is null.
+ * An immutable linked list, last element first, so that appending copies nothing and lists share their
+ * prefixes. The empty list is null.
  */
 export interface Appended {
   readonly before: Appended | null;
@@ -31,7 +31,7 @@ export function listAppend(): Model<Appended | null, ListAppendInput, ListAppend
   return {
     name: 'list-append',
     knows: ['append', 'read'],
-    isAnswer: (input, output) => input.f !== 'read' || Array.isArray(output.value),
+    isValidOutput: (input, output) => input.f !== 'read' || Array.isArray(output.value),
     init: () => null,
     partition: (input) => input.key,
     readOnly: (input) => input.f === 'read',
@@ -44,13 +44,16 @@ export function listAppend(): Model<Appended | null, ListAppendInput, ListAppend
     hash: (state) => state?.hash ?? 0,
     describeOperation: (input, output) =>
       input.f === 'append'
-        ? `append ${inWords(input.value)}`
-        : `read → ${output === undefined ? '?' : inWords(output.value)}`,
-    describeState: (state) => inWords(elements(state)),
+        ? `append ${formatValue(input.value)}`
+        : `read → ${output === undefined ? '?' : formatValue(output.value)}`,
+    describeState: (state) => formatValue(elements(state)),
   };
 }
 
-/** The longest list read fixes the order. Only a state's last element is new, so only that is compared. */
+/**
+ * Prunes states that are not consistent with the longest read. Only a state's last element is new and
+ * compared.
+ */
 function foresee(
   operations: readonly Operation<ListAppendInput, ListAppendOutput>[],
 ): (state: Appended | null) => boolean {
@@ -69,7 +72,7 @@ function append(before: Appended | null, value: ListValue): Appended {
   return { before, value, length: (before?.length ?? 0) + 1, hash };
 }
 
-/** Lists of one history mostly share their beginnings, so this soon comes to an element that both have. */
+/** Lists in one history mostly share their prefixes, so the loop soon reaches a shared node. */
 function sameList(a: Appended | null, b: Appended | null): boolean {
   let [left, right] = [a, b];
   while (left !== right) {

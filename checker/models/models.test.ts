@@ -13,11 +13,11 @@ import { stack } from './stack.ts';
 
 const key = 'k';
 
-/** Both verdicts must occur often enough to mean something. */
-function agrees(drawn: SmallObject): void {
+/** Compares the engines with brute force. Both verdicts must be frequent, or the comparison proves little. */
+function agrees(generated: SmallObject): void {
   const seen = { linearizable: 0, illegal: 0, undecided: 0 };
   for (let seed = 1; seed <= 1_000; seed++) {
-    const { verdict, disagreement } = drawn(seededDraw(seed), 7);
+    const { verdict, disagreement } = generated(seededDraw(seed), 7);
     seen[verdict]++;
     if (disagreement !== undefined) throw new Error(`seed ${seed}: ${disagreement}`);
   }
@@ -26,9 +26,9 @@ function agrees(drawn: SmallObject): void {
 }
 
 describe('all engines agree with brute force on', () => {
-  test.each(Object.entries(smallObjects))('%s', (_name, drawn) => agrees(drawn));
+  test.each(Object.entries(smallObjects))('%s', (_name, generated) => agrees(generated));
 
-  test('a nondeterministic model: a register whose write may be late by one', () => {
+  test('a nondeterministic model: a register that may lag by one write', () => {
     type Input = { readonly f: 'read' } | { readonly f: 'write'; readonly value: number };
     const lazy: NondeterministicModel<{ readonly now: number; readonly next: number }, Input, number> = {
       name: 'lazy register',
@@ -52,7 +52,7 @@ describe('all engines agree with brute force on', () => {
   });
 });
 
-describe('what a model foresees', () => {
+describe('pruning with foresee', () => {
   const dequeued = (id: number, value: number, call: number): Operation<QueueInput, QueueOutput> => ({
     id,
     process: id,
@@ -69,7 +69,7 @@ describe('what a model foresees', () => {
     return: 9,
   });
 
-  test('makes a search short', () => {
+  test('shortens the search', () => {
     const values = Array.from({ length: 9 }, (_, value) => value);
     const together = values.map((value) => enqueued(value, value));
     const inOrder = [6, 3, 8, 1, 0, 7, 2, 5, 4].map((value, index) =>
@@ -77,12 +77,12 @@ describe('what a model foresees', () => {
     );
     const history = [...together, ...inOrder];
     const { decide: _, decideAtOnce: _look, compact: _compact, ...blind } = queue();
-    // The nine can be put in in 362,880 orders.
+    // The nine elements can be enqueued in 362,880 orders.
     expect(checkOperations(queue(), history, { budget: { steps: 10_000 } }).verdict).toBe('linearizable');
     expect(checkOperations(blind, history, { budget: { steps: 10_000 } }).verdict).toBe('undecided');
   });
 
-  test('does not change where a history is illegal', () => {
+  test('does not change the operation at which a history becomes illegal', () => {
     const history = [
       { ...enqueued(1, 1), return: 1 },
       { ...enqueued(2, 2), call: 2, return: 3 },
@@ -94,8 +94,8 @@ describe('what a model foresees', () => {
   });
 });
 
-describe('each model says how it behaves', () => {
-  test('a stack gives back what came last', () => {
+describe('sequential behaviour of the models', () => {
+  test('a stack returns the newest element', () => {
     const { init, step } = stack();
     const two = [1, 2].reduce(
       (state: readonly ListValue[], value) => step(state, { f: 'push', key, value }, {}) ?? [],
@@ -106,7 +106,7 @@ describe('each model says how it behaves', () => {
     expect(step([], { f: 'pop', key }, { value: null })).toEqual([]);
   });
 
-  test('a priority queue gives back the smallest', () => {
+  test('a priority queue returns the smallest element', () => {
     const { init, step } = priorityQueue();
     const three = [2, 3, 1].reduce(
       (state: readonly number[], value) => step(state, { f: 'insert', key, value }, {}) ?? [],
@@ -117,7 +117,7 @@ describe('each model says how it behaves', () => {
     expect(step([], { f: 'extract', key }, { value: null })).toEqual([]);
   });
 
-  test('a queue gives back what came first', () => {
+  test('a queue returns the oldest element', () => {
     const { init, step } = queue();
     const two = step(
       step(init(), { f: 'enqueue', key, value: 1 }, {}) ?? [],
@@ -129,7 +129,7 @@ describe('each model says how it behaves', () => {
     expect(step([], { f: 'dequeue', key }, { value: null })).toEqual([]);
   });
 
-  test('a mutex is held by one, and released by its owner', () => {
+  test('a mutex has one holder, and only that holder can release it', () => {
     const { init, step } = mutex();
     const held = step(init(), { f: 'acquire', key, owner: 'a' }, {});
     expect(step(held ?? false, { f: 'acquire', key, owner: 'b' }, {})).toBeUndefined();

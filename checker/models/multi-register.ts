@@ -1,5 +1,5 @@
-/** Several registers read and written together, atomically: all keys are one object, checked as a whole. */
-import { inWords } from '../in-words.ts';
+/** Several registers that transactions read and write atomically. The history is not partitioned by key. */
+import { formatValue } from '../in-words.ts';
 import { type RegisterValue, sameValue } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
 import { Registers } from './multi-register/registers.ts';
@@ -13,11 +13,11 @@ import type {
 export type * from './multi-register/transaction.ts';
 
 export interface MultiRegisterOptions<Value extends RegisterValue> {
-  /** The values of registers before their first writes, by key. All others hold null. */
+  /** The initial values, by key. All other registers start as null. */
   readonly initial?: Readonly<Record<string, Value>>;
 }
 
-/** Keys never written read as null, or as the options say. */
+/** A key that was never written reads as its initial value, by default null. */
 export function multiRegister<Value extends RegisterValue = string>({
   initial = {},
 }: MultiRegisterOptions<NoInfer<Value>> = {}): Model<
@@ -29,10 +29,10 @@ export function multiRegister<Value extends RegisterValue = string>({
   const common = {
     name: 'multi-register',
     knows: ['txn'],
-    isAnswer: (input, output) => output.value.length === input.value.length,
+    isValidOutput: (input, output) => output.value.length === input.value.length,
     settle: (operations) => settle(operations, atFirst),
     readOnly: (input) => input.value.every(([f]) => f === 'r'),
-    describeOperation: (input, output) => inWords(output?.value ?? input.value),
+    describeOperation: (input, output) => formatValue(output?.value ?? input.value),
   } satisfies Partial<Model<never, MultiRegisterInput<Value>, MultiRegisterOutput<Value>>>;
   return {
     ...common,
@@ -43,11 +43,11 @@ export function multiRegister<Value extends RegisterValue = string>({
       if (written.length === 0) return state;
       return new Map([...state, ...written.map(([, key, value]) => [key, value as Value] as const)]);
     },
-    describeState: (state) => inWords(Object.fromEntries(state)),
+    describeState: (state) => formatValue(Object.fromEntries(state)),
     compact: {
       ...common,
       init: () =>
-        new Registers(new Map([...atFirst.keys()].map((key, place) => [key, place])), [...atFirst.values()]),
+        new Registers(new Map([...atFirst.keys()].map((key, index) => [key, index])), [...atFirst.values()]),
       step: (state, input, output) => {
         const registers = state as Registers<Value>;
         return isRight(registers, input, output) ? registers.after(input.value) : undefined;
@@ -58,31 +58,34 @@ export function multiRegister<Value extends RegisterValue = string>({
   };
 }
 
-/** Whether the transaction read the values that its answer shows. Without an answer any values are right. */
+/** Whether the reads in the response match the state. A pending transaction always matches. */
 function isRight<Value extends RegisterValue>(
   held: { readonly get: (key: string) => Value | undefined },
   { value }: MultiRegisterInput<Value>,
   output: MultiRegisterOutput<Value> | undefined,
 ): boolean {
   if (output === undefined) return true;
-  for (let place = 0; place < value.length; place++) {
-    const each = value[place];
+  for (let index = 0; index < value.length; index++) {
+    const each = value[index];
     if (each?.[0] !== 'r') continue;
-    const valueRead = output.value[place];
-    const found = writtenBefore(value, place) ?? held.get(each[1]) ?? null;
+    const valueRead = output.value[index];
+    const found = writtenBefore(value, index) ?? held.get(each[1]) ?? null;
     if (valueRead === undefined || !sameValue(valueRead[2], found)) return false;
   }
   return true;
 }
 
-/** The value that the same transaction wrote to this register before it read it there. */
+/**
+ * Returns the value that the transaction itself wrote to the register before its read at index `read`, if
+ * any.
+ */
 function writtenBefore<Value extends RegisterValue>(
   operations: readonly MicroOperation<Value>[],
   read: number,
 ): Value | null | undefined {
   const key = operations[read]?.[1];
-  for (let place = read - 1; place >= 0; place--) {
-    const each = operations[place];
+  for (let index = read - 1; index >= 0; index--) {
+    const each = operations[index];
     if (each?.[0] === 'w' && each[1] === key && each[2] !== null) return each[2];
   }
   return undefined;

@@ -1,17 +1,17 @@
-/** Locks, one for each key. Give each acquire and release the owner's name to have it checked. */
+/** Locks, one per key. Ownership is checked if each acquire and release names its owner. */
 import type { Model } from '../model.ts';
 
 export interface MutexInput {
   readonly f: 'acquire' | 'release';
   readonly key: string;
-  /** Only this owner may release. Without a name any client may. */
+  /** Only this owner may release the lock. Without an owner, any client may. */
   readonly owner?: string;
 }
 
-/** `{}`; a lock that could not be taken or released is recorded as `fail`. */
+/** Always `{}`. Record an unsuccessful acquire or release with the outcome `fail`. */
 export type MutexOutput = object;
 
-/** The owner's name, or `true` for an owner without one; `false` while the lock is free. */
+/** The owner's name, `true` for an anonymous owner, or `false` if the lock is free. */
 type Holder = string | boolean;
 
 export function mutex(): Model<Holder, MutexInput, MutexOutput> {
@@ -26,6 +26,6 @@ export function mutex(): Model<Holder, MutexInput, MutexOutput> {
     },
     describeOperation: ({ f, owner }) => (owner === undefined ? f : `${f} by ${owner}`),
     describeState: (holder) =>
-      holder === false ? 'free' : `held by ${holder === true ? 'somebody' : holder}`,
+      holder === false ? 'free' : `held by ${holder === true ? 'an anonymous owner' : holder}`,
   };
 }

@@ -1,4 +1,4 @@
-/** Priority queues, one for each key: the smallest number comes out first. */
+/** Priority queues, one per key. The smallest number is extracted first. */
 import { containerModel } from '../containers/container.ts';
 import { priorityQueueRules } from '../containers/decide-priority-queue.ts';
 import type { Model } from '../model.ts';
@@ -7,12 +7,15 @@ export type PriorityQueueInput =
   | { readonly f: 'insert'; readonly key: string; readonly value: number }
   | { readonly f: 'extract'; readonly key: string };
 
-/** An extract answers `{value}`, the smallest number, or null if there was none; an insert `{}`. */
+/**
+ * An extract returns `{value}` with the smallest number, or null if the queue is empty. An insert returns
+ * `{}`.
+ */
 export interface PriorityQueueOutput {
   readonly value?: number | null;
 }
 
-/** A state holds its numbers from the smallest to the largest. */
+/** The state is the numbers in ascending order. */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, PriorityQueueOutput> {
   return {
     ...containerModel(priorityQueueRules),

@@ -12,8 +12,8 @@ export type QueueInput =
   | { readonly f: 'dequeue' | 'peek' | 'size'; readonly key: string };
 
 /**
- * A dequeue answers `{value}`, the element from the front, or null if there was none; a peek the same, and leaves it
- * there. `size` answers the number of elements, and an enqueue `{}`.
+ * A dequeue or peek returns `{value}` with the front element, or null if the queue is empty. `size` returns
+ * the number of elements as `value`, and an enqueue returns `{}`.
  */
 export interface QueueOutput {
   readonly value?: ListValue | null;
@@ -39,12 +39,15 @@ function step(
 ): readonly ListValue[] | undefined {
   if (input.f === 'enqueue') return [...state, input.value];
   const [front = null] = state;
-  const answer = input.f === 'size' ? state.length : front;
-  if (output !== undefined && output.value !== answer) return undefined;
+  const response = input.f === 'size' ? state.length : front;
+  if (output !== undefined && output.value !== response) return undefined;
   return input.f === 'dequeue' ? state.slice(1) : state;
 }
 
-/** A queue whose states begin with the number of elements that came out before. So a search knows whose turn it is. */
+/**
+ * A queue whose state starts with the number of elements dequeued so far, which gives each element its
+ * position.
+ */
 const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
   name: 'queue',
   init: () => [0],
@@ -56,31 +59,33 @@ const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
   },
 };
 
-/** Each element that goes in must be able to come out in its turn. */
+/**
+ * Prunes states in which the last enqueued element is at a position where no dequeue can have returned it.
+ */
 function turnsOf(
   operations: readonly Operation<QueueInput, QueueOutput>[],
 ): (state: readonly ListValue[]) => boolean {
   const dequeues = operations.filter(
     ({ input, outcome, output }) => input.f === 'dequeue' && outcome !== 'fail' && output?.value !== null,
   );
-  const answered = dequeues.filter(({ outcome }) => outcome === 'ok');
-  const ends = Float64Array.from(answered, (each) => each.return).sort();
+  const completed = dequeues.filter(({ outcome }) => outcome === 'ok');
+  const ends = Float64Array.from(completed, (each) => each.return).sort();
   const turns = new Map<unknown, Set<number>>();
-  for (const { call, return: end, output } of answered) {
-    const its = turns.get(output?.value) ?? new Set();
-    turns.set(output?.value, its);
+  for (const { call, return: end, output } of completed) {
+    const valueTurns = turns.get(output?.value) ?? new Set();
+    turns.set(output?.value, valueTurns);
     const last = countWhile(dequeues, (other) => other.call <= end);
-    for (let turn = countWhile(ends, (time) => time < call); turn < last; turn++) its.add(turn);
+    for (let turn = countWhile(ends, (time) => time < call); turn < last; turn++) valueTurns.add(turn);
   }
   const puts = operations.flatMap(({ input }) => (input.f === 'enqueue' ? input.value : []));
-  const isTold = dequeues.length === answered.length;
-  // Otherwise an operation of unknown outcome may have taken any element out, but for one that was seen to come out.
-  const mayBeUntold = (element: ListValue) =>
-    !isTold && (!turns.has(element) || puts.indexOf(element) !== puts.lastIndexOf(element));
+  const areAllKnown = dequeues.length === completed.length;
+  // A pending dequeue may have removed any element, except a unique one that a completed dequeue returned.
+  const mayBeTakenByPending = (element: ListValue) =>
+    !areAllKnown && (!turns.has(element) || puts.indexOf(element) !== puts.lastIndexOf(element));
   return ([taken, ...elements]) => {
     const turn = Number(taken) + elements.length - 1;
     const last = elements.at(-1);
-    if (last === undefined || turn >= answered.length) return true;
-    return turns.get(last)?.has(turn) === true || mayBeUntold(last);
+    if (last === undefined || turn >= completed.length) return true;
+    return turns.get(last)?.has(turn) === true || mayBeTakenByPending(last);
   };
 }

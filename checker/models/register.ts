@@ -1,5 +1,5 @@
 /** A map of independent registers with read, write and compare-and-set. */
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import { type RegisterAction, type RegisterValue, sameValue, valueAfter } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
 import { HistoryError } from '../operation.ts';
@@ -23,7 +23,10 @@ export interface CasInput<Value extends RegisterValue> {
 export type RegisterInput<Value extends RegisterValue> = ReadInput | WriteInput<Value>;
 export type CasRegisterInput<Value extends RegisterValue> = RegisterInput<Value> | CasInput<Value>;
 
-/** A read answers `{value}`, a write `{}`, a compare-and-set `{swapped}` and if it can the value it found. */
+/**
+ * A read returns `{value}` and a write `{}`. A compare-and-set returns `{swapped}`, and optionally the value
+ * it saw.
+ */
 export interface RegisterOutput<Value extends RegisterValue> {
   readonly value?: Value;
   readonly swapped?: boolean;
@@ -52,7 +55,7 @@ export function casRegister<Value extends RegisterValue = string | null>(
     init: () => options.initial,
     partition: (input) => input.key,
     readOnly: (input, output) => input.f === 'read' || (input.f === 'cas' && output?.swapped === false),
-    // An action holds values of its operation's.
+    // The cast is safe, because an action contains only values from the operation itself.
     step: (state, input, output) => valueAfter(state, registerAction(input, output)) as Value | undefined,
     register: { initial: options.initial, action: registerAction },
     describeOperation,
@@ -93,7 +96,7 @@ function casAction<Value extends RegisterValue>(
 function missing(operation: string, key: string, field: string): HistoryError {
   return new HistoryError(
     'bad-output',
-    `A ${operation} of key ${inWords(key)} is ok, but its output has no "${field}": give it, or record the operation as info.`,
+    `A ${operation} of key ${formatValue(key)} is ok, but its output has no "${field}": give it, or record the operation as info.`,
   );
 }
 
@@ -101,14 +104,14 @@ function describeOperation<Value extends RegisterValue>(
   input: CasRegisterInput<Value>,
   output: RegisterOutput<Value> | undefined,
 ): string {
-  const show = (value: Value | undefined) => (value === undefined ? '?' : inWords(value));
+  const show = (value: Value | undefined) => (value === undefined ? '?' : formatValue(value));
   switch (input.f) {
     case 'read':
       return `read → ${show(output?.value)}`;
     case 'write':
       return `write ${show(input.value)}`;
     case 'cas': {
-      const answer =
+      const response =
         output === undefined
           ? '?'
           : output.swapped === true
@@ -116,7 +119,7 @@ function describeOperation<Value extends RegisterValue>(
             : output.value === undefined
               ? 'not swapped'
               : `not swapped, saw ${show(output.value)}`;
-      return `cas ${show(input.from)} to ${show(input.to)} → ${answer}`;
+      return `cas ${show(input.from)} to ${show(input.to)} → ${response}`;
     }
   }
 }

@@ -1,6 +1,6 @@
-/** Sets, one for each key: add, remove, ask for one element, read all. */
+/** Sets, one per key, with add, remove, a membership test, and a read of all elements. */
 import { decideSet } from '../containers/decide-set.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import type { ListValue } from './list-append.ts';
 
@@ -8,7 +8,7 @@ export type SetInput =
   | { readonly f: 'add' | 'remove' | 'contains'; readonly key: string; readonly value: ListValue }
   | { readonly f: 'read'; readonly key: string };
 
-/** `contains` answers `{contains}`, a read `{value}` in any order, add and remove `{}`. */
+/** `contains` returns `{contains}`, a read returns `{value}` in any order, and add and remove return `{}`. */
 export interface SetOutput {
   readonly contains?: boolean;
   readonly value?: readonly ListValue[];
@@ -18,7 +18,7 @@ export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
   return {
     name: 'set',
     knows: ['add', 'remove', 'contains', 'read'],
-    isAnswer: (input, output) => {
+    isValidOutput: (input, output) => {
       if (input.f === 'contains') return typeof output.contains === 'boolean';
       return input.f !== 'read' || Array.isArray(output.value);
     },
@@ -41,9 +41,9 @@ export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
       }
     },
     describeOperation: (input, output) => {
-      if (input.f === 'read') return `read → ${output === undefined ? '?' : inWords(output.value)}`;
-      const answer = input.f === 'contains' ? ` → ${output?.contains ?? '?'}` : '';
-      return `${input.f} ${inWords(input.value)}${answer}`;
+      if (input.f === 'read') return `read → ${output === undefined ? '?' : formatValue(output.value)}`;
+      const response = input.f === 'contains' ? ` → ${output?.contains ?? '?'}` : '';
+      return `${input.f} ${formatValue(input.value)}${response}`;
     },
   };
 }

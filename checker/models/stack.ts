@@ -9,8 +9,7 @@ export type StackInput =
   | { readonly f: 'pop' | 'peek'; readonly key: string };
 
 /**
- * A pop answers `{value}`, the element from the top, or null if there was none; a peek the same, and leaves it there.
- * A push answers `{}`.
+ * A pop or peek returns `{value}` with the top element, or null if the stack is empty. A push returns `{}`.
  */
 export interface StackOutput {
   readonly value?: ListValue | null;

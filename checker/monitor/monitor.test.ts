@@ -6,7 +6,9 @@ import { simulate } from '../testing/simulated-history.ts';
 import { initialNumber, type RegisterOperation, smallHistory } from '../testing/small-history.ts';
 import { casRegister } from '../models/register.ts';
 import { Monitor } from './monitor.ts';
+import { goldenFile } from '../testing/golden.ts';
 
+const { expectError } = goldenFile(import.meta.dirname, 'monitor');
 const model = casRegister<number>({ initial: initialNumber });
 
 interface Event {
@@ -16,8 +18,8 @@ interface Event {
 }
 
 /**
- * Calls and ends in order, calls first if they touch. Unknown operations end, as far as their client
- * knows, somewhere after their call; of 100, `neverPercent` do not end at all.
+ * Returns calls and completions in order, calls first at equal positions. An operation with an unknown
+ * outcome completes at a random time after its call, except for `neverPercent` percent that never complete.
  */
 function eventsOf(history: readonly RegisterOperation[], draw: Draw, neverPercent = 0): Event[] {
   const last = Math.max(...history.map(({ call }) => call)) + 1;
@@ -32,7 +34,7 @@ function eventsOf(history: readonly RegisterOperation[], draw: Draw, neverPercen
     .sort((a, b) => a.position - b.position || Number(a.type === 'end') - Number(b.type === 'end'));
 }
 
-/** A history as it was known after the first events: open operations may have taken effect. */
+/** Returns the history as known after these events, in which open operations are pending. */
 function prefix(events: readonly Event[]): RegisterOperation[] {
   const ended = new Set(events.filter(({ type }) => type === 'end').map(({ operation }) => operation.id));
   return events
@@ -49,7 +51,7 @@ function feed(monitor: Monitor<number, RegisterOperation['input'], object>, { op
   return monitor.complete(operation.id, operation.outcome, operation.output);
 }
 
-test('after every event the monitor says what a check of the history so far says', () => {
+test('after every event, the monitor agrees with an offline check of the history so far', () => {
   let decided = 0;
   let illegal = 0;
   fc.assert(
@@ -71,13 +73,13 @@ test('after every event the monitor says what a check of the history so far says
     }),
     { numRuns: 3_000 },
   );
-  // Otherwise the test above has tested nothing.
+  // Guards against a vacuous pass.
   expect(decided).toBeGreaterThan(5_000);
   expect(illegal).toBeGreaterThan(500);
 });
 
 describe('on long histories', () => {
-  test('what is remembered stays small, however long the history', () => {
+  test('memory use stays bounded', () => {
     for (const infoPercent of [0, 1]) {
       const history = simulate(seededDraw(11), { operations: 30_000, clients: 10, infoPercent });
       const monitor = new Monitor(model);
@@ -92,7 +94,7 @@ describe('on long histories', () => {
     }
   });
 
-  test('a stale read is reported when it ends, and the verdict stays', () => {
+  test('a stale read is reported when it returns, and the verdict is final', () => {
     const history = simulate(seededDraw(12), { operations: 5_000, clients: 5 });
     const reads = history.filter(({ input }) => input.f === 'read');
     const wrong = reads[1_000];
@@ -109,17 +111,17 @@ describe('on long histories', () => {
 });
 
 describe('on many keys', () => {
-  /** Ten overlapping writes and a read of one, on every key in turn. */
+  /** Runs ten concurrent writes on one key. */
   const round = (monitor: Monitor<number, RegisterOperation['input'], object>, key: string, id: number) => {
     for (let write = 0; write < 10; write++)
       monitor.invoke(id + write, { f: 'write', key, value: id + write });
     for (let write = 0; write < 10; write++) monitor.complete(id + write, 'ok', {});
   };
 
-  test('a key that nobody uses any more keeps no more than its value', () => {
+  test('an idle key retains only its current value', () => {
     const monitor = new Monitor(model);
     const keys = 50;
-    // While this read is open nothing can be forgotten.
+    // While this read is open, the monitor cannot discard anything.
     const slow = 900_000;
     monitor.invoke(slow, { f: 'read', key: 'other' });
     for (let key = 0; key < keys; key++) round(monitor, `k${key}`, key * 100 + 1);
@@ -136,11 +138,11 @@ describe('on many keys', () => {
     }
     expect(monitor.verdict).toEqual({ verdict: 'linearizable' });
     expect(whileOpen).toBeGreaterThan(keys * 10);
-    // A block and a value a key, and those of the key in use.
+    // One block and one value per key, including the active key.
     expect(monitor.remembered).toBeLessThanOrEqual((keys + 1) * 2);
   });
 
-  test('a violation on one of them is reported at once, with its key', () => {
+  test('a violation is reported immediately, with its key', () => {
     const monitor = new Monitor(model);
     for (let key = 0; key < 5; key++) round(monitor, `k${key}`, key * 100 + 1);
     monitor.invoke(9_000, { f: 'read', key: 'k3' });
@@ -152,7 +154,7 @@ describe('on many keys', () => {
   });
 });
 
-test('a value that comes again while it may be seen makes the verdict undecided, and later again none', () => {
+test('rewriting a value makes the verdict undecided only while the old write may still be observed', () => {
   const monitor = new Monitor(model);
   const write = (id: number, value: number) => {
     monitor.invoke(id, { f: 'write', key: 'x', value });
@@ -167,13 +169,13 @@ test('a value that comes again while it may be seen makes the verdict undecided,
 test('misuse is an error', () => {
   const monitor = new Monitor(model);
   monitor.invoke(1, { f: 'read', key: 'x' });
-  expect(() => monitor.invoke(1, { f: 'read', key: 'x' })).toThrow(/open already/);
-  expect(() => monitor.complete(2, 'info')).toThrow(/not open/);
+  expectError(() => monitor.invoke(1, { f: 'read', key: 'x' }), 'repeated-id', 'Operation 1');
+  expectError(() => monitor.complete(2, 'info'), 'bad-position', 'Operation 2');
   const { register: _, ...other } = model;
-  expect(() => new Monitor(other)).toThrow(/a RecordingMonitor watches any object/);
+  expectError(() => new Monitor(other), 'TypeError', 'RecordingMonitor');
 });
 
-test('a value that is there again is not the one that left', () => {
+test('a rewritten value is not confused with its earlier occurrence', () => {
   const monitor = new Monitor(model);
   const swaps = [
     [0, 1],

@@ -1,4 +1,4 @@
-/** Checks a history while it is recorded, and reports a violation at the very return that causes it. */
+/** Checks a history online, and reports a violation at the return that causes it. */
 import { actionOf } from '../blocks/actions.ts';
 import type { RegisterView } from '../blocks/register-view.ts';
 import type { Model, ModelState } from '../model.ts';
@@ -7,16 +7,17 @@ import { isOutcome, wrongOutcome } from '../validate.ts';
 import { type MonitorStep, RegisterMonitor } from './register-monitor.ts';
 
 /**
- * The verdict on the history so far. `illegal` is final; to have it explained, check the recorded history.
+ * The verdict on the history so far. `illegal` is final. For an explanation, check the recorded history
+ * offline.
  */
 export type MonitorVerdict =
   | { readonly verdict: 'linearizable' }
-  /** The history was linearizable until this operation ended. */
+  /** The history was linearizable until the operation `completing` returned. */
   | { readonly verdict: 'illegal'; readonly key: string; readonly completing: number }
-  /** The monitor cannot tell; checking the recorded history may. */
+  /** The monitor cannot decide. An offline check of the recorded history may. */
   | { readonly verdict: 'undecided'; readonly key: string; readonly reason: string };
 
-/** Ended operations that wait at the front before they are cut off all at once. */
+/** Completed operations are removed from the front of `#byCall` in batches of this size. */
 const mostEndedAtFront = 1024;
 
 interface OpenOperation<Input> {
@@ -28,33 +29,33 @@ interface OpenOperation<Input> {
 }
 
 /**
- * An online checker for any number of registers with unique values: call `invoke` and `complete` in the order
- * of the recording. It remembers the values in place, the operations that overlap an open one, and unknown
- * writes that no operation has seen, about 200 bytes each; so complete every operation in the end, with
- * `info` if its outcome is unknown. A key forgets at its own next completion, and in turn at those of others.
- * A value may be written again once no open operation can see the old one; before that, the verdict is
- * undecided.
+ * An online checker for any number of registers with unique values. Call `invoke` and `complete` in recording
+ * order. It retains the current values, the operations that overlap an open one, and unobserved writes with
+ * an unknown outcome, at about 200 bytes each. So complete every operation eventually, with `info` if its
+ * outcome is unknown. Each completion discards obsolete entries of its own key and of one other key,
+ * round-robin. A value may be written again once no open operation can observe the earlier write; rewriting
+ * it sooner makes the verdict undecided.
  */
 export class Monitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #view: RegisterView<Input, Output>;
   readonly #registers = new Map<string, RegisterMonitor>();
-  /** Visits all keys in turn, so that unused ones forget too. */
+  /** Round-robin iterator over all keys, so that idle keys are cleaned up too. */
   #sweep = this.#registers.values();
   readonly #open = new Map<number, OpenOperation<Input>>();
-  /** In order of their calls; those that ended leave it when they come to its front. */
+  /** Operations in call order. Completed ones are dropped when they reach the front. */
   readonly #byCall: OpenOperation<Input>[] = [];
   #front = 0;
   #now = 0;
-  /** Keys in which a value was written twice, so that an apparent violation may be none. */
-  readonly #unsure = new Set<string>();
+  /** Keys on which a value was written twice, where an apparent violation may be a false alarm. */
+  readonly #keysWithRepeats = new Set<string>();
   #verdict: MonitorVerdict = { verdict: 'linearizable' };
 
-  /** @throws TypeError if the model is no register (`Model.register`). */
+  /** @throws TypeError if the model does not define `Model.register`. */
   constructor(model: Model<State, Input, Output>) {
     if (model.register === undefined) {
       throw new TypeError(
-        `The monitor watches registers, and ${model.name} does not say how it is one (Model.register): a RecordingMonitor watches any object.`,
+        `Monitor supports only registers, but the model ${model.name} does not define Model.register. Use RecordingMonitor instead.`,
       );
     }
     this.#model = model;
@@ -65,14 +66,17 @@ export class Monitor<State extends ModelState, Input, Output> {
     return this.#verdict;
   }
 
-  /** Entries that are remembered: bounded if every operation ends and no unknown write stays unseen. */
+  /**
+   * The number of retained entries. It is bounded if every operation completes and every unknown write is
+   * observed.
+   */
   get remembered(): number {
     let sum = this.#open.size;
     for (const register of this.#registers.values()) sum += register.remembered;
     return sum;
   }
 
-  /** @throws HistoryError if an operation with this id is open, or the model does not know it. */
+  /** @throws HistoryError if an operation with this id is open, or the model does not support the input. */
   invoke(id: number, input: Input): MonitorVerdict {
     if (this.#open.has(id)) {
       throw new HistoryError('repeated-id', `Operation ${id} is open already: complete it first.`);
@@ -84,16 +88,16 @@ export class Monitor<State extends ModelState, Input, Output> {
     this.#byCall.push(operation);
     const step = this.#register(key).begin(id, action, operation.call);
     if (step === 'repeated value') {
-      this.#unsure.add(key);
-      this.#cannotTell(key, `operation ${id} writes a value again that may still be seen`);
+      this.#keysWithRepeats.add(key);
+      this.#markUndecided(key, `operation ${id} rewrites a value that may still be observed`);
     }
     return this.#verdict;
   }
 
   /**
-   * @param output the answer, if the outcome is `ok`.
-   * @throws HistoryError if no operation with this id is open, the outcome is none, or the output does not
-   * fit the input.
+   * @param output the response, if the outcome is `ok`.
+   * @throws HistoryError if no operation with this id is open, the outcome is invalid, or the output does not
+   * match the input.
    */
   complete(id: number, outcome: Outcome, output?: Output): MonitorVerdict {
     const operation = this.#open.get(id);
@@ -109,16 +113,16 @@ export class Monitor<State extends ModelState, Input, Output> {
     const register = this.#register(key);
     const action = actionOf(this.#view, { id, input, output, outcome });
     if (outcome === 'ok') {
-      // A compare-and-set that did not match leaves nothing: forget the value that it might have written.
+      // An unmatched compare-and-set wrote nothing, so discard the value that it might have written.
       if (action.does !== 'swap' && action.does !== 'write') {
-        this.#judge(key, id, register.refuse(id, this.#view.action(input, undefined)));
+        this.#recordViolation(key, id, register.refuse(id, this.#view.action(input, undefined)));
       }
       if (action.does === 'mismatch') {
-        this.#cannotTell(key, `operation ${id} does not say which value it saw`);
+        this.#markUndecided(key, `operation ${id} did not return the value that it observed`);
       }
-      this.#judge(key, id, register.complete(action, call, now));
+      this.#recordViolation(key, id, register.complete(action, call, now));
     } else if (outcome === 'fail') {
-      this.#judge(key, id, register.refuse(id, action));
+      this.#recordViolation(key, id, register.refuse(id, action));
     }
     const oldestCall = this.#oldestCall();
     register.forget(oldestCall);
@@ -142,12 +146,12 @@ export class Monitor<State extends ModelState, Input, Output> {
     return undefined;
   }
 
-  #judge(key: string, completing: number, step: MonitorStep): void {
-    if (step !== 'violation' || this.#verdict.verdict === 'illegal' || this.#unsure.has(key)) return;
+  #recordViolation(key: string, completing: number, step: MonitorStep): void {
+    if (step !== 'violation' || this.#verdict.verdict === 'illegal' || this.#keysWithRepeats.has(key)) return;
     this.#verdict = { verdict: 'illegal', key, completing };
   }
 
-  #cannotTell(key: string, reason: string): void {
+  #markUndecided(key: string, reason: string): void {
     if (this.#verdict.verdict === 'linearizable') this.#verdict = { verdict: 'undecided', key, reason };
   }
 

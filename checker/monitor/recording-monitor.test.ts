@@ -5,7 +5,7 @@ import { RecordingMonitor } from './recording-monitor.ts';
 
 const key = 'x';
 
-/** Pushes and pops one element after the other, and always under the same two ids. */
+/** Pushes and pops one element per round, reusing the same two ids. */
 function play(monitor: RecordingMonitor<readonly ListValue[], StackInput, StackOutput>, rounds: number) {
   for (let round = 0; round < rounds; round++) {
     monitor.invoke(1, { f: 'push', key, value: round });
@@ -15,7 +15,7 @@ function play(monitor: RecordingMonitor<readonly ListValue[], StackInput, StackO
   }
 }
 
-test('says by itself that a long history broke, and at which end', () => {
+test('reports a violation in a long history automatically, with the operation that caused it', () => {
   const monitor = new RecordingMonitor(stack());
   play(monitor, 300);
   monitor.invoke(7, { f: 'pop', key });
@@ -24,7 +24,7 @@ test('says by itself that a long history broke, and at which end', () => {
   expect(monitor.invoke(8, { f: 'pop', key })).toEqual({ verdict: 'illegal', key, completing: 7 });
 });
 
-test('judges everything up to now when it is asked', () => {
+test('checks all events so far when the verdict is read', () => {
   const monitor = new RecordingMonitor(stack());
   monitor.invoke(1, { f: 'pop', key });
   monitor.invoke(2, { f: 'push', key, value: 5 });
@@ -35,9 +35,11 @@ test('judges everything up to now when it is asked', () => {
   expect(monitor.verdict).toEqual({ verdict: 'illegal', key, completing: 1 });
 });
 
-test('refuses events that do not pair', () => {
+test('rejects events that do not pair up', () => {
   const monitor = new RecordingMonitor(stack());
   monitor.invoke(1, { f: 'pop', key });
-  expect(() => monitor.invoke(1, { f: 'pop', key })).toThrow('complete it first');
-  expect(() => monitor.complete(2, 'ok', {})).toThrow('invoke it first');
+  expect(() => monitor.invoke(1, { f: 'pop', key })).toThrow(
+    expect.objectContaining({ code: 'repeated-id' }),
+  );
+  expect(() => monitor.complete(2, 'ok', {})).toThrow(expect.objectContaining({ code: 'bad-position' }));
 });

@@ -1,4 +1,6 @@
-/** Watches any object: it records the history, and checks it again whenever it has grown to twice its length. */
+/**
+ * An online checker for any model. It records the history, and rechecks it whenever its length has doubled.
+ */
 import { checkEventsVerbose, type CheckOptions } from '../check.ts';
 import type { OperationEvent } from '../events.ts';
 import type { Model, ModelState } from '../model.ts';
@@ -6,20 +8,20 @@ import { HistoryError, type Outcome } from '../operation.ts';
 import type { VerboseResult } from '../result.ts';
 import type { MonitorVerdict } from './monitor.ts';
 
-/** Events before the first check. */
+/** Number of events before the first automatic check. */
 const fewestEvents = 1024;
 
 /**
- * As `Monitor`, for objects that are no registers. All checks together cost a few times the last one.
- * `invoke` and `complete` return the verdict of the latest check; `verdict` makes a new check.
+ * Like `Monitor`, for objects other than registers. All checks together cost a small multiple of the last
+ * one. `invoke` and `complete` return the verdict of the latest check, and reading `verdict` runs a new one.
  */
 export class RecordingMonitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #options: CheckOptions;
   readonly #events: OperationEvent<Input, Output>[] = [];
-  /** Operations are numbered, since the caller may use an id again. */
+  /** The caller's id for each internal operation number. Callers may reuse ids. */
   readonly #ids: number[] = [];
-  /** By id, the number of an operation that has not ended. */
+  /** Maps the id of each open operation to its internal number. */
   readonly #open = new Map<number, number>();
   #checkedAt = 0;
   #verdict: MonitorVerdict = { verdict: 'linearizable' };
@@ -29,7 +31,7 @@ export class RecordingMonitor<State extends ModelState, Input, Output> {
     this.#options = options;
   }
 
-  /** The verdict on everything up to now. */
+  /** The verdict on all events so far. */
   get verdict(): MonitorVerdict {
     if (this.#checkedAt < this.#events.length && this.#verdict.verdict !== 'illegal') this.#check();
     return this.#verdict;
@@ -73,7 +75,7 @@ export class RecordingMonitor<State extends ModelState, Input, Output> {
       prefix,
     } = partitions.find((each) => each.verdict === verdict) ?? {};
     if (verdict === 'undecided') return { verdict, key, reason };
-    const place = prefix?.completing ?? completing ?? this.#ids.length - 1;
-    return { verdict, key, completing: this.#ids[place] ?? place };
+    const index = prefix?.completing ?? completing ?? this.#ids.length - 1;
+    return { verdict, key, completing: this.#ids[index] ?? index };
   }
 }

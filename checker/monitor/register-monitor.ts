@@ -1,38 +1,43 @@
 /**
- * The block algorithm, one completion at a time: exact after every event, in memory that depends on the
- * overlap of operations and not on their number. A block is forgotten once any operation that could still
- * complete on it would be a violation, and so is a value. `docs/theorem.md` proves that no violation is
- * missed for it.
+ * The online version of the block algorithm. It is exact after every event, and its memory depends on how
+ * many operations overlap, not on the length of the history. A block or value is discarded once any operation
+ * that could still complete on it would be a violation. `docs/theorem.md` proves that this misses no
+ * violation.
  */
 import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/register-view.ts';
 
-/** A block that some completed operation belongs to. */
+/**
+ * A block (a write, the compare-and-sets chained to it, and their reads) with at least one completed
+ * operation.
+ */
 interface Block {
-  /** The first end, and the latest call, among the operations of the block. */
+  /** The earliest return and the latest call among the block's operations. */
   readonly firstEnd: number;
   latestCall: number;
-  /** The earliest first end of a block that this one must precede: no operation called later fits here. */
+  /**
+   * The earliest `firstEnd` of the blocks that must follow this one. No operation invoked later can join it.
+   */
   closedAt: number;
   readonly values: Set<RegisterValue>;
 }
 
-/** A value that is in place at some time in every order. */
+/** A value that the register holds at some point in every linearization. */
 interface PlacedValue {
   readonly block: Block;
   /**
-   * The value that it was made from, while an operation may still see that; `undefined` if a plain write left
-   * it. (The value alone would not tell: it may be there again.)
+   * The value that this one replaced, while an operation may still observe it; `undefined` for a plain write.
+   * This is a reference, because the same value may be written again later.
    */
   from: PlacedValue | undefined;
-  /** The first end of anything that comes later in its chain. */
+  /** The earliest return of any operation later in the chain. */
   leftAt: number;
-  /** Whether a compare-and-set made another value of it. */
+  /** Whether a compare-and-set has replaced this value. */
   swapped: boolean;
   /** The writer, while it has not completed. */
   writtenBy: Writer | undefined;
 }
 
-/** A write of unknown outcome whose value no operation has seen; it may never take effect. */
+/** A pending write whose value has not been observed. It may never take effect. */
 interface Writer {
   readonly id: number;
   readonly call: number;
@@ -56,22 +61,22 @@ export class RegisterMonitor {
     this.#placed.set(initial, placed);
   }
 
-  /** Blocks, values and possible writes that are remembered. */
+  /** The number of retained blocks, values and pending writes. */
   get remembered(): number {
     return this.#blocks.size + this.#placed.size + this.#possible.size;
   }
 
-  /** An operation began that may leave a value. */
+  /** Records the invocation of an operation that may write a value. */
   begin(id: number, action: RegisterAction, call: number): MonitorStep {
     const value = leftBy(action);
     if (value === undefined) return 'fine';
-    // A forgotten value is as good as new: every later operation that sees it sees the new one.
+    // A discarded value may be reused: any later operation that observes it must have seen the new write.
     if (this.#placed.has(value) || this.#possible.has(value)) return 'repeated value';
     this.#possible.set(value, { id, call, from: action.does === 'swap' ? action.from : undefined, value });
     return 'fine';
   }
 
-  /** The operation did nothing. If its value was seen, that has no possible writer any more: a violation. */
+  /** Records that the operation had no effect. If its value was already observed, that is a violation. */
   refuse(id: number, action: RegisterAction): MonitorStep {
     const value = leftBy(action);
     if (value === undefined) return 'fine';
@@ -79,7 +84,7 @@ export class RegisterMonitor {
     return this.#placed.get(value)?.writtenBy?.id === id ? 'violation' : 'fine';
   }
 
-  /** An operation called at `call` ended at `now` with this action. */
+  /** Records that an operation invoked at `call` returned at `now` with this effect. */
   complete(action: RegisterAction, call: number, now: number): MonitorStep {
     switch (action.does) {
       case 'nothing':
@@ -97,7 +102,9 @@ export class RegisterMonitor {
     }
   }
 
-  /** Forgets all that no operation called at `oldestCall` or later can touch without a violation. */
+  /**
+   * Discards everything that operations invoked at or after `oldestCall` cannot observe without a violation.
+   */
   forget(oldestCall: number): void {
     if (oldestCall === this.#forgotten) return;
     this.#forgotten = oldestCall;
@@ -126,20 +133,21 @@ export class RegisterMonitor {
     const placed = this.#place(value, now);
     if (placed === undefined) return 'violation';
     placed.writtenBy = undefined;
-    // A compare-and-set saw the value that it replaced.
+    // A compare-and-set observed the value that it replaced.
     this.#leave(placed.from, now);
     return this.#extend(placed.block, call);
   }
 
   /**
-   * Makes sure that the value was in place, with all it was made from; `undefined` if it cannot have been.
+   * Records that the value and all its ancestors in the chain were written. Returns `undefined` if that is
+   * impossible.
    */
   #place(value: RegisterValue, now: number): PlacedValue | undefined {
     const chain: Writer[] = [];
     let anchor = this.#placed.get(value);
     for (let next: RegisterValue | undefined = value; anchor === undefined; anchor = this.#placed.get(next)) {
       const writer: Writer | undefined = this.#possible.get(next);
-      // Taken out at once, so that a circle ends here.
+      // Each writer is removed as it is visited, so a cycle ends here too.
       if (writer === undefined) return undefined;
       this.#possible.delete(next);
       chain.push(writer);
@@ -166,7 +174,7 @@ export class RegisterMonitor {
     return block;
   }
 
-  /** Something later in the chain has ended: for this value, and all before it that did not know. */
+  /** Records on this value and its ancestors that a later operation in the chain has returned. */
   #leave(from: PlacedValue | undefined, now: number): void {
     for (let placed = from; placed?.leftAt === Infinity;) {
       placed.leftAt = now;
@@ -176,7 +184,10 @@ export class RegisterMonitor {
     }
   }
 
-  /** The block has an operation called at `call`: all blocks that ended before it must precede this one. */
+  /**
+   * Adds an operation invoked at `call` to the block. All blocks with an earlier return must precede this
+   * one.
+   */
   #extend(block: Block, call: number): MonitorStep {
     if (call <= block.latestCall) return 'fine';
     block.latestCall = call;

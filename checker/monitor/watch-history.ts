@@ -1,13 +1,13 @@
-/** Plays a recorded history to a monitor. */
+/** Replays a recorded history through a `Monitor`. */
 import type { Model, ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { Monitor, type MonitorVerdict } from './monitor.ts';
 
 /**
- * The monitor's verdict after each event. At equal positions calls come before returns, which makes touching
- * operations concurrent. An operation of unknown outcome is given up at its call, since no later event says
- * more about it.
- * @throws TypeError if the model is no register.
+ * Yields the monitor's verdict after each event. At equal positions calls come before returns, so touching
+ * operations are concurrent. An operation with an unknown outcome is completed right at its call, since no
+ * later event adds information about it.
+ * @throws TypeError if the model is not a register.
  */
 export function* watchHistory<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,

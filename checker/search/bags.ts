@@ -1,9 +1,10 @@
-/** Small multisets of small integers, each stored once and known by a number. */
+/**
+ * Interned multisets (bags) of small integers. Each distinct bag is stored once and identified by a number.
+ */
 
-/** The empty bag. */
 export const emptyBag = 0;
 
-/** Estimates: a bag, an element in it, and a step from one bag to another. */
+/** Memory estimates for a bag, an element of a bag, and a cached result of `add` or `remove`. */
 const bytesPerBag = 200;
 const bytesPerElement = 16;
 const bytesPerStep = 40;
@@ -11,20 +12,20 @@ const bytesPerStep = 40;
 export class Bags {
   readonly #elements: number;
   readonly #contents: (readonly number[])[] = [[]];
-  /** For each bag a bit for each element, shared by some: shows quickly that it does not include another. */
+  /** A 32-bit Bloom filter of each bag's elements, which lets `includes` reject most pairs quickly. */
   readonly #marks: number[] = [0];
   readonly #numbers = new Map<string, number>([['', emptyBag]]);
-  /** The results of `add` and `remove`, by bag and element. */
+  /** Cached results of `add` and `remove`, keyed by bag and element. */
   readonly #grown = new Map<number, number>();
   readonly #shrunk = new Map<number, number>();
   #bagBytes = 0;
 
-  /** @param elements are less than this. */
+  /** @param elements an exclusive upper bound on the elements. */
   constructor(elements: number) {
     this.#elements = elements;
   }
 
-  /** An estimate of the memory held. */
+  /** Estimated memory use. */
   get bytes(): number {
     return this.#bagBytes + (this.#grown.size + this.#shrunk.size) * bytesPerStep;
   }
@@ -38,19 +39,19 @@ export class Bags {
     return this.contents(bag).includes(element);
   }
 
-  /** With one more of `element`. */
+  /** Returns the bag with one more occurrence of `element`. */
   add(bag: number, element: number): number {
     const step = bag * this.#elements + element;
     const cachedBag = this.#grown.get(step);
     if (cachedBag !== undefined) return cachedBag;
     const contents = this.contents(bag);
-    const place = contents.findIndex((each) => each > element);
-    const target = this.#intern(contents.toSpliced(place === -1 ? contents.length : place, 0, element));
+    const index = contents.findIndex((each) => each > element);
+    const target = this.#intern(contents.toSpliced(index === -1 ? contents.length : index, 0, element));
     this.#grown.set(step, target);
     return target;
   }
 
-  /** With one less of `element`, which it holds. */
+  /** Returns the bag with one occurrence of `element` removed. The bag must contain it. */
   remove(bag: number, element: number): number {
     const step = bag * this.#elements + element;
     const cachedBag = this.#shrunk.get(step);
@@ -61,7 +62,7 @@ export class Bags {
     return target;
   }
 
-  /** Whether `larger` holds everything that `smaller` holds, as often at least. */
+  /** Whether `smaller` is a sub-multiset of `larger`. */
   includes(larger: number, smaller: number): boolean {
     if (larger === smaller || smaller === emptyBag) return true;
     if (((this.#marks[smaller] ?? 0) & ~(this.#marks[larger] ?? 0)) !== 0) return false;

@@ -1,43 +1,45 @@
-/** Limits searches in counted steps and bytes, so that the same history always ends the same way. */
+/** Limits a search by steps and estimated bytes instead of time, so that its result is deterministic. */
 
 export interface Budget {
-  /** Operations tried next, over all keys. */
+  /** Maximum number of attempts to linearize an operation, summed over all keys. */
   readonly steps: number;
-  /** Estimated memory of the search, in bytes, for one key at a time. */
+  /** Maximum estimated memory of the search for one key, in bytes. */
   readonly bytes: number;
 }
 
 export const defaultBudget: Budget = { steps: 20_000_000, bytes: 1_000_000_000 };
 
-/** Says whether to stop: an `AbortSignal`, or an object of the caller's that reads a clock. */
+/**
+ * Requests that a check stop: an `AbortSignal`, or any object with `aborted`, such as one that reads a clock.
+ */
 export interface StopSignal {
   readonly aborted: boolean;
 }
 
-/** Steps between two looks at the signal and the memory. */
-const stepsBetweenLooks = 1024;
+/** Number of steps between checks of the stop signal and the memory limit. */
+const stepsBetweenChecks = 1024;
 
-/** Counts the steps of searches against their budget. */
+/** Tracks the steps of searches against their budget. */
 export class Allowance {
   readonly #budget: Budget;
   readonly signal: StopSignal | undefined;
   #steps = 0;
-  #nextLook = 0;
-  /** A search that comes so far is put off. */
-  #putOffAt = Infinity;
+  #nextCheckAt = 0;
+  /** The step count at which the current search is deferred in favour of other keys. */
+  #deferAt = Infinity;
 
-  /** @param limits as a caller gives them: fields that `budget` leaves out are as in `defaultBudget`. */
+  /** Fields missing from `budget` are taken from `defaultBudget`. */
   constructor({ budget, signal }: { budget?: Partial<Budget>; signal?: StopSignal | undefined }) {
     this.#budget = { ...defaultBudget, ...budget };
     this.signal = signal;
-    this.#planLook();
+    this.#scheduleCheck();
   }
 
   get steps(): number {
     return this.#steps;
   }
 
-  /** Lets a search go on for this many steps, or until there is a reason to stop. */
+  /** Runs a search for up to this many steps. Returns `undefined` if it can be resumed. */
   run<Result>(
     search: { readonly steps: number; readonly run: (steps: number) => Result | undefined },
     steps: number,
@@ -45,25 +47,25 @@ export class Allowance {
   ): Result | { readonly kind: 'undecided'; readonly reason: string } | undefined {
     const before = search.steps - this.#steps;
     for (const last = this.#steps + steps; this.#steps < last;) {
-      const result = search.run(Math.min(last, this.#nextLook) - this.#steps);
+      const result = search.run(Math.min(last, this.#nextCheckAt) - this.#steps);
       this.#steps = search.steps - before;
       if (result !== undefined) return result;
-      const reason = this.#steps < this.#nextLook ? undefined : this.#look(bytes());
+      const reason = this.#steps < this.#nextCheckAt ? undefined : this.#checkLimits(bytes());
       if (reason !== undefined) return { kind: 'undecided', reason };
     }
     return undefined;
   }
 
-  /** Gives the next search this many steps. If it needs more, it is put off. */
-  putOffAfter(steps: number): void {
-    this.#putOffAt = this.#steps + steps;
-    this.#planLook();
+  /** Defers the next search if it needs more than this many steps. */
+  deferAfter(steps: number): void {
+    this.#deferAt = this.#steps + steps;
+    this.#scheduleCheck();
   }
 
-  /** Whether the last search was put off, and not ended by the budget or the caller. */
-  get isPutOff(): boolean {
+  /** Whether the last search was deferred, as opposed to stopped by the budget or the caller. */
+  get isDeferred(): boolean {
     return (
-      this.#steps >= this.#putOffAt && this.#steps <= this.#budget.steps && this.interrupted() === undefined
+      this.#steps >= this.#deferAt && this.#steps <= this.#budget.steps && this.interrupted() === undefined
     );
   }
 
@@ -73,22 +75,22 @@ export class Allowance {
       : undefined;
   }
 
-  #look(bytes: number): string | undefined {
-    this.#planLook();
+  #checkLimits(bytes: number): string | undefined {
+    this.#scheduleCheck();
     const { steps: maxSteps, bytes: maxBytes } = this.#budget;
     if (this.#steps > maxSteps) {
-      return `the search ended after its ${maxSteps} steps; a larger budget.steps, or a history with fewer operations open at once, would decide it`;
+      return `the search reached its limit of ${maxSteps} steps; a larger budget.steps, or a history with fewer concurrent operations, would decide it`;
     }
     if (bytes > maxBytes) {
-      return `the search ended at its ${maxBytes} bytes; a larger budget.bytes, or a history with fewer operations open at once, would decide it`;
+      return `the search reached its limit of ${maxBytes} bytes; a larger budget.bytes, or a history with fewer concurrent operations, would decide it`;
     }
-    if (this.#steps >= this.#putOffAt) return 'other keys come first';
+    if (this.#steps >= this.#deferAt) return 'deferred until the other keys are checked';
     return this.interrupted();
   }
 
-  #planLook(): void {
+  #scheduleCheck(): void {
     const maxSteps = this.#budget.steps;
-    const next = this.#steps + stepsBetweenLooks;
-    this.#nextLook = this.#steps <= maxSteps ? Math.min(next, maxSteps + 1) : next;
+    const next = this.#steps + stepsBetweenChecks;
+    this.#nextCheckAt = this.#steps <= maxSteps ? Math.min(next, maxSteps + 1) : next;
   }
 }

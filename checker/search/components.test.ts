@@ -14,18 +14,18 @@ interface Point {
   readonly component: number;
 }
 
-/** Operations by call, each with a place between its ends where it took effect. */
+/** Returns random operations sorted by call time, each with a linearization point `at` in its interval. */
 function points(draw: Draw): Point[] {
-  const drawn = Array.from({ length: 1 + draw(12) }, () => {
+  const generated = Array.from({ length: 1 + draw(12) }, () => {
     const call = draw(20);
     const end = call + draw(10);
     return { call, return: end, at: call + draw(end - call + 1), component: draw(3) };
   });
-  return drawn.sort((a, b) => a.call - b.call);
+  return generated.sort((a, b) => a.call - b.call);
 }
 
-describe('the orders of components become one', () => {
-  test('in which theirs are kept, and nothing comes before what ended before it was called', () => {
+describe('merging the linearizations of components', () => {
+  test("preserves each component's order and the real-time order", () => {
     fc.assert(
       fc.property(fc.gen(), (generate) => {
         const operations = points((below) => generate(fc.nat, { max: below - 1 }));
@@ -50,7 +50,9 @@ describe('the orders of components become one', () => {
   });
 });
 
-/** Each operation takes effect at its call, but those without an answer may not. */
+/**
+ * Generates a correct set history. Each operation takes effect at its call, except that pending ones may not.
+ */
 function realSet(draw: Draw, operations: number): Operation<SetInput, SetOutput>[] {
   const held = new Set<number>();
   return Array.from({ length: operations }, (_, id): Operation<SetInput, SetOutput> => {
@@ -70,19 +72,19 @@ function realSet(draw: Draw, operations: number): Operation<SetInput, SetOutput>
 }
 
 describe('a set', () => {
-  test('is searched element by element, so that many operations of unknown outcome are few of each', () => {
+  test('is searched per element, so that each search has few pending operations', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const history = realSet(seededDraw(seed), 500);
-      // Searched as a whole, some of these take more than a million steps.
+      // Without the split, some of these histories take more than a million steps.
       const result = checkOperations(set(), history, { budget: { steps: 20_000 } });
       expect([seed, result.verdict]).toEqual([seed, 'linearizable']);
       expect(verifyOrder(set(), history, result.partitions[0]?.order ?? [])).toBeUndefined();
     }
   });
 
-  test('is illegal where the first of its elements is', () => {
+  test('reports the earliest violation among its elements', () => {
     const history = realSet(seededDraw(1), 60);
-    const asked = (id: number, call: number, value: number): Operation<SetInput, SetOutput> => ({
+    const contains = (id: number, call: number, value: number): Operation<SetInput, SetOutput> => ({
       id,
       process: id,
       input: { f: 'contains', key: 'x', value },
@@ -93,8 +95,8 @@ describe('a set', () => {
     });
     const { verdict, partitions } = checkOperations(set(), [
       ...history,
-      asked(1_001, 1_020, 102),
-      asked(1_000, 1_010, 101),
+      contains(1_001, 1_020, 102),
+      contains(1_000, 1_010, 101),
     ]);
     expect(verdict).toBe('illegal');
     expect(partitions[0]).toMatchObject({ completing: 1_000, violation: { core: [1_000] } });

@@ -1,4 +1,4 @@
-/** Splits objects whose components never influence each other, and merges the orders found for each. */
+/** Splits an object into independent components, and merges the linearizations found for each. */
 import { none } from '../blocks/actions.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -10,8 +10,8 @@ export interface Component {
 }
 
 /**
- * The history of each component; `undefined` if there is only one, or an operation touches all of them.
- * Refused operations are on none, nor are reads without an answer.
+ * Returns the history of each component, or `undefined` if there is only one or some operation touches all.
+ * Failed operations and pending reads of the whole object are dropped.
  */
 export function componentsOf(
   { component: componentOf, readOnly }: Model,
@@ -28,27 +28,26 @@ export function componentsOf(
       if (outcome === 'info' && readOnly?.(input, undefined) === true) continue;
       return undefined;
     }
-    const its = components.get(component);
-    if (its === undefined) {
+    const group = components.get(component);
+    if (group === undefined) {
       components.set(component, { operations: [operation], indices: [index] });
     } else {
-      its.operations.push(operation);
-      its.indices.push(index);
+      group.operations.push(operation);
+      group.indices.push(index);
     }
   }
   return components.size < 2 ? undefined : [...components.values()];
 }
 
 /**
- * One order in which the operations of each component are in theirs, and no operation comes before one that
- * ended before it was called. There always is one (linearizability is local: Herlihy and Wing 1990, theorem
- * 1).
- * @param orders of indices of operations that are by call; each is an order of one component in which nothing
- * ended before something earlier in it was called.
+ * Merges the components' linearizations into one that preserves each of them and respects real time. One
+ * always exists, because linearizability is local (Herlihy and Wing 1990, theorem 1).
+ * @param orders one linearization per component, as indices into operations sorted by call time.
  */
 export function mergeOrders(orders: readonly (readonly number[])[], operations: number): readonly number[] {
-  // An operation can take effect at the latest call among its own and of those before it in its order, which
-  // is before its end. That is the call of one that leads: the others follow it at once.
+  // Use as each operation's linearization point the latest call among itself and its predecessors, which is
+  // no later than its return. The operation with that call leads a group, and the others follow it
+  // immediately.
   const leads = new Uint8Array(operations);
   const following = new Int32Array(operations).fill(none);
   for (const order of orders) {

@@ -1,32 +1,32 @@
 /**
- * The search of Wing and Gong (1993) with the memory of Lowe (2017), as in Porcupine: operations take effect
- * one after the other, in the order of their calls, and if none can follow, the search turns back.
+ * The search of Wing and Gong (1993) with the memoization of Lowe (2017), as in Porcupine: it linearizes
+ * operations one by one, trying them in call order, and backtracks when none can come next.
  *
- * An operation can take effect next unless another had to before it: it was called before the first return
- * whose operation has not taken effect. `checker/docs/search.md` has an example.
+ * An operation can come next if it was invoked before the earliest return that is not yet linearized.
+ * `checker/docs/search.md` has an example.
  *
- * A configuration is the state, the first return left, and the set of operations open there that have taken
- * effect already. Nothing else counts for the rest of the search. One that was a dead end is not entered
- * again by another way.
+ * A configuration consists of the model state, that earliest return, and the set of operations open at that
+ * return that are already linearized. Nothing else affects the rest of the search, so a configuration that
+ * was a dead end is never entered again.
  */
 import { Bags, emptyBag } from './bags.ts';
 import type { Machine } from './machine.ts';
-import { metBefore, Memo } from './memo.ts';
+import { alreadyVisited, Memo } from './memo.ts';
 import { emptySet, mostSmallSlots, type SlotSets, slotSets } from './slot-sets.ts';
-import { type Strays, straysOf, without } from './strays.ts';
+import { type PendingList, pendingListOf, without } from './strays.ts';
 import type { Order, Timeline } from './timeline.ts';
 
 export type SearchResult =
-  /** Indices of operations, in an order that explains every answer. */
+  /** A linearization, as operation indices. */
   | { readonly kind: 'linearizable'; readonly order: readonly number[] }
   /**
-   * No order explains the history up to the return of this operation; without that return, one does.
-   * `undefined` if that is not known, because the model foresaw it.
+   * The history is linearizable just before the return of `completing`, but not with it. `undefined` if
+   * pruning by the model made that operation unknown.
    */
   | { readonly kind: 'illegal'; readonly completing: number | undefined }
   | { readonly kind: 'undecided'; readonly reason: string };
 
-/** The operations that took effect, the last first. */
+/** The linearized operations as a linked list, latest first. */
 interface Effects {
   readonly operation: number;
   readonly before: Effects | undefined;
@@ -34,32 +34,32 @@ interface Effects {
 
 interface Configuration<State> {
   readonly state: State;
-  /** The first return whose operation has not taken effect. */
+  /** The index of the earliest return whose operation is not yet linearized. */
   readonly front: number;
-  /** The operations that are open there and have taken effect, as a set of slots. */
+  /** The operations that are open at `front` and already linearized, as a set of slots. */
   readonly taken: number;
-  /** The classes of the unknown operations that have taken effect, as a bag. */
+  /** The equivalence classes of the linearized pending operations, as a bag. */
   readonly used: number;
   readonly effects: Effects | undefined;
-  /** The unknown operations that may be next, and those of them that were not tried. */
-  readonly strays: Strays | undefined;
-  untried: Strays | undefined;
-  /** How many of the open operations were tried next. */
+  /** The pending operations that may come next, and those of them not yet tried. */
+  readonly pendingList: PendingList | undefined;
+  untried: PendingList | undefined;
+  /** How many of the open operations have been tried as the next one. */
   tried: number;
-  /** The entry of this configuration among the visited ones. */
+  /** This configuration's entry in the memo. */
   entry: number;
-  /** The search goes on there if nothing else can come next here. */
+  /** The configuration to backtrack to when this one is exhausted. */
   resume: Configuration<State> | undefined;
   /**
-   * Only if the search goes by deadlines: the last of the configurations that have the same front and are tried
-   * together.
+   * Only in deadline order: the last of the configurations with the same `front`, which are explored
+   * breadth-first.
    */
   siblings: { last: Configuration<State> } | undefined;
 }
 
-/** Stands for the entry of a configuration that was not looked for yet. */
-const notSought = -2;
-/** An estimate, with its effects. */
+/** Value of `entry` for a configuration that has not been looked up in the memo yet. */
+const notLookedUp = -2;
+/** Estimated size of a configuration, including its list of effects. */
 const bytesPerConfiguration = 200;
 
 export class Search<State> {
@@ -71,15 +71,15 @@ export class Search<State> {
   readonly #visited: Memo<State>;
 
   #at: Configuration<State> | undefined;
-  /** Configurations that the search may come back to. */
+  /** The number of configurations that the search may backtrack to. */
   #held = 0;
   #stateBytes = 0;
-  /** Behind this return nothing was visited. */
+  /** No visited configuration has a `front` beyond this, so later ones need no memo lookup. */
   #furthestVisited = -1;
   #furthest = 0;
-  /** Whether some read gave another state, as it may of an object that was in one of several. */
+  /** Whether some read changed the state, as it can by narrowing the states of a nondeterministic model. */
   #readsNarrow = false;
-  /** Operations that were tried next. */
+  /** The number of attempts to linearize an operation. */
   steps = 0;
 
   constructor(machine: Machine<State>, timeline: Timeline, order: Order) {
@@ -89,13 +89,13 @@ export class Search<State> {
     this.#sets = slotSets(timeline.slots);
     this.#bags = new Bags(timeline.unknown.length);
     this.#visited = new Memo(machine, this.#bags, 16 << Math.log2(1 + timeline.ends.length / 64));
-    const strays = straysOf(timeline.unknown);
-    const first = this.#reach(machine.initial, 0, emptySet, emptyBag, undefined, strays);
+    const pendingList = pendingListOf(timeline.unknown);
+    const first = this.#reach(machine.initial, 0, emptySet, emptyBag, undefined, pendingList);
     if (order === 'deadlines') this.#leave(first);
     this.#at = this.#begin(first, undefined);
   }
 
-  /** An estimate of the memory held. */
+  /** Estimated memory use. */
   get bytes(): number {
     const { bytes } = this.#visited;
     return (
@@ -103,12 +103,15 @@ export class Search<State> {
     );
   }
 
-  /** How many returns the order explains that is tried now. */
+  /** The number of returns that the current partial linearization covers. */
   get explained(): number {
     return this.#at?.front ?? 0;
   }
 
-  /** Undefined if this many steps, or a few more, decide nothing; the next run continues from there. */
+  /**
+   * Runs about this many steps. Returns undefined if there is no result yet; the next call resumes the
+   * search.
+   */
   run(steps: number): SearchResult | undefined {
     const { ends } = this.#timeline;
     const last = this.steps + steps;
@@ -118,23 +121,24 @@ export class Search<State> {
         this.#at = at;
         return undefined;
       }
-      at = this.#goOn(at);
+      at = this.#advance(at);
     }
     if (at === undefined) return { kind: 'illegal', completing: ends[this.#furthest] };
     const order: number[] = [];
-    for (let its = at.effects; its !== undefined; its = its.before) order.push(its.operation);
+    for (let head = at.effects; head !== undefined; head = head.before) order.push(head.operation);
     return { kind: 'linearizable', order: order.reverse() };
   }
 
-  /** Lets one more operation take effect, and returns the configuration at which the search then is. */
-  #goOn(at: Configuration<State>): Configuration<State> | undefined {
+  /** Linearizes one more operation or backtracks, and returns the new current configuration. */
+  #advance(at: Configuration<State>): Configuration<State> | undefined {
     let next = this.#next(at);
     if (next === undefined) {
       if (this.#order === 'calls') this.#leave(at);
       this.#held--;
       return at.resume;
     }
-    // By deadline, the shortest sequence of operations with which the first return can come is gone on with first.
+    // In deadline order, explore first the shortest sequence of operations that linearizes the earliest
+    // return.
     if (next.front === at.front && at.siblings !== undefined) {
       const { last } = at.siblings;
       next.siblings = at.siblings;
@@ -156,9 +160,9 @@ export class Search<State> {
   }
 
   /**
-   * Lets the first of the operations that were not tried here take effect with which the search can go on.
-   * `undefined` if there is none.
-   * @param most how many operations to try; then none of unknown outcome.
+   * Linearizes the first untried operation that leads to a new configuration. Returns `undefined` if there is
+   * none.
+   * @param most limits how many operations are tried. If it is set, pending operations are not tried.
    */
   #next(at: Configuration<State>, most = Infinity): Configuration<State> | undefined {
     const { open, openFrom } = this.#timeline;
@@ -168,16 +172,16 @@ export class Search<State> {
     for (;;) {
       while (at.tried < count && this.#isOut(at, open[from + at.tried] ?? 0)) at.tried++;
       const operation = at.tried < count ? (open[from + at.tried] ?? 0) : Infinity;
-      const stray = most === Infinity ? at.untried : undefined;
+      const pending = most === Infinity ? at.untried : undefined;
       let next: Configuration<State> | undefined;
       if (
-        stray !== undefined &&
-        stray.its.from <= at.front &&
-        (machine.forgets ? operation === Infinity : stray.its.operation < operation) &&
+        pending !== undefined &&
+        pending.head.from <= at.front &&
+        (machine.forgets ? operation === Infinity : pending.head.operation < operation) &&
         machine.admitsUnknown(at.state)
       ) {
-        at.untried = stray.later;
-        next = this.#follow(at, stray.its.operation, stray);
+        at.untried = pending.later;
+        next = this.#follow(at, pending.head.operation, pending);
       } else {
         if (operation === Infinity) return undefined;
         at.tried++;
@@ -187,27 +191,35 @@ export class Search<State> {
     }
   }
 
-  /** Whether an open operation took effect already, or is a read, which then had another answer. */
+  /**
+   * Whether to skip an open operation: it is already linearized, or is a read that `#reach` found not to
+   * match.
+   */
   #isOut({ taken }: Configuration<State>, operation: number): boolean {
     const { slot, readOnly } = this.#timeline;
     return this.#sets.has(taken, slot[operation] ?? 0) || (readOnly[operation] === 1 && !this.#readsNarrow);
   }
 
   /**
-   * The configuration after this operation. `undefined` if it is impossible, or was visited.
-   * @param stray the operation, if its outcome is unknown.
+   * Returns the configuration after this operation, or `undefined` if it is impossible or was already
+   * visited.
+   * @param pending the operation's list entry, if it is pending.
    */
-  #follow(at: Configuration<State>, operation: number, stray?: Strays): Configuration<State> | undefined {
+  #follow(
+    at: Configuration<State>,
+    operation: number,
+    pending?: PendingList,
+  ): Configuration<State> | undefined {
     this.steps++;
     const state = this.#machine.step(at.state, operation);
     if (state === undefined) return undefined;
     const next = this.#reach(
       state,
       at.front,
-      stray === undefined ? this.#sets.add(at.taken, this.#timeline.slot[operation] ?? 0) : at.taken,
-      stray === undefined ? at.used : this.#bags.add(at.used, stray.its.itsClass),
+      pending === undefined ? this.#sets.add(at.taken, this.#timeline.slot[operation] ?? 0) : at.taken,
+      pending === undefined ? at.used : this.#bags.add(at.used, pending.head.classId),
       { operation, before: at.effects },
-      stray === undefined ? at.strays : without(at.strays, stray),
+      pending === undefined ? at.pendingList : without(at.pendingList, pending),
     );
     if (this.#order === 'deadlines') {
       if (!this.#isNew(next)) return undefined;
@@ -223,19 +235,19 @@ export class Search<State> {
     const { front, state, taken, used } = at;
     const reads = this.#timeline.openReads[front] ?? 0;
     at.entry = this.#visited.add(front, state, taken & ~reads, taken & reads, used);
-    return at.entry !== metBefore;
+    return at.entry !== alreadyVisited;
   }
 
-  /** From now on this configuration counts as visited. */
+  /** Marks this configuration as visited. */
   #leave(at: Configuration<State>): void {
-    if (at.entry === notSought && !this.#isNew(at)) return;
+    if (at.entry === notLookedUp && !this.#isNew(at)) return;
     this.#visited.close(at.entry);
     this.#furthestVisited = Math.max(this.#furthestVisited, at.front);
   }
 
   /**
-   * Goes past all returns whose operations have taken effect. A read does so as soon as its answer is right, since it
-   * rules nothing out.
+   * Advances past all returns whose operations are linearized. A read is linearized as soon as its response
+   * matches the state, since that excludes no linearization.
    */
   #reach(
     state: State,
@@ -243,7 +255,7 @@ export class Search<State> {
     takenBefore: number,
     used: number,
     effectsBefore: Effects | undefined,
-    strays: Strays | undefined,
+    pendingList: PendingList | undefined,
   ): Configuration<State> {
     const { ends, slot, slots, open, openFrom, openReads, readOnly } = this.#timeline;
     const machine = this.#machine;
@@ -251,29 +263,29 @@ export class Search<State> {
     let front = from;
     let taken = takenBefore;
     let effects = effectsBefore;
-    /** Operations up to this one were asked already. */
-    let lastAsked = -1;
+    /** Reads up to this index have already been tried in this state. */
+    let lastTried = -1;
     for (; front < ends.length; front++) {
-      const askedBefore = lastAsked;
+      const triedBefore = lastTried;
       const mayRead = slots > mostSmallSlots || ((openReads[front] ?? 0) & ~taken) !== 0;
       const end = mayRead ? (openFrom[front + 1] ?? 0) : 0;
-      for (let place = openFrom[front] ?? 0; place < end; place++) {
-        const operation = open[place] ?? 0;
-        const itsSlot = slot[operation] ?? 0;
-        if (operation <= askedBefore || readOnly[operation] === 0 || sets.has(taken, itsSlot)) continue;
-        lastAsked = Math.max(lastAsked, operation);
+      for (let index = openFrom[front] ?? 0; index < end; index++) {
+        const operation = open[index] ?? 0;
+        const ownSlot = slot[operation] ?? 0;
+        if (operation <= triedBefore || readOnly[operation] === 0 || sets.has(taken, ownSlot)) continue;
+        lastTried = Math.max(lastTried, operation);
         const next = machine.step(state, operation);
         if (next === undefined) continue;
         if (next === state || machine.equal(next, state)) {
-          taken = sets.add(taken, itsSlot);
+          taken = sets.add(taken, ownSlot);
           effects = { operation, before: effects };
         } else {
           this.#readsNarrow = true;
         }
       }
-      const itsSlot = slot[ends[front] ?? 0] ?? 0;
-      if (!sets.has(taken, itsSlot)) break;
-      taken = sets.remove(taken, itsSlot);
+      const ownSlot = slot[ends[front] ?? 0] ?? 0;
+      if (!sets.has(taken, ownSlot)) break;
+      taken = sets.remove(taken, ownSlot);
     }
     if (front > this.#furthest) this.#furthest = front;
     return {
@@ -282,10 +294,10 @@ export class Search<State> {
       taken,
       used,
       effects,
-      strays,
-      untried: strays,
+      pendingList,
+      untried: pendingList,
       tried: 0,
-      entry: notSought,
+      entry: notLookedUp,
       resume: undefined,
       siblings: undefined,
     };

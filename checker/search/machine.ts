@@ -1,21 +1,22 @@
-/** The object under check, with its operations known by their indices. */
+/** The search's view of a model and a history, in which operations are identified by index. */
 
 export interface Machine<State> {
-  /** The state before anything happened. */
   readonly initial: State;
-  /** Whether each change leaves nothing of those before, as a write to a register does. */
+  /** Whether each change overwrites all earlier ones, as a write to a register does. */
   readonly forgets: boolean;
-  /** Whether this operation could never change the state. */
+  /** Whether this operation never changes the state. */
   isReadOnly(operation: number): boolean;
   /** The state after this operation took effect; `undefined` if that is impossible. */
   step(state: State, operation: number): State | undefined;
   equal(a: State, b: State): boolean;
   /** Equal states have equal hashes. */
   hash(state: State): number;
-  /** An estimate of the memory that a state holds. */
+  /** Returns the estimated size of a state in bytes. */
   bytesOf(state: State): number;
-  /** False if no operation of unknown outcome can take effect next. */
+  /** False if no pending operation can take effect in this state. */
   admitsUnknown(state: State): boolean;
-  /** Two operations of unknown outcome have the same iff either may stand for the other. */
+  /**
+   * Returns an equivalence class. Two pending operations have the same class iff they are interchangeable.
+   */
   classOf(operation: number): unknown;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { Bags, emptyBag } from './bags.ts';
-import { metBefore, Memo } from './memo.ts';
+import { alreadyVisited, Memo } from './memo.ts';
 
 describe('bags', () => {
-  test('with the same elements have the same number, whatever the way to them', () => {
+  test('with the same elements have the same number, however they were built', () => {
     const bags = new Bags(10);
     const one = bags.add(bags.add(emptyBag, 3), 1);
     const other = bags.remove(bags.add(bags.add(bags.add(emptyBag, 1), 2), 3), 2);
@@ -12,7 +12,7 @@ describe('bags', () => {
     expect(bags.remove(bags.remove(one, 1), 3)).toBe(emptyBag);
   });
 
-  test('count how often they hold an element', () => {
+  test('count repeated elements', () => {
     const bags = new Bags(10);
     const two = bags.add(bags.add(emptyBag, 5), 5);
     expect(bags.contents(two)).toEqual([5, 5]);
@@ -25,24 +25,24 @@ describe('bags', () => {
 
 describe('the memo', () => {
   const numbers = { equal: (a: number, b: number) => a === b, hash: (state: number) => state };
-  /** Visits a configuration. Whether it is new. */
+  /** Visits a configuration, and returns whether it is new. */
   const visit = (memo: Memo<number>, ...configuration: Parameters<Memo<number>['add']>) => {
     const entry = memo.add(...configuration);
-    if (entry !== metBefore) memo.close(entry);
-    return entry !== metBefore;
+    if (entry !== alreadyVisited) memo.close(entry);
+    return entry !== alreadyVisited;
   };
 
-  test('knows a configuration once it was closed', () => {
+  test('recognizes a configuration only after it was closed', () => {
     const memo = new Memo(numbers, new Bags(10), 16);
     const entry = memo.add(1, 2, 3, 0, emptyBag);
-    expect(memo.add(1, 2, 3, 0, emptyBag)).not.toBe(metBefore);
+    expect(memo.add(1, 2, 3, 0, emptyBag)).not.toBe(alreadyVisited);
     memo.close(entry);
-    expect(memo.add(1, 2, 3, 0, emptyBag)).toBe(metBefore);
+    expect(memo.add(1, 2, 3, 0, emptyBag)).toBe(alreadyVisited);
     expect(visit(memo, 1, 3, 2, 0, emptyBag)).toBe(true);
     expect(visit(memo, 2, 1, 3, 0, emptyBag)).toBe(true);
   });
 
-  test('prefers those with fewer unknown operations', () => {
+  test('lets a configuration with fewer pending operations dominate', () => {
     const bags = new Bags(10);
     const memo = new Memo(numbers, bags, 16);
     const one = bags.add(emptyBag, 1);
@@ -55,7 +55,7 @@ describe('the memo', () => {
     expect(visit(memo, 1, 1, 1, 0, two)).toBe(false);
   });
 
-  test('prefers those with more linearized reads', () => {
+  test('lets a configuration with more linearized reads dominate', () => {
     const memo = new Memo(numbers, new Bags(10), 16);
     expect(visit(memo, 1, 1, 1, 0b0110, emptyBag)).toBe(true);
     expect(visit(memo, 1, 1, 1, 0b0010, emptyBag)).toBe(false);
@@ -65,7 +65,7 @@ describe('the memo', () => {
     expect(visit(memo, 1, 1, 1, 1 << 31, emptyBag)).toBe(false);
   });
 
-  test('compares every word, also where entries lie close together', () => {
+  test('compares every field, even for similar entries', () => {
     const memo = new Memo(numbers, new Bags(10), 16);
     const all = Array.from({ length: 40 ** 3 }, (_, number) => number);
     const add = (number: number) =>
@@ -74,7 +74,7 @@ describe('the memo', () => {
     expect(all.filter(add)).toHaveLength(0);
   });
 
-  test('mixes up none of very many, with numbers as large as they come', () => {
+  test('keeps many entries with very large numbers distinct', () => {
     const bags = new Bags(10);
     const memo = new Memo(numbers, bags, 16);
     const one = bags.add(emptyBag, 1);

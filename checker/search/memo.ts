@@ -2,34 +2,36 @@
 import type { Bags } from './bags.ts';
 import type { Machine } from './machine.ts';
 
-/** Words of an entry: hash, event, linearized writes, linearized reads, unknown ones used, next entry. */
+/**
+ * 32-bit words per entry: hash, event, linearized writes, linearized reads, pending operations used, next
+ * entry.
+ */
 const width = 6;
 const linearizedWord = 2;
 const readsWord = 3;
 const usedWord = 4;
 const nextWord = 5;
 const noEntry = -1;
-/** Stands for the number of a configuration that was met before. */
-export const metBefore = -1;
+/** Returned by `add` for a configuration that was already visited. */
+export const alreadyVisited = -1;
 
 /**
- * A hash table over whole entries, each compared in full: two that only share a hash are never taken for one.
- * An entry is dominated by one that is the same but for more linearized reads, or fewer unknown operations
- * used.
+ * A hash table that compares entries in full, so a hash collision never prunes the search. An entry is
+ * dominated by one that is the same except for more linearized reads or fewer linearized pending operations.
  */
 export class Memo<State> {
   readonly #machine: Pick<Machine<State>, 'equal' | 'hash'>;
   readonly #used: Bags;
   readonly #fewest: number;
-  /** Entries with equal event, state and linearized writes are a list; the table has its first. */
+  /** Entries with equal event, state and linearized writes form a linked list, whose head is in `#table`. */
   #words = new Int32Array();
   #table = new Int32Array();
-  /** By entry. */
+  /** The model state of each entry. */
   readonly #states: State[] = [];
 
   /**
-   * @param used the bags of used operations, for their dominance.
-   * @param fewest configurations that it has room for, once it has one: a power of two.
+   * @param used the bags of linearized pending operations, for the dominance test.
+   * @param fewest the capacity allocated on first use; a power of two.
    */
   constructor(machine: Pick<Machine<State>, 'equal' | 'hash'>, used: Bags, fewest: number) {
     this.#machine = machine;
@@ -37,15 +39,15 @@ export class Memo<State> {
     this.#fewest = fewest;
   }
 
-  /** An estimate of the memory held, without that of the states. */
+  /** Estimated memory use, excluding the states themselves. */
   get bytes(): number {
     return this.#words.byteLength + this.#table.byteLength + this.#states.length * 8;
   }
 
   /**
-   * Adds a configuration, which counts once it is closed. Returns its number, or `metBefore` if a closed one is
-   * the same or dominates it.
-   * @param reads the linearized reads as bits, if they are told apart from other operations.
+   * Adds a configuration, which counts as visited once `close` is called. Returns its entry, or `alreadyVisited`
+   * if a closed configuration equals or dominates it.
+   * @param reads the linearized reads as a bit set, if they are tracked separately from other operations.
    */
   add(event: number, state: State, linearized: number, reads: number, used: number): number {
     const size = this.#states.length;
@@ -58,7 +60,7 @@ export class Memo<State> {
       const itsReads = words[entry + readsWord] ?? 0;
       const itsUsed = words[entry + usedWord] ?? 0;
       if (itsUsed < 0 || (reads & ~itsReads) !== 0) continue;
-      if (used === itsUsed || this.#used.includes(used, itsUsed)) return metBefore;
+      if (used === itsUsed || this.#used.includes(used, itsUsed)) return alreadyVisited;
     }
     const entry = size * width;
     words[entry] = hash;
@@ -85,8 +87,8 @@ export class Memo<State> {
       if (entry === noEntry) return slot;
       if (words[entry] !== hash || words[entry + 1] !== event || words[entry + linearizedWord] !== linearized)
         continue;
-      const its = this.#states[entry / width] as State;
-      if (its === state || this.#machine.equal(its, state)) return slot;
+      const stored = this.#states[entry / width] as State;
+      if (stored === state || this.#machine.equal(stored, state)) return slot;
     }
   }
 

@@ -1,12 +1,12 @@
-/** Any model as a machine. */
-import { inWords } from '../in-words.ts';
+/** Adapts any `Model` to the `Machine` interface of the search. */
+import { formatValue } from '../in-words.ts';
 import type { Model, ModelState } from '../model.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Machine } from './machine.ts';
 import { sameStructure, structuralHash } from './structural-hash.ts';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
 
-/** Estimates of a small state, and of an element in a larger one. */
+/** Memory estimates for a small state, and for each element of a larger one. */
 const bytesPerState = 60;
 const bytesPerElement = 8;
 
@@ -48,7 +48,7 @@ export class ModelMachine implements Machine<ModelState> {
     return equal === undefined ? structuralHash(state) : 0;
   }
 
-  /** As far as one can see a state from outside. */
+  /** Estimates the size from the state's length alone, since its structure is opaque. */
   bytesOf(state: ModelState): number {
     if (typeof state === 'string' || Array.isArray(state))
       return bytesPerState + state.length * bytesPerElement;
@@ -60,13 +60,13 @@ export class ModelMachine implements Machine<ModelState> {
     return this.#admitsUnknown?.(state) ?? true;
   }
 
-  /** Operations with equal inputs. One whose input is not plain data, for example a function, is alone. */
+  /** Operations with equal inputs share a class. An input that is not plain data gets a class of its own. */
   classOf(operation: number): unknown {
     const { input } = this.#operation(operation);
     try {
       return structuralKey(input);
     } catch (error) {
-      if (error instanceof NotPlainDataError) return Symbol('no plain data');
+      if (error instanceof NotPlainDataError) return Symbol('not plain data');
       if (!(error instanceof RangeError)) throw error;
       throw new HistoryError(
         'bad-input',
@@ -83,9 +83,8 @@ export class ModelMachine implements Machine<ModelState> {
 }
 
 /**
- * The state after this operation, or `undefined` if its answer is impossible. Users write models, so it checks
- * their convention.
- * @throws TypeError if the model answers as Porcupine's models do.
+ * Returns the state after this operation, or `undefined` if its response is impossible.
+ * @throws TypeError if a user's `step` follows Porcupine's return convention instead of ours.
  */
 export function takeEffect(
   model: Model,
@@ -98,16 +97,16 @@ export function takeEffect(
 }
 
 /**
- * In Porcupine a step returns whether the answer was right, and the state. Here that pair would be taken for
- * the state.
+ * Porcupine's `Step` returns a boolean and the state. Without this check, such a result would be used as the
+ * state.
  */
 function validateConvention(
   { name, init }: { readonly name: string; readonly init: () => unknown },
   next: unknown,
 ): void {
-  const says = Array.isArray(next) ? (next as readonly unknown[])[0] : next;
-  if (typeof says !== 'boolean' || typeof init() === typeof next) return;
+  const first = Array.isArray(next) ? (next as readonly unknown[])[0] : next;
+  if (typeof first !== 'boolean' || typeof init() === typeof next) return;
   throw new TypeError(
-    `A step of the model ${name} gave ${inWords(next)}: expected the state after the operation, or undefined where its answer is impossible.`,
+    `A step of the model ${name} returned ${formatValue(next)}: expected the state after the operation, or undefined if its response is impossible.`,
   );
 }

@@ -1,4 +1,4 @@
-/** A register as a machine: its states are the numbers of its values, and a step is two comparisons. */
+/** A fast `Machine` for registers: states are value numbers, and a step is two comparisons. */
 import { type Actions, at, initialValue, none } from '../blocks/actions.ts';
 import type { Machine } from './machine.ts';
 
@@ -10,7 +10,7 @@ export class RegisterMachine implements Machine<number> {
   readonly #misses: Int32Array | undefined;
   readonly #values: number;
 
-  /** @param actions of which none contradicts itself. */
+  /** @param actions must not contain a `contradiction`. */
   constructor({ sees, leaves, misses, valueCount }: Actions) {
     this.#sees = sees;
     this.#leaves = leaves;
@@ -47,7 +47,7 @@ export class RegisterMachine implements Machine<number> {
   }
 
   classOf(operation: number): number {
-    // Neither is less than -1, which stands for none.
+    // Both numbers are at least -1 (`none`), so adding 1 makes the pair encoding unique.
     return (at(this.#sees, operation) + 1) * (this.#values + 1) + at(this.#leaves, operation) + 1;
   }
 }

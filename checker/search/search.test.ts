@@ -28,7 +28,7 @@ function read(call: number, value: number): RegisterOperation {
   return { ...write(call, value, 'ok'), input: { f: 'read', key }, output: { value } };
 }
 
-describe('unknown operations of one kind', () => {
+describe('equal pending operations', () => {
   const history = (secondCall: number) => [
     write(0, 1, 'info'),
     write(2, 2, 'ok'),
@@ -38,15 +38,15 @@ describe('unknown operations of one kind', () => {
     write(secondCall, 1, 'info'),
   ];
 
-  test('stand for each other, but none takes effect before its call', () => {
+  test('are interchangeable, but none takes effect before its call', () => {
     expect(checkOperations(model, history(7)).verdict).toBe('linearizable');
     expect(checkOperations(model, history(9)).verdict).toBe('linearizable');
     expect(checkOperations(model, history(10)).verdict).toBe('illegal');
   });
 });
 
-describe('few values', () => {
-  test('of a real register always have an order', () => {
+describe('with few distinct values', () => {
+  test('the history of a correct register is always linearizable', () => {
     for (let seed = 1; seed <= 300; seed++) {
       const history = simulate(seededDraw(seed), {
         operations: 60,
@@ -61,7 +61,7 @@ describe('few values', () => {
   });
 });
 
-test('an object whose first turn decides nothing is searched on, in both orders', () => {
+test('the search continues in both orders if its first round is inconclusive', () => {
   const { register: _, ...unhinted } = model;
   for (const seed of [2, 4]) {
     const history = simulate(seededDraw(seed), { operations: 1_000, clients: 20 });
@@ -73,17 +73,17 @@ test('an object whose first turn decides nothing is searched on, in both orders'
   }
 });
 
-test('the first order that is tried ends when the caller stops the check', () => {
-  let looks = 0;
+test('the initial pass in call order stops when the caller aborts', () => {
+  let polls = 0;
   const signal = {
     get aborted() {
-      return ++looks > 3;
+      return ++polls > 3;
     },
   };
-  const answered = { input: 'next', output: 'ok', outcome: 'ok' } as const;
+  const completed = { input: 'next', output: 'ok', outcome: 'ok' } as const;
   const history = Array.from({ length: 10_000 }, (_, id) => ({
     ...{ id, process: 0, call: 2 * id, return: 2 * id + 1 },
-    ...answered,
+    ...completed,
   }));
   const counter = { name: 'counter', init: () => 0, step: (state: number) => state + 1 };
   expect(checkOperations(counter, history, { signal }).verdict).toBe('undecided');

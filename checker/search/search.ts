@@ -1,4 +1,4 @@
-/** Searches one key for a linearization, under any model, and its components one by one. */
+/** Searches one partition for a linearization under any model, component by component if possible. */
 import { type Actions, none, readActions } from '../blocks/actions.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -8,20 +8,22 @@ import { Search, type SearchResult } from './depth-first.ts';
 import type { Machine } from './machine.ts';
 import { ModelMachine, takeEffect } from './model-machine.ts';
 import { RegisterMachine } from './register-machine.ts';
-import { layOut, type Timeline } from './timeline.ts';
+import { buildTimeline, type Timeline } from './timeline.ts';
 
 export type { SearchResult } from './depth-first.ts';
 
-/** The two orders take turns: this many steps by deadlines, and four times as many by calls. */
+/**
+ * The two search orders alternate: this many steps in deadline order, and four times as many in call order.
+ */
 const turn = 20_000;
-/** An order that is found without turning back takes one step for each return, and few more. */
+/** Slack for the first attempt: a search without backtracking needs about one step per return. */
 const fewSteps = 16;
-const operationsBetweenLooks = 256;
+const operationsBetweenPolls = 256;
 
 /**
- * @param recorded the operations of one partition, by call.
- * @param actions the operations as a register's, if they were read already.
- * @returns an order in ids; the completing operation as its index.
+ * @param recorded the operations of one partition, sorted by call time.
+ * @param actions the operations as register actions, if the caller already has them.
+ * @returns a result whose `order` has operation ids, and whose `completing` is an index.
  */
 export function search(
   model: Model,
@@ -39,7 +41,7 @@ export function search(
   return { ...result, order: result.order.map((index) => operations[index]?.id ?? index) };
 }
 
-/** Only whether there is an order, which some models know without a search. */
+/** Returns only the verdict, which some models can compute without a search. */
 export function hasOrder(
   { decide, ...model }: Model,
   operations: readonly Operation[],
@@ -50,7 +52,9 @@ export function hasOrder(
   return decided === false ? 'illegal' : 'linearizable';
 }
 
-/** The ids in an order, for operations that are known to have one; `undefined` if the allowance ends first. */
+/**
+ * Finds a linearization of operations that are known to have one. Returns `undefined` if the budget runs out.
+ */
 export function orderOf(
   { decide: _decide, ...model }: Model,
   operations: readonly Operation[],
@@ -60,14 +64,14 @@ export function orderOf(
   return result.kind === 'linearizable' ? result.order : undefined;
 }
 
-/** As `search`, with an order in indices. */
+/** Like `search`, but `order` has indices instead of ids. */
 function searchAnyOrder(
   model: Model,
   operations: readonly Operation[],
   allowance: Allowance,
   actions?: Actions,
 ): SearchResult {
-  const order = inOrderOfCalls(model, operations, allowance);
+  const order = tryCallOrder(model, operations, allowance);
   if (order !== undefined) return { kind: 'linearizable', order };
   const components = componentsOf(model, operations);
   return components === undefined
@@ -76,13 +80,12 @@ function searchAnyOrder(
 }
 
 /**
- * The first order to try: most histories of a few operations need no search behind it.
- * The operations in the order of their calls, if that explains every answer; those of unknown outcome have no
- * effect there. No operation was called before one that had ended, so any such order is a linearization.
- * @param operations of one partition, by call.
- * @returns their indices; `undefined` too if the caller stops the check.
+ * Tries the call order, which linearizes most short histories without a search. Pending operations are
+ * omitted. The call order always respects real time, so it is a linearization if the model accepts it.
+ * @param operations of one partition, sorted by call time.
+ * @returns the operation indices, or `undefined` if the model rejects the order or the caller aborts.
  */
-function inOrderOfCalls(
+function tryCallOrder(
   model: Model,
   operations: readonly Operation[],
   allowance: Allowance,
@@ -90,8 +93,8 @@ function inOrderOfCalls(
   const order: number[] = [];
   let state = model.init();
   for (let index = 0; index < operations.length; index++) {
-    // Each step may copy a large state.
-    if (index % operationsBetweenLooks === 0 && allowance.interrupted() !== undefined) return undefined;
+    // Poll the signal often, because each step may copy a large state.
+    if (index % operationsBetweenPolls === 0 && allowance.interrupted() !== undefined) return undefined;
     const operation = operations[index];
     if (operation?.outcome !== 'ok') continue;
     const next = takeEffect(model, state, operation);
@@ -113,9 +116,9 @@ function searchWhole(
   const { foresee, settle, ...unprepared } = model;
   const isTriedBefore = foresee !== undefined && settle === undefined;
   let machine = new ModelMachine(isTriedBefore ? unprepared : model, operations);
-  const timeline = layOut(operations, machine, 'calls');
+  const timeline = buildTimeline(operations, machine, 'calls');
   if (isTriedBefore) {
-    // With few clients there is an order before all is foreseen.
+    // Try without `foresee` first: with few clients, the search finishes sooner than that analysis would.
     const search = new Search(machine, timeline, 'calls');
     for (let steps = 0; steps <= search.explained + fewSteps; steps += fewSteps) {
       const result = allowance.run(search, fewSteps, () => search.bytes);
@@ -129,9 +132,9 @@ function searchWhole(
 }
 
 /**
- * Searches by calls and by deadlines in turns: each order is quick on some histories that are hard for the
- * other.
- * @param timeline by calls. Without it the search is by deadlines alone.
+ * Alternates between a search in call order and one in deadline order. Each is fast on some histories that
+ * are hard for the other.
+ * @param timeline the timeline in call order. Without it, only the deadline order is searched.
  */
 function searchInTurns<State>(
   machine: Machine<State>,
@@ -145,15 +148,15 @@ function searchInTurns<State>(
   for (;;) {
     const result = byCalls && allowance.run(byCalls, 4 * turn, bytes);
     if (result !== undefined) return result;
-    byDeadlines ??= new Search(machine, layOut(operations, machine, 'deadlines'), 'deadlines');
+    byDeadlines ??= new Search(machine, buildTimeline(operations, machine, 'deadlines'), 'deadlines');
     const other = allowance.run(byDeadlines, turn, bytes);
     if (other !== undefined) return other;
   }
 }
 
 /**
- * Searches each component by itself. It searches all of them even if one is illegal, since another may have
- * broken earlier.
+ * Searches each component separately. Continues after an illegal one, since another may have become illegal
+ * earlier.
  */
 function searchComponents(
   model: Model,
@@ -164,8 +167,8 @@ function searchComponents(
   const orders: (readonly number[])[] = [];
   const illegal: (number | undefined)[] = [];
   let undecided: SearchResult | undefined;
-  for (const { indices, operations: its } of components) {
-    const result = searchWhole(model, its, allowance);
+  for (const { indices, operations: component } of components) {
+    const result = searchWhole(model, component, allowance);
     switch (result.kind) {
       case 'linearizable':
         orders.push(result.order.map((place) => indices[place] ?? 0));
@@ -184,7 +187,7 @@ function searchComponents(
   return { kind: 'illegal', completing };
 }
 
-/** The one that ended first, as the search would come to it, if all are known. */
+/** Returns the operation that returned first, or `undefined` if any of them is unknown. */
 function firstEnd(
   operations: readonly Operation[],
   indices: readonly (number | undefined)[],

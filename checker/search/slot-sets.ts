@@ -1,18 +1,21 @@
-/** Sets of slots as numbers: a bit for each of up to 32 slots, else the number of a stored set. */
+/**
+ * Sets of slots represented as numbers: a bit set for up to 32 slots, otherwise the number of an interned
+ * set.
+ */
 import { Bags, emptyBag } from './bags.ts';
 
-/** Bits of the integers that JavaScript computes with. */
+/** JavaScript's bitwise operators work on 32 bits. */
 export const mostSmallSlots = 32;
 
-/** The empty set, in both forms. */
+/** The empty set, in both representations. */
 export const emptySet = emptyBag;
 
 export interface SlotSets {
   readonly bytes: number;
   has(set: number, slot: number): boolean;
-  /** With `slot`, which it does not hold. */
+  /** Returns the set with `slot` added. The set must not contain it. */
   add(set: number, slot: number): number;
-  /** Without `slot`, which it holds. */
+  /** Returns the set with `slot` removed. The set must contain it. */
   remove(set: number, slot: number): number;
 }
 
@@ -32,7 +35,7 @@ class BitSets implements SlotSets {
   }
 }
 
-/** @param slots how many there are. */
+/** @param slots the number of slots. */
 export function slotSets(slots: number): SlotSets {
   return slots <= mostSmallSlots ? new BitSets() : new Bags(slots);
 }

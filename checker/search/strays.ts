@@ -1,28 +1,30 @@
-/** The operations of unknown outcome that may take effect next. */
+/** The list of pending operations that the search may linearize next. */
 import type { Unknown } from './timeline.ts';
 
-/** The first of each class that is left, by call. Lists share their ends. */
-export interface Strays {
-  readonly its: Unknown;
-  later: Strays | undefined;
+/** A linked list with the first remaining operation of each class, in call order. Lists share their tails. */
+export interface PendingList {
+  readonly head: Unknown;
+  later: PendingList | undefined;
 }
 
-/** @param unknown the first of each class, by call. */
-export function straysOf(unknown: readonly Unknown[]): Strays | undefined {
-  return unknown.reduceRight<Strays | undefined>((later, its) => ({ its, later }), undefined);
+/** @param unknown the first pending operation of each class, in call order. */
+export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefined {
+  return unknown.reduceRight<PendingList | undefined>((later, head) => ({ head, later }), undefined);
 }
 
-/** The operations left after this one took effect: the next of its class, if there is one, and all others. */
-export function without(strays: Strays | undefined, taken: Strays): Strays | undefined {
-  const before: Strays = { its: taken.its, later: undefined };
+/**
+ * Returns the list after `taken` is linearized: it is replaced by the next operation of its class, if any.
+ */
+export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
+  const before: PendingList = { head: taken.head, later: undefined };
   let last = before;
-  const add = (its: Unknown) => (last = last.later = { its, later: undefined });
-  let each = strays;
-  for (; each !== undefined && each !== taken; each = each.later) add(each.its);
+  const add = (head: Unknown) => (last = last.later = { head, later: undefined });
+  let each = pendingList;
+  for (; each !== undefined && each !== taken; each = each.later) add(each.head);
   each = taken.later;
-  const { next } = taken.its;
+  const { next } = taken.head;
   if (next !== undefined) {
-    for (; each !== undefined && each.its.operation < next.operation; each = each.later) add(each.its);
+    for (; each !== undefined && each.head.operation < next.operation; each = each.later) add(each.head);
     add(next);
   }
   last.later = each;

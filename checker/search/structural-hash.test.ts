@@ -24,7 +24,7 @@ describe('hash and equality', () => {
     );
   });
 
-  test('hold a copy for the same', () => {
+  test('treat a copy as equal', () => {
     fc.assert(
       fc.property(plain, (value) => {
         const copy = structuredClone(value);

@@ -1,9 +1,9 @@
-/** Hashes and compares plain data, without making strings of simple values. */
+/** Hashes and compares plain data, without serializing simple values. */
 import { isMap, isSet, structuralKey } from './structural-key.ts';
 
 /**
- * Of longer arrays only this many elements count from the front, as many from the end, and as many spread
- * over the whole.
+ * A long array is hashed from a sample: this many elements each from the start, from the end, and evenly
+ * spaced.
  */
 const sampled = 8;
 const mostWhole = 3 * sampled;
@@ -53,7 +53,7 @@ export function sameStructure(a: unknown, b: unknown): boolean {
 
 type PlainRecord = Readonly<Record<string, unknown>>;
 
-/** Objects that are nothing but their fields, of this realm or another. */
+/** Whether the value is a plain object, from this realm or another. */
 export function isRecord(value: object): value is PlainRecord {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
@@ -69,10 +69,10 @@ function sameRecord(a: PlainRecord, b: PlainRecord): boolean {
   return fields === 0;
 }
 
-/** @param a as large as `b`. */
+/** The maps must have the same size. */
 function sameMap(a: ReadonlyMap<unknown, unknown>, b: ReadonlyMap<unknown, unknown>): boolean {
   for (const [key, held] of a) {
-    // A key that is an object may be equal to another one.
+    // Object keys must be compared by content, which `Map.has` does not do.
     if (typeof key === 'object' && key !== null) return structuralKey(a) === structuralKey(b);
     if (!b.has(key) || !sameStructure(held, b.get(key))) return false;
   }
@@ -82,7 +82,7 @@ function sameMap(a: ReadonlyMap<unknown, unknown>, b: ReadonlyMap<unknown, unkno
 function hashOfObject(value: object): number {
   if (Array.isArray(value)) return hashOfArray(value);
   if (isRecord(value)) {
-    // Fields are in no order, so theirs counts for nothing.
+    // Sum the field hashes, so that the field order does not matter.
     let hash = 5;
     for (const key in value) {
       hash = (hash + mix(key.length * 31 + key.charCodeAt(0), structuralHash(value[key]))) | 0;
@@ -120,13 +120,13 @@ function hashOfArray(value: readonly unknown[]): number {
 
 function hashOfNumber(value: number): number {
   const whole = value | 0;
-  // Fractions, numbers that are too large and NaN take the longer way.
+  // Fractions, NaN and numbers beyond 32 bits are hashed as strings.
   return whole === value ? whole : hashOfString(String(value));
 }
 
 /**
- * Of a long text its end counts, and about 500 characters before, so that it takes no longer than a short one. How
- * far they lie apart depends on those before: at equal distances, each may be the first letter of a word.
+ * Hashes a long string from its end and about 500 sampled characters, to bound the time. The stride depends
+ * on the hash so far, because a fixed stride could hit the same letter of every repeated token.
  */
 function hashOfString(text: string): number {
   const { length } = text;
@@ -138,7 +138,7 @@ function hashOfString(text: string): number {
   return hash;
 }
 
-/** Lets the next hash count for a hash, in this order. */
+/** Combines a hash with the next one. The order matters. */
 export function mix(hash: number, next: number): number {
   const mixed = Math.imul(hash ^ next, 0x9e3779b1);
   return mixed ^ (mixed >>> 15);

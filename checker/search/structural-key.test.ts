@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
 
-test('two values have one key iff they are equal', () => {
+test('two values have the same key iff they are equal', () => {
   // Few leaves, so that equal values and near misses are frequent.
   const leaf = fc.constantFrom<unknown>(
     0,
@@ -44,7 +44,7 @@ test('two values have one key iff they are equal', () => {
   );
 });
 
-/** Sets of objects may hold two equal ones, which is one element too many for some notions of equality. */
+/** A set may hold two structurally equal objects, and definitions of equality disagree about such sets. */
 function hasSetsOfObjects(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   if (value instanceof Set) return [...value].some((item) => typeof item === 'object' && item !== null);
@@ -60,7 +60,7 @@ test('zero has one key, and the order of properties does not matter', () => {
 });
 
 test.each([[() => 1], [Symbol('a')], [new Date(0)], [[new Uint8Array(1)]], [new Map([[1, () => 1]])]])(
-  'what is not plain data has none: %p',
+  'a value that is not plain data has no key: %p',
   (value) => {
     expect(() => structuralKey(value)).toThrow(NotPlainDataError);
   },

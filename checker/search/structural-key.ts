@@ -1,4 +1,6 @@
-/** Plain data as a string: two values get the same one iff they are equal as data. */
+/**
+ * Serializes plain data to a canonical string: two values get the same key iff they are structurally equal.
+ */
 
 /** The value is not plain data, so it has no key: functions, symbols, and instances of classes. */
 export class NotPlainDataError extends Error {
@@ -6,10 +8,9 @@ export class NotPlainDataError extends Error {
 }
 
 /**
- * Objects, arrays, maps and sets count by content, numbers as a `Map` sees them (`NaN` equals itself, `0`
- * equals `-0`); a string never equals a number. The key is injective: strings are quoted, every kind has its
- * own mark.
- * @throws NotPlainDataError
+ * Objects, arrays, maps and sets are compared by content, and numbers like `Map` keys (`NaN` equals itself,
+ * `0` equals `-0`). The key is injective, because strings are quoted and each type has its own syntax.
+ * @throws NotPlainDataError for functions, symbols and class instances.
  */
 export function structuralKey(value: unknown): string {
   switch (typeof value) {
@@ -33,7 +34,7 @@ export function structuralKey(value: unknown): string {
 function objectKey(value: object): string {
   if (Array.isArray(value)) return `[${value.map(structuralKey).join(',')}]`;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // Most data are plain objects of this realm, and the other cases are slower.
+  // Fast path for the common case, a plain object of this realm.
   if (prototype === Object.prototype) return entriesKey(value);
   if (isMap(value)) {
     const entries = [...value].map(([key, held]) => `${structuralKey(key)}:${structuralKey(held)}`);
@@ -54,7 +55,7 @@ function entriesKey(value: object): string {
   return `{${entries.join(',')}}`;
 }
 
-// By tag, because data from a worker or another realm is an instance of that realm's classes.
+// Also checks the tag, because `instanceof` fails for data from a worker or another realm.
 export function isMap(value: object): value is ReadonlyMap<unknown, unknown> {
   return value instanceof Map || (!(value instanceof Set) && tagOf(value) === '[object Map]');
 }

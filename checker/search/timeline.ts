@@ -1,48 +1,54 @@
-/** Lays a history out for the search: its returns in order, and the operations that are open at each. */
+/**
+ * Indexes a history for the search: its returns in order, and the operations that are open at each return.
+ */
 import type { Operation } from '../operation.ts';
 import type { Machine } from './machine.ts';
 import { mostSmallSlots } from './slot-sets.ts';
 
-/** By call, or by return: a deadline is the last moment at which an operation can have taken effect. */
+/** The order in which open operations are tried: by call time, or by return time (deadline). */
 export type Order = 'calls' | 'deadlines';
 
-/** An operation of unknown outcome that may have changed the state. */
+/** A pending operation that may have changed the state. */
 export interface Unknown {
   readonly operation: number;
   /**
-   * Those of one class have the same effect: any may stand for any other that was called before. Classes count
-   * from 0.
+   * The equivalence class, numbered from 0. Operations of one class have the same effect and are
+   * interchangeable.
    */
-  readonly itsClass: number;
-  /** The first return at which it can have taken effect. */
+  readonly classId: number;
+  /** The index of the first return before which the operation can have taken effect. */
   readonly from: number;
-  /** The next of its class, by call. */
+  /** The next operation of the same class, in call order. */
   next: Unknown | undefined;
 }
 
-/** Operations are known by their indices. */
+/** Operations are identified by index. */
 export interface Timeline {
-  /** The answered operations, by return. */
+  /** The `ok` operations, sorted by return time. */
   readonly ends: readonly number[];
-  /** Those open at return `r`, in the order in which they are tried: `open[openFrom[r]..openFrom[r + 1]]`. */
+  /**
+   * `open[openFrom[r]..openFrom[r + 1]]` lists the operations open at return `r`, in the order to try them.
+   */
   readonly open: readonly number[];
   readonly openFrom: Int32Array;
-  /** For each operation its place in sets of open ones. Two that are open at once never share one. */
+  /** Each operation's slot in sets of open operations. Concurrent operations never share a slot. */
   readonly slot: Int32Array;
   readonly slots: number;
   /** For each operation 1 if it never changes the state. */
   readonly readOnly: Uint8Array;
-  /** For each return, as bits, the slots of open reads; 0 if there are too many slots for bits. */
+  /**
+   * For each return, the slots of the open reads as a bit set; 0 if there are too many slots for a bit set.
+   */
   readonly openReads: Int32Array;
-  /** The first of each class, by call. */
+  /** The first pending operation of each class, in call order. */
   readonly unknown: readonly Unknown[];
 }
 
 /**
- * @param operations of one partition, by call. Refused ones are left out.
- * @param order in which open operations are to be tried.
+ * @param operations of one partition, sorted by call time. Failed operations are skipped.
+ * @param order the order in which open operations are tried.
  */
-export function layOut(
+export function buildTimeline(
   operations: readonly Operation[],
   machine: Pick<Machine<unknown>, 'isReadOnly' | 'classOf'>,
   order: Order,
@@ -58,7 +64,7 @@ export function layOut(
   const freeSlots: number[] = [];
   let slots = 0;
   let reading = 0;
-  /** The open operations in that order, when they end, and which of them does so first. */
+  /** The currently open operations, in the order to try them. `ending` is the one that returns first. */
   const active: number[] = [];
   const endOf = new Float64Array(operations.length);
   let ending = 0;
@@ -68,10 +74,10 @@ export function layOut(
     const operation = operations[index];
     if (operation?.outcome === 'fail') continue;
     while (operation === undefined ? active.length > 0 : firstEnd < operation.call) {
-      const itsSlot = slot[ending] ?? 0;
-      freeSlots.push(itsSlot);
+      const ownSlot = slot[ending] ?? 0;
+      freeSlots.push(ownSlot);
       openReads[ends.push(ending) - 1] = reading;
-      reading &= ~(1 << itsSlot);
+      reading &= ~(1 << ownSlot);
       const left = ending;
       firstEnd = Infinity;
       let kept = 0;
@@ -91,11 +97,11 @@ export function layOut(
     if (operation === undefined) break;
     const isReadOnly = machine.isReadOnly(index);
     if (operation.outcome === 'ok') {
-      const itsSlot = freeSlots.pop() ?? slots++;
-      slot[index] = itsSlot;
+      const ownSlot = freeSlots.pop() ?? slots++;
+      slot[index] = ownSlot;
       if (isReadOnly) {
         readOnly[index] = 1;
-        reading |= 1 << itsSlot;
+        reading |= 1 << ownSlot;
       }
       endOf[index] = operation.return;
       if (active.length === 0 || operation.return < firstEnd) {
@@ -112,14 +118,14 @@ export function layOut(
       }
       active[place] = index;
     } else if (!isReadOnly) {
-      // An unknown operation that changes nothing is never needed.
+      // Pending reads are skipped, since they affect nothing.
       const found = machine.classOf(index);
       const last = lastOfClass.get(found);
-      const itsClass = last?.itsClass ?? unknown.length;
-      const its: Unknown = { operation: index, itsClass, from: ends.length, next: undefined };
-      if (last === undefined) unknown.push(its);
-      else last.next = its;
-      lastOfClass.set(found, its);
+      const classId = last?.classId ?? unknown.length;
+      const pending: Unknown = { operation: index, classId, from: ends.length, next: undefined };
+      if (last === undefined) unknown.push(pending);
+      else last.next = pending;
+      lastOfClass.set(found, pending);
     }
   }
   if (slots > mostSmallSlots) openReads.fill(0);

@@ -7,7 +7,7 @@ import { watchHistory } from '../monitor/watch-history.ts';
 import type { Operation } from '../operation.ts';
 import type { PartitionResult, Violation } from '../result.ts';
 
-/** Anomalies that no widening of intervals can mend. */
+/** Anomalies that remain however much the intervals are widened. */
 const timeless: readonly string[] = [
   'phantom',
   'aborted read',
@@ -16,7 +16,10 @@ const timeless: readonly string[] = [
   'contradicting answer',
 ];
 
-/** Compares every engine with brute force on a small history of one key. The first disagreement in words. */
+/**
+ * Compares every engine with brute force on a small single-key history. Describes the first disagreement, if
+ * any.
+ */
 export function disagreement<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -26,23 +29,23 @@ export function disagreement<State extends ModelState, Input, Output>(
   const engines = [
     { name: 'best', checked: model, engine: 'best' },
     { name: 'search', checked: model, engine: 'search' },
-    // Without its view as a register the model is walked by its own steps.
+    // Without its register view, the model is searched through its own `step`.
     ...(register === undefined
       ? []
       : [{ name: 'search of any model', checked: plain, engine: 'search' } as const]),
   ] as const;
-  for (const { name: asked, checked, engine } of engines) {
+  for (const { name: requested, checked, engine } of engines) {
     const [result] = checkOperations(checked, operations, { engine }).partitions;
     if (result === undefined) continue;
-    const name = `${result.engine} (${asked})`;
-    if (result.verdict !== expected) return `${name} says ${result.verdict}, brute force ${expected}`;
+    const name = `${result.engine} (${requested})`;
+    if (result.verdict !== expected) return `${name}: ${result.verdict}, brute force: ${expected}`;
     const wrong = wrongEvidence(model, operations, result);
     if (wrong !== undefined) return `${name}: ${wrong}`;
   }
   const monitorVerdict = register && [...watchHistory(model, operations)].at(-1)?.verdict;
   return monitorVerdict === undefined || monitorVerdict === 'undecided' || monitorVerdict === expected
     ? undefined
-    : `the monitor says ${monitorVerdict}, brute force ${expected}`;
+    : `monitor: ${monitorVerdict}, brute force: ${expected}`;
 }
 
 function wrongEvidence<State extends ModelState, Input, Output>(
@@ -71,13 +74,13 @@ function wrongCore<State extends ModelState, Input, Output>(
           timed(operation.id) ? operation : { ...operation, call: -Number.MAX_VALUE, return: Infinity },
         ),
     );
-  if (bounding.length > 4) return `${bounding.length} operations bound`;
+  if (bounding.length > 4) return `too many bounding operations: ${bounding.length}`;
   if (legalWith((id) => core.includes(id))) return 'the core is legal';
   if (legalWith((id) => bounding.includes(id) || timeless.includes(anomaly))) {
     return 'the bounding operations alone are legal';
   }
   if (timeless.includes(anomaly)) return bounding.length === 0 ? undefined : 'a timeless anomaly has bounds';
-  if (bounding.length === 0) return 'nothing bounds';
+  if (bounding.length === 0) return 'there are no bounding operations';
   const idle = bounding.find((bound) => !legalWith((id) => id !== bound && core.includes(id)));
   return idle === undefined ? undefined : `widening operation ${idle} changes nothing`;
 }

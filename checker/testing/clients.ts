@@ -1,27 +1,29 @@
-/** Clients on any object that behaves correctly, whose histories are therefore linearizable. */
+/** Simulates concurrent clients of any correct object, which yields linearizable histories. */
 import { type OperationEvent, toOperations } from '../events.ts';
 import type { Operation } from '../operation.ts';
 import { chance, type Draw } from './draw.ts';
 
-/** The object, and the requests of its clients. */
+/** The simulated object and its workload. */
 interface Behaviour<Input, Output> {
-  /** The next operation of this client. */
+  /** Generates the next operation of this client. */
   readonly next: (client: number) => Input;
-  /** Lets the operation take effect; `undefined` if the object refuses it. */
+  /** Applies the operation and returns its output, or `undefined` if the object rejects it. */
   readonly apply: (input: Input, client: number) => Output | undefined;
 }
 
 export interface ClientOptions {
   readonly operations: number;
-  /** Each has one operation open at a time. */
+  /** The number of clients. Each has at most one open operation. */
   readonly clients: number;
-  /** Percent of operations whose outcome stays unknown. Their client goes on under a new process number. */
+  /**
+   * Percentage of operations with an unknown outcome. The client then continues under a new process number.
+   */
   readonly infoPercent?: number;
-  /** Percent of operations that are refused before they reach the object. */
+  /** Percentage of operations that fail before they reach the object. */
   readonly failPercent?: number;
 }
 
-/** Every step is a call, an effect, or a return of a random client. */
+/** In each step, a random client invokes an operation, has it take effect, or receives its response. */
 export function simulateObject<Input extends { readonly f: string }, Output>(
   draw: Draw,
   { operations, clients, infoPercent = 0, failPercent }: ClientOptions,
@@ -30,13 +32,13 @@ export function simulateObject<Input extends { readonly f: string }, Output>(
   const events: OperationEvent<Input, Output>[] = [];
   const open = new Map<number, { id: number; input: Input; output?: Output | undefined; isOver?: boolean }>();
   const processes = Array.from({ length: clients }, (_, client) => client);
-  /** Operations that were given up; they take effect late or never. */
-  const stray: (() => unknown)[] = [];
+  /** Operations that their client abandoned. They take effect later or never. */
+  const pending: (() => unknown)[] = [];
   let nextProcess = clients;
   let begun = 0;
   while (begun < operations || open.size > 0) {
-    if (stray.length > 0 && chance(draw, 5)) {
-      const [takeEffect] = stray.splice(draw(stray.length), 1);
+    if (pending.length > 0 && chance(draw, 5)) {
+      const [takeEffect] = pending.splice(draw(pending.length), 1);
       if (chance(draw, 50)) takeEffect?.();
     }
     const client = draw(clients);
@@ -55,13 +57,13 @@ export function simulateObject<Input extends { readonly f: string }, Output>(
     } else if (chance(draw, infoPercent)) {
       processes[client] = nextProcess++;
       open.delete(client);
-      if (input.f !== 'read') stray.push(() => apply(input, client));
+      if (input.f !== 'read') pending.push(() => apply(input, client));
       events.push({ kind: 'return', id, output: undefined, outcome: 'info' });
     } else if (failPercent !== undefined && chance(draw, failPercent)) {
       open.delete(client);
       events.push({ kind: 'return', id, output: undefined, outcome: 'fail' });
     } else {
-      // The answer comes some steps after the effect: other clients go on in between.
+      // The response arrives in a later step, so other clients can run in between.
       call.output = apply(input, client);
       call.isOver = true;
     }

@@ -1,6 +1,6 @@
 /**
- * The comparison of the engines is only worth what it finds: each engine is broken in a copy, and every break
- * must be seen.
+ * Mutation tests for the comparison with brute force: each defect is injected into a copy of the checker, and
+ * the comparison must detect it.
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -12,12 +12,12 @@ interface Defect {
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  /** The histories that are to show it: of `smallObjects`, a register's by default. */
+  /** The generator in `smallObjects` whose histories should expose the defect. Default: `cas-register`. */
   readonly object?: string;
 }
 
 const defects: Readonly<Record<string, Defect>> = {
-  'a read may end before what it read from was called': {
+  'a read may return before its write is invoked': {
     file: 'blocks/decide-register.ts',
     from: 'timeAt(end, read) < callBefore',
     to: 'false',
@@ -42,38 +42,38 @@ const defects: Readonly<Record<string, Defect>> = {
     from: ' || (reads & ~itsReads) !== 0',
     to: '',
   },
-  'every operation is taken for a read': {
+  'every operation is treated as a read': {
     file: 'search/timeline.ts',
     from: 'machine.isReadOnly(index)',
     to: 'true',
   },
-  'a dead end that used more unknown operations counts for one that used fewer': {
+  'a dead end with more pending operations prunes one with fewer': {
     file: 'search/memo.ts',
     from: 'this.#used.includes(used, itsUsed)',
     to: 'true',
   },
-  'after a dead end nothing else is tried': {
+  'backtracking skips a level': {
     file: 'search/depth-first.ts',
     from: 'return at.resume;',
     to: 'return at.resume?.resume;',
   },
-  'touching operations are in order': {
+  'touching operations are treated as sequential': {
     file: 'search/timeline.ts',
     from: 'firstEnd < operation.call',
     to: 'firstEnd <= operation.call',
   },
-  'an unknown operation takes effect before its call': {
+  'a pending operation takes effect before its call': {
     file: 'search/timeline.ts',
     from: 'from: ends.length',
     to: 'from: 0',
   },
-  'of unknown operations with the same effect only the first can take effect': {
+  'only the first of equal pending operations can take effect': {
     file: 'search/strays.ts',
     from: 'if (next !== undefined) {',
     to: 'if (false) {',
     object: 'queue',
   },
-  'states with one hash are one': {
+  'states with the same hash are treated as equal': {
     file: 'search/memo.ts',
     from: 'const hash = mix(event, this.#machine.hash(state), linearized);',
     to: 'state = this.#machine.hash(state) & 1; const hash = mix(event, state, linearized);',
@@ -83,76 +83,76 @@ const defects: Readonly<Record<string, Defect>> = {
     from: 'other.closedAt = Math.min(other.closedAt, block.firstEnd);',
     to: '',
   },
-  'the monitor forgets when a value was left': {
+  'the monitor forgets when a value was replaced': {
     file: 'monitor/register-monitor.ts',
     from: 'placed.leftAt = now;',
     to: '',
   },
-  'an element may leave a queue too late': {
+  'an element may be dequeued too late': {
     file: 'containers/decide-queue.ts',
     from: '(inAfter[firstOut] ?? 0) > (inBefore[firstIn] ?? 0)',
     to: 'false',
     object: 'queue of distinct elements',
   },
-  'a queue may be empty while one element follows the other': {
+  'a queue may report empty between overlapping elements': {
     file: 'containers/free-slots.ts',
     from: 'slot < to; slot++',
     to: 'slot < from + 2; slot++',
     object: 'queue of distinct elements',
   },
-  'an unknown dequeue takes an element before its call': {
+  'a pending dequeue removes an element before its call': {
     file: 'containers/container.ts',
     from: 'outAfter[at] = Math.max(inAfter[at] ?? 0, slot)',
     to: 'outAfter[at] = inAfter[at] ?? 0',
     object: 'queue of distinct elements',
   },
-  'an element may come out twice': {
+  'an element may be removed twice': {
     file: 'containers/container.ts',
     from: 'else isPossible = false;',
     to: 'else takenBy[element] = slot;',
     object: 'stack of distinct elements',
   },
-  'an element of a stack may lie lowest though another was certainly inside before': {
+  'an element may be the bottom of a stack although another was pushed before it': {
     file: 'containers/decide-stack.ts',
     from: 'if ((called[place] ?? 0) > begin) break;',
     to: '',
     object: 'stack of distinct elements',
   },
-  'an element of a stack may be seen below another one': {
+  'a peek may see an element below the top': {
     file: 'containers/decide-stack.ts',
-    from: 'slot > Math.min(its[nth]?.last ?? 0, end)',
+    from: 'slot > Math.min(elementPeeks[nth]?.last ?? 0, end)',
     to: 'false',
     object: 'stack with peek of distinct elements',
   },
-  'groups of a stack are forgotten': {
+  'a stack is not split into groups': {
     file: 'containers/covers.ts',
     from: 'if (covered === 0) return from;',
     to: 'return from;',
     object: 'stack of distinct elements',
   },
-  'an element that repeats may go in after an answer about a later one': {
+  'a repeated element may be enqueued after a response about a later one': {
     file: 'containers/pair-up.ts',
-    from: 'call <= takes.firstEnd(answered)',
+    from: 'call <= takes.firstEnd(responded)',
     to: 'call > -1',
     object: 'queue',
   },
-  'a queue whose elements repeat may be empty though the next one went in': {
+  'a queue with repeated elements may report empty after an enqueue': {
     file: 'containers/pair-up.ts',
-    from: 'puts.firstEnd(enqueued) >= Math.max(latestAnswer, call)',
-    to: 'puts.firstEnd(enqueued) >= latestAnswer',
+    from: 'puts.firstEnd(enqueued) >= Math.max(latestResponseCall, call)',
+    to: 'puts.firstEnd(enqueued) >= latestResponseCall',
     object: 'queue',
   },
-  'a larger number is in the way of a smaller one': {
+  'a larger number blocks a smaller one': {
     file: 'containers/decide-priority-queue.ts',
     from: 'const sorted = fromSmallest(values);',
     to: 'const sorted = fromSmallest(values).reverse();',
     object: 'priority-queue of distinct elements',
   },
-  'an element of a set may be missed while it is certainly in': {
+  'contains may miss an element that is certainly in the set': {
     file: 'containers/decide-set.ts',
     from: 'end < (times[at + lastSeen] ?? 0)',
     to: 'end < -(times[at + firstIn] ?? 0)',
-    object: 'set of which nobody reads the whole',
+    object: 'set without full reads',
   },
   'a read of a set may miss what a smaller one found': {
     file: 'containers/decide-set.ts',
@@ -160,49 +160,49 @@ const defects: Readonly<Record<string, Defect>> = {
     to: 'false',
     object: 'set that only grows',
   },
-  'in a transaction, a value that was written twice is taken for one that was written once': {
+  'in a transaction, a value that was written twice is treated as unique': {
     file: 'models/multi-register/settle.ts',
     from: 'leaves?.times === 1',
     to: 'leaves !== undefined',
     object: 'multi-register',
   },
-  'in a transaction, whoever sees a value is its last reader': {
+  'in a transaction, every reader of a value is treated as its last reader': {
     file: 'models/multi-register/settle.ts',
     from: 'leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until',
     to: 'sees.until',
     object: 'multi-register',
   },
-  'a transaction may not end when a value that it never saw is there': {
+  'a transaction may not return while a value that it never saw is current': {
     file: 'models/multi-register/settle.ts',
     from: '&& transaction.until < atLast.until',
     to: '',
     object: 'multi-register',
   },
-  'in etcd, whoever may have put a value that was read did so': {
+  'in etcd, every possible writer of an observed value took effect': {
     file: 'models/etcd/settle.ts',
     from: 'revisions.has(put) && writers.get(put) === operation',
     to: 'revisions.has(put)',
     object: 'etcd',
   },
-  'in etcd, operations at one revision end together': {
+  'in etcd, operations at one revision return together': {
     file: 'models/etcd/settle.ts',
     from: 'if (rank < before) [before, earliest] = [rank, ahead];',
     to: 'earliest = Math.min(ahead, end);',
     object: 'etcd',
   },
-  'in etcd, a put leaves the version as it was': {
+  'in etcd, a put does not increment the version': {
     file: 'models/etcd/foresee.ts',
     from: 'version: version - 1',
     to: 'version',
     object: 'etcd',
   },
-  'in etcd, ranges at older revisions tell of newer ones': {
+  'in etcd, ranges at older revisions are treated as current': {
     file: 'models/etcd/reads-and-changes.ts',
     from: 'return (input.revision ?? output.revision) === output.revision;',
     to: 'return true;',
     object: 'etcd',
   },
-  'in etcd, a limited answer is taken for a whole one': {
+  'in etcd, a limited range is treated as complete': {
     file: 'models/etcd/contradict.ts',
     from: '&& !isCutOff',
     to: '',
@@ -210,9 +210,9 @@ const defects: Readonly<Record<string, Defect>> = {
   },
 };
 
-/** Rare defects show in one history of ten thousand. */
+/** The rarest defects show up in one history out of ten thousand. */
 const histories = 30_000;
-const historiesOfTheRight = 2_000;
+const controlHistories = 2_000;
 let directory: string;
 const home = join(import.meta.dirname, '..');
 
@@ -237,8 +237,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * The first disagreement among the copy's engines, or how they failed: one that goes round in a circle soon
- * has no memory left.
+ * Returns the first disagreement among the mutated engines, or their crash output. The small heap makes an
+ * infinite loop crash quickly.
  */
 function firstDisagreement(among: number, object = 'cas-register'): string {
   const { stdout, stderr } = spawnSync(
@@ -252,28 +252,26 @@ function firstDisagreement(among: number, object = 'cas-register'): string {
   return `${stdout}${stderr}`.trim();
 }
 
-describe('a planted defect is found', () => {
+describe('an injected defect is detected', () => {
   test.each(Object.entries(defects))('%s', (_name, { file, from, to, object }) => {
     const right = readFileSync(join(home, file), 'utf8');
-    // Changed in exactly one place, or this test plants nothing.
+    // The pattern must match exactly once, or the defect is not injected.
     expect(right.split(from)).toHaveLength(2);
     writeFileSync(
       join(directory, file),
       right.replace(from, () => to),
     );
     try {
-      expect(firstDisagreement(histories, object)).toMatch(
-        / says (linearizable|illegal|undecided), brute force |: |Error/,
-      );
+      expect(firstDisagreement(histories, object)).toMatch(/: |Error/);
     } finally {
       writeFileSync(join(directory, file), right);
     }
   });
 
   test.each(['cas-register', 'etcd', 'multi-register'])(
-    'and none is found where none was planted: %s',
+    'but the unmodified checker has no disagreement: %s',
     (object) => {
-      expect(firstDisagreement(historiesOfTheRight, object)).toBe('no disagreement');
+      expect(firstDisagreement(controlHistories, object)).toBe('no disagreement');
     },
   );
 });

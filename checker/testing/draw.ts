@@ -1,9 +1,9 @@
-/** The random choices of generated histories. */
+/** Seeded randomness for generated histories. */
 
-/** A whole number from 0 up to, but not including, `below`. */
+/** Returns a random integer in `[0, below)`. */
 export type Draw = (below: number) => number;
 
-/** A seeded source (mulberry32): the same seed, the same choices. */
+/** Returns a deterministic random source (mulberry32). */
 export function seededDraw(seed: number): Draw {
   let state = seed | 0;
   return (below) => {
@@ -14,7 +14,7 @@ export function seededDraw(seed: number): Draw {
   };
 }
 
-/** True in `percent` of 100 cases. */
+/** Returns true with a probability of `percent` percent. */
 export function chance(draw: Draw, percent: number): boolean {
   return draw(100) < percent;
 }

@@ -6,7 +6,7 @@ export interface Interval {
   readonly return: number;
 }
 
-/** `count` random intervals by call. With `touching`, their ends may fall on one moment. */
+/** Returns `count` random intervals sorted by call time. With `touching`, their endpoints may coincide. */
 export function randomIntervals(draw: Draw, count: number, touching: boolean): Interval[] {
   const ends = Array.from({ length: count * 2 }, (_, index) => index >> 1);
   for (let index = ends.length - 1; index > 0; index--) {

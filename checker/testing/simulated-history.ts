@@ -1,4 +1,4 @@
-/** Long histories of clients on a real register: linearizable unless a fault is planted afterwards. */
+/** Generates long histories of a correct register. They are linearizable unless a test injects an anomaly. */
 import type { CasRegisterInput, RegisterOutput } from '../models/register.ts';
 import { type ClientOptions, simulateObject } from './clients.ts';
 import { chance, type Draw } from './draw.ts';
@@ -6,17 +6,17 @@ import { initialNumber, type RegisterOperation } from './small-history.ts';
 
 export interface SimulationOptions extends ClientOptions {
   readonly readPercent?: number;
-  /** Percent of the operations that are no reads. */
+  /** Percentage of compare-and-sets among the operations other than reads. */
   readonly casPercent?: number;
-  /** Values are drawn from this many, instead of being unique. */
+  /** Number of distinct values to write. By default every value is unique. */
   readonly values?: number;
-  /** Whether a compare-and-set that did not match hides the value that it found. */
+  /** Whether an unmatched compare-and-set omits the value that it observed. */
   readonly hidesSeen?: boolean;
-  /** Gives the key of the next operation. */
+  /** Returns the key of the next operation. */
   readonly key?: () => string;
 }
 
-/** Clients write new values, and mostly compare with the one in place. */
+/** Clients write new values, and most compare-and-sets expect the current value. */
 export function simulate(draw: Draw, options: SimulationOptions): RegisterOperation[] {
   const { readPercent = 40, casPercent = 33, values, hidesSeen = false, key: nextKey = () => 'x' } = options;
   const held = new Map<string, number>();

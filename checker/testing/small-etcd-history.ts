@@ -1,4 +1,4 @@
-/** Histories of a few requests to a small etcd, most of them right or nearly so. */
+/** Generates short etcd histories, most of which are linearizable or have one altered response. */
 import type { EtcdAction, EtcdInput, EtcdOutput } from '../models/etcd/requests.ts';
 import { emptyStore, type EtcdState, respond } from '../models/etcd/store.ts';
 import type { Operation } from '../operation.ts';
@@ -7,10 +7,10 @@ import { randomIntervals } from './intervals.ts';
 
 type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
-/** Requests take effect within their intervals. Some are never answered, and take effect late or never. */
+/** Requests take effect within their intervals. Some get no response, and take effect later or never. */
 export function smallEtcdHistory(draw: Draw, most: number): EtcdOperation[] {
   const intervals = randomIntervals(draw, 1 + draw(most), chance(draw, 20));
-  // If values repeat, a read does not tell which request put them.
+  // With few distinct values, a read does not identify the request that put the value.
   const inputs = randomInputs(draw, chance(draw, 50) ? 2 : 50);
   const requests = intervals.map((interval, id) => {
     const isLost = chance(draw, 30);
@@ -20,7 +20,7 @@ export function smallEtcdHistory(draw: Draw, most: number): EtcdOperation[] {
   });
   const outputs = new Map<number, EtcdOutput>();
   const refused = new Set<number>();
-  /** By revision; there is none before 1. */
+  /** The store at each revision. Revisions start at 1, so index 0 is a placeholder. */
   const stores = [emptyStore, emptyStore];
   let store = emptyStore;
   for (const { id, input, isLost } of requests.toSorted((a, b) => a.at - b.at)) {
@@ -35,13 +35,13 @@ export function smallEtcdHistory(draw: Draw, most: number): EtcdOperation[] {
   }
   const history = requests.map(({ id, process, input, call, return: end, isLost }): EtcdOperation => {
     const output = outputs.get(id);
-    const its = { id, process, input, call };
-    if (output !== undefined) return { ...its, output, return: isLost ? Infinity : end, outcome: 'ok' };
-    return { ...its, output, return: Infinity, outcome: refused.has(id) ? 'fail' : 'info' };
+    const fields = { id, process, input, call };
+    if (output !== undefined) return { ...fields, output, return: isLost ? Infinity : end, outcome: 'ok' };
+    return { ...fields, output, return: Infinity, outcome: refused.has(id) ? 'fail' : 'info' };
   });
-  const answered = history.filter(({ outcome }) => outcome === 'ok');
-  const wrong = answered[draw(answered.length + 1)];
-  const other = answered[draw(answered.length + 1)];
+  const completed = history.filter(({ outcome }) => outcome === 'ok');
+  const wrong = completed[draw(completed.length + 1)];
+  const other = completed[draw(completed.length + 1)];
   return history.map((each) =>
     each === wrong && each.output !== undefined
       ? { ...each, output: altered(draw, each.output, other?.output ?? {}) }
@@ -54,21 +54,21 @@ function randomInputs(draw: Draw, values: number): () => EtcdInput {
   const key = () => 'ab'.charAt(draw(2));
   const lease = () => leases.charAt(draw(leases.length));
   const action = (): EtcdAction => {
-    const drawn = draw(10);
-    if (drawn < 2) return { f: 'delete', key: key() };
-    if (drawn < 4) return { f: 'range', key: key() };
+    const roll = draw(10);
+    if (roll < 2) return { f: 'delete', key: key() };
+    if (roll < 4) return { f: 'range', key: key() };
     const put = { f: 'put', key: key(), value: 'v'.repeat(draw(values)) } as const;
-    return drawn < 6 ? { ...put, lease: lease() } : put;
+    return roll < 6 ? { ...put, lease: lease() } : put;
   };
   return () => {
-    const drawn = draw(20);
-    if (drawn < 2) return { f: 'range', key: key() };
-    if (drawn < 5) return { f: 'range', key: 'a', end: 'c', limit: draw(3), keysOnly: chance(draw, 30) };
-    if (drawn < 6) return { f: 'range', key: 'a', end: 'c', revision: 1 + draw(4) };
-    if (drawn < 8) return { f: 'leaseGrant', lease: lease() };
-    if (drawn < 10) return { f: 'leaseRevoke', lease: lease() };
-    if (drawn < 11) return { f: 'compact', revision: draw(4) };
-    if (drawn < 16) return { f: 'txn', conditions: [], success: [action()], failure: [] };
+    const roll = draw(20);
+    if (roll < 2) return { f: 'range', key: key() };
+    if (roll < 5) return { f: 'range', key: 'a', end: 'c', limit: draw(3), keysOnly: chance(draw, 30) };
+    if (roll < 6) return { f: 'range', key: 'a', end: 'c', revision: 1 + draw(4) };
+    if (roll < 8) return { f: 'leaseGrant', lease: lease() };
+    if (roll < 10) return { f: 'leaseRevoke', lease: lease() };
+    if (roll < 11) return { f: 'compact', revision: draw(4) };
+    if (roll < 16) return { f: 'txn', conditions: [], success: [action()], failure: [] };
     const condition = chance(draw, 50)
       ? { key: key(), modRevision: draw(4) }
       : { key: key(), version: draw(3) };
@@ -76,7 +76,7 @@ function randomInputs(draw: Draw, values: number): () => EtcdInput {
   };
 }
 
-/** The answer of a range at an older revision. */
+/** Returns the response to a range at an older revision. */
 function readBefore(stores: readonly EtcdState[], input: EtcdInput): EtcdOutput {
   const store = input.f === 'range' ? stores[input.revision ?? 0] : undefined;
   return store === undefined ? {} : (respond(store, input).output ?? {});
@@ -86,7 +86,10 @@ function revisionOf({ revision }: EtcdOutput): EtcdOutput {
   return revision === undefined ? {} : { revision };
 }
 
-/** The answer with another revision, with other revisions of its keys, or with the keys of another answer. */
+/**
+ * Corrupts a response: changes its revision or its keys' revisions, or substitutes the keys of another
+ * response.
+ */
 function altered(draw: Draw, output: EtcdOutput, other: EtcdOutput): EtcdOutput {
   const { revision, kvs = [] } = output;
   if (revision !== undefined && chance(draw, 50)) {

@@ -1,4 +1,4 @@
-/** Small random histories of registers: most are illegal, and all engines must agree on each. */
+/** Generates short random register histories for comparing the engines. Most are illegal. */
 import type { CasRegisterInput, RegisterOutput } from '../models/register.ts';
 import type { Operation, Outcome } from '../operation.ts';
 import { chance, type Draw } from './draw.ts';
@@ -9,7 +9,7 @@ export type RegisterOperation = Operation<CasRegisterInput<number>, RegisterOutp
 /** The initial value of registers in generated histories. */
 export const initialNumber = 0;
 
-/** @param most operations; brute force takes up to about a dozen. */
+/** @param most the maximum number of operations. Brute force can handle about a dozen. */
 export function smallHistory(draw: Draw, most: number): RegisterOperation[] {
   const count = 1 + draw(most);
   const intervals = randomIntervals(draw, count, chance(draw, 20));
@@ -31,7 +31,7 @@ export function smallHistory(draw: Draw, most: number): RegisterOperation[] {
 
 interface Values {
   readonly written: (index: number) => number;
-  /** A value that may be in place, rarely one that is never written. */
+  /** Returns a value that the register may hold, or rarely one that is never written. */
   readonly seen: () => number;
 }
 

@@ -1,4 +1,4 @@
-/** Small random histories of every model: some are right, most are not, and all engines must agree on each. */
+/** Generates short random histories of every model for comparing the engines. Most are illegal. */
 import { checkOperations } from '../check.ts';
 import type { Model, ModelState } from '../model.ts';
 import { etcd } from '../models/etcd.ts';
@@ -23,21 +23,21 @@ import { randomIntervals } from './intervals.ts';
 import { smallEtcdHistory } from './small-etcd-history.ts';
 import { initialNumber, smallHistory } from './small-history.ts';
 
-/** Random operations of a model, answered at random. */
+/** Generates random inputs and outputs for a model. */
 interface Random<Input, Output> {
-  /** @param place among the operations, by call */
-  readonly input: (draw: Draw, place: number) => Input;
+  /** @param index the operation's index in call order. */
+  readonly input: (draw: Draw, index: number) => Input;
   readonly output: (draw: Draw, input: Input) => Output;
 }
 
 export interface Compared {
   readonly history: readonly Operation[];
   readonly verdict: Verdict;
-  /** In words, if there is one. */
+  /** A description of the disagreement between the engines, if any. */
   readonly disagreement: string | undefined;
 }
 
-/** Draws a history of at most `most` operations, and compares all engines with brute force. */
+/** Generates a history of at most `most` operations, and compares all engines with brute force. */
 export type SmallObject = (draw: Draw, most: number) => Compared;
 
 const key = 'k';
@@ -56,7 +56,7 @@ export const smallObjects: Readonly<Record<string, SmallObject>> = {
     output: (draw, { f }) => (f === 'get' ? { value: chance(draw, 30) ? null : letters(draw).join('') } : {}),
   }),
   'kv of distinct marks': object<string | null, KvInput, KvOutput>(kv({ absent: '' }), {
-    input: (draw, place) => (chance(draw, 50) ? { f: 'get', key } : { f: 'append', key, value: `${place} ` }),
+    input: (draw, index) => (chance(draw, 50) ? { f: 'get', key } : { f: 'append', key, value: `${index} ` }),
     output: (draw, { f }) =>
       f === 'get' ? { value: Array.from({ length: draw(4) }, () => `${draw(6)} `).join('') } : {},
   }),
@@ -79,7 +79,7 @@ export const smallObjects: Readonly<Record<string, SmallObject>> = {
     },
     output: setOutput,
   }),
-  'set of which nobody reads the whole': object(set(), {
+  'set without full reads': object(set(), {
     input: (draw): SetInput => {
       const f = (['add', 'remove', 'contains', 'contains'] as const)[draw(4)] ?? 'add';
       return { f, key, value: letter(draw) };
@@ -87,8 +87,8 @@ export const smallObjects: Readonly<Record<string, SmallObject>> = {
     output: setOutput,
   }),
   'set that only grows': object(set(), {
-    input: (draw, place): SetInput =>
-      chance(draw, 50) ? { f: 'read', key } : { f: 'add', key, value: 'abcdefgh'.charAt(place) },
+    input: (draw, index): SetInput =>
+      chance(draw, 50) ? { f: 'read', key } : { f: 'add', key, value: 'abcdefgh'.charAt(index) },
     output: setOutput,
   }),
   mutex: object(mutex(), {
@@ -116,29 +116,29 @@ export const smallObjects: Readonly<Record<string, SmallObject>> = {
   }),
 };
 
-/** With elements that repeat, and with distinct ones, which are decided in another way. */
+/** Returns two generators, for repeated and for distinct elements, since different algorithms check them. */
 function container<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   put: string,
   take: string,
-  look = take,
+  peek = take,
 ): Record<string, SmallObject> {
-  const of = (value: (draw: Draw, place: number) => number) =>
+  const of = (value: (draw: Draw, index: number) => number) =>
     object(model, {
-      input: (draw, place) =>
+      input: (draw, index) =>
         (chance(draw, 50)
-          ? { f: put, key, value: value(draw, place) }
-          : { f: look === take || chance(draw, 60) ? take : look, key }) as Input,
+          ? { f: put, key, value: value(draw, index) }
+          : { f: peek === take || chance(draw, 60) ? take : peek, key }) as Input,
       output: (draw, input) =>
         ('value' in (input as object)
           ? {}
           : { value: chance(draw, 20) ? null : value(draw, draw(5)) }) as Output,
     });
-  const name = look === take ? model.name : `${model.name} with ${look}`;
+  const name = peek === take ? model.name : `${model.name} with ${peek}`;
   return {
     [name]: of((draw) => draw(2)),
-    // Not in the order in which they are put in.
-    [`${name} of distinct elements`]: of((_, place) => (3 * place) % 8),
+    // Distinct values that are not in insertion order.
+    [`${name} of distinct elements`]: of((_, index) => (3 * index) % 8),
   };
 }
 

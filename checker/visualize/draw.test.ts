@@ -3,7 +3,7 @@ import { checkOperationsVerbose } from '../check.ts';
 import { queue, type QueueInput, type QueueOutput } from '../models/queue.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
-import { drawHistory } from './draw.ts';
+import { visualizeHistory } from './draw.ts';
 import { pageScript } from './page/script.ts';
 
 const model = register({ initial: null });
@@ -15,15 +15,15 @@ const history: Operation<RegisterInput<string | null>, RegisterOutput<string | n
   { id: 6, process: 3, call: 3, return: 4, outcome: 'ok', input: { f: 'read', key: 'x' }, output: { value: null } },
 ]; // prettier-ignore
 const result = checkOperationsVerbose(model, history);
-const page = drawHistory({ title: `A <b>bold</b> title & more`, model, history, result });
+const page = visualizeHistory({ title: `A <b>bold</b> title & more`, model, history, result });
 
 function dataOf(html: string): unknown {
   const json = /<script type="application\/json" id="data">(.*?)<\/script>/s.exec(html)?.[1];
   return JSON.parse(json ?? '');
 }
 
-describe('the picture', () => {
-  test('holds the keys, those that are illegal first, with operations, verdict, core and sentence', () => {
+describe('the visualization', () => {
+  test('lists the keys, illegal ones first, with operations, verdict, core and explanation', () => {
     expect(dataOf(page)).toMatchObject({
       isTimed: false,
       keys: [
@@ -31,7 +31,8 @@ describe('the picture', () => {
           key: 'x',
           verdict: 'illegal',
           anomaly: 'stale read',
-          sentence: expect.stringMatching(/was lost/),
+          sentence:
+            result.partitions.find(({ key }) => key === 'x')?.violation?.explain() ?? expect.any(String),
           operations: [
             [4, 1, 0, 1, 0, `write ${JSON.stringify(hostile)}`],
             [5, 2, 2, null, 1, 'write "b"'],
@@ -48,10 +49,10 @@ describe('the picture', () => {
     });
   });
 
-  test('is one view in the caller’s words, without states, where no model is given', () => {
+  test('without a model shows one view with the caller’s descriptions and no states', () => {
     const describe = ({ input, output }: (typeof history)[number]): string =>
       `${input.key}: ${model.describeOperation?.(input, output)}`;
-    expect(dataOf(drawHistory({ history, result, describe }))).toMatchObject({
+    expect(dataOf(visualizeHistory({ history, result, describe }))).toMatchObject({
       keys: [
         {
           key: '',
@@ -69,29 +70,29 @@ describe('the picture', () => {
       ],
     });
     const alone = history.slice(1);
-    const drawn = drawHistory({ history: alone, result: checkOperationsVerbose(model, alone), describe });
-    expect(dataOf(drawn)).toMatchObject({ keys: [{ key: 'x', core: [0, 2], order: [0], until: 4 }] });
-    expect(drawn).not.toContain('"states"');
+    const html = visualizeHistory({ history: alone, result: checkOperationsVerbose(model, alone), describe });
+    expect(dataOf(html)).toMatchObject({ keys: [{ key: 'x', core: [0, 2], order: [0], until: 4 }] });
+    expect(html).not.toContain('"states"');
   });
 
-  test('tells a state by what changed', () => {
+  test('stores each state as a difference from the previous one', () => {
     const put = (value: string, call: number): Operation<QueueInput, QueueOutput> => ({
       ...{ id: call, process: 1, call, return: call, outcome: 'ok', output: {} },
       input: { f: 'enqueue', key: 'jobs', value },
     });
-    const puts = [put('mend', 0), put('men', 1), put('paint', 2)];
-    const drawn = drawHistory({
+    const puts = [put('menu', 0), put('men', 1), put('paint', 2)];
+    const html = visualizeHistory({
       model: queue(),
       history: puts,
       result: checkOperationsVerbose(queue(), puts),
     });
-    expect(dataOf(drawn)).toMatchObject({
+    expect(dataOf(html)).toMatchObject({
       keys: [
         {
           states: {
             initial: '[]',
             changes: [
-              [1, 1, '"mend"'],
+              [1, 1, '"menu"'],
               [7, 1, ',"men"'],
               [13, 1, ',"paint"'],
             ],
@@ -101,20 +102,20 @@ describe('the picture', () => {
     });
   });
 
-  test('has times on its axis, and in its sentences, where positions have times', () => {
-    const timed = drawHistory({ model, history, result, time: (position) => position * 1_500 });
+  test('shows times on the axis and in explanations if positions have times', () => {
+    const timed = visualizeHistory({ model, history, result, time: (position) => position * 1_500 });
     expect(dataOf(timed)).toMatchObject({
       isTimed: true,
       keys: [{ until: 6_000, sentence: expect.stringMatching(/began at 4\.500 s/) }, {}],
     });
   });
 
-  test('cannot be broken out of by what the history says', () => {
+  test('escapes values from the history', () => {
     expect(page.match(/<script/g)).toHaveLength(2);
     expect(page).toContain('A &lt;b>bold&lt;/b> title &amp; more');
   });
 
-  test('needs nothing from anywhere, and its script is one', () => {
+  test('is self-contained, and its script parses', () => {
     expect(page).not.toMatch(/(src|href)=|https?:|import\(/);
     // eslint-disable-next-line @typescript-eslint/no-implied-eval -- it is only parsed, not run
     expect(() => new Function(pageScript)).not.toThrow();

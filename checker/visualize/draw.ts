@@ -1,4 +1,4 @@
-/** A history with its verdict as one HTML file, to be opened in any browser and passed on. */
+/** Renders a history and its verdict as one self-contained HTML file. */
 import { anyModel, type Model, type ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { splitByKey } from '../partitions.ts';
@@ -7,62 +7,62 @@ import { keyData } from './key-data.ts';
 import { pageScript } from './page/script.ts';
 import { pageStyle } from './page/style.ts';
 
-/** An event beside the operations, for example a fault or the time of a leader. */
+/** An interval shown alongside the operations, for example a fault or a leader's term. */
 export interface Annotation {
-  /** Annotations of one row are drawn in one lane, above the processes. */
+  /** Annotations with the same row share one lane above the processes. */
   readonly row: string;
   readonly label: string;
-  /** Positions, as those of the operations. */
+  /** Positions on the same scale as the operations' `call` and `return`. */
   readonly from: number;
   readonly to: number;
 }
 
-export interface DrawingOptions {
+export interface VisualizationOptions {
   readonly title?: string;
-  /** The milliseconds at a position, for an axis of time. Without it the axis has the positions themselves. */
+  /** Converts a position to milliseconds for the time axis. Without it, the axis shows raw positions. */
   readonly time?: (position: number) => number;
   readonly wording?: Wording;
   readonly annotations?: readonly Annotation[];
 }
 
-export interface Drawing<State extends ModelState, Input, Output> extends DrawingOptions {
+export interface Visualization<State extends ModelState, Input, Output> extends VisualizationOptions {
   /** The model, which describes the operations and states. */
   readonly model: Model<State, Input, Output>;
   readonly history: readonly Operation<Input, Output>[];
   /**
-   * A verbose result also shows, for an illegal key, how far an order reaches, and the states up to there.
+   * With a verbose result, an illegal key also shows its longest linearizable prefix and the states along it.
    */
   readonly result: CheckResult | VerboseResult;
 }
 
-/** A drawing without a model has all keys in one view, and no states. */
-export interface DescribedDrawing<Input, Output> extends DrawingOptions {
+/** A visualization without a model, which shows all keys in one view and no states. */
+export interface DescribedVisualization<Input, Output> extends VisualizationOptions {
   readonly model?: undefined;
   readonly history: readonly Operation<Input, Output>[];
   readonly result: CheckResult | VerboseResult;
-  /** The text of an operation: `write "a"`. */
+  /** Returns the label of an operation, such as `write "a"`. */
   readonly describe: (operation: Operation<Input, Output>) => string;
 }
 
-/** The keys that a reader looks for come first. */
+/** Display order of the keys: those that need attention come first. */
 const verdicts: readonly Verdict[] = ['illegal', 'undecided', 'linearizable'];
 
-/** @throws HistoryError if the operations are no history of the model's. */
-export function drawHistory<State extends ModelState, Input, Output>(
-  drawing: Drawing<State, Input, Output> | DescribedDrawing<Input, Output>,
+/** Returns the HTML page. @throws HistoryError if the history is invalid for the model. */
+export function visualizeHistory<State extends ModelState, Input, Output>(
+  visualization: Visualization<State, Input, Output> | DescribedVisualization<Input, Output>,
 ): string {
-  const { title = 'History', history, result, time, annotations = [] } = drawing;
-  const wording = drawing.wording ?? (time && inSeconds(history, time));
-  const placeOf = (position: number) =>
+  const { title = 'History', history, result, time, annotations = [] } = visualization;
+  const wording = visualization.wording ?? (time && inSeconds(history, time));
+  const toAxis = (position: number) =>
     time === undefined || !Number.isFinite(position) ? position : time(position);
   const keys =
-    drawing.model === undefined
-      ? [describedKey(drawing, placeOf, wording)]
-      : keysOf(drawing, placeOf, wording);
+    visualization.model === undefined
+      ? [describedKey(visualization, toAxis, wording)]
+      : keysOf(visualization, toAxis, wording);
   const data = {
     isTimed: time !== undefined,
     keys,
-    annotations: annotations.map((each) => ({ ...each, from: placeOf(each.from), to: placeOf(each.to) })),
+    annotations: annotations.map((each) => ({ ...each, from: toAxis(each.from), to: toAxis(each.to) })),
   };
   return `<!doctype html>
 <html lang="en">
@@ -85,7 +85,7 @@ export function drawHistory<State extends ModelState, Input, Output>(
 <canvas id="axis" role="img" aria-label="${time === undefined ? 'Positions' : 'Time'}"></canvas>
 <div id="keys"></div>
 </main>
-<footer id="details"><p class="soft">Choose an operation, or go through the order with ← and →, to see the state before and after. Drag to move, Ctrl and wheel to zoom.</p></footer>
+<footer id="details"><p class="soft">Select an operation, or step through the linearization with ← and →, to see the state before and after. Drag to move, Ctrl and wheel to zoom.</p></footer>
 <script type="application/json" id="data">${embed(data)}</script>
 <script>${pageScript}</script>
 </html>
@@ -93,26 +93,26 @@ export function drawHistory<State extends ModelState, Input, Output>(
 }
 
 function keysOf<State extends ModelState, Input, Output>(
-  { model: typedModel, history, result }: Drawing<State, Input, Output>,
-  placeOf: (position: number) => number,
+  { model: typedModel, history, result }: Visualization<State, Input, Output>,
+  toAxis: (position: number) => number,
   wording?: Wording,
 ) {
   const model = anyModel(typedModel);
   const operationsOf = new Map(splitByKey(model, history));
   return result.partitions
     .toSorted((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict))
-    .map((each) => keyData(model, [each.key, operationsOf.get(each.key) ?? []], each, placeOf, wording));
+    .map((each) => keyData(model, [each.key, operationsOf.get(each.key) ?? []], each, toAxis, wording));
 }
 
-/** A history without its model: one view of all keys, in the caller's words, that tells no states. */
+/** Builds a single view of all keys without a model, using the caller's descriptions and no states. */
 function describedKey<Input, Output>(
-  { history, result: { verdict, partitions }, describe }: DescribedDrawing<Input, Output>,
-  placeOf: (position: number) => number,
+  { history, result: { verdict, partitions }, describe }: DescribedVisualization<Input, Output>,
+  toAxis: (position: number) => number,
   wording?: Wording,
 ) {
   const [only, ...others] = partitions;
   const violation = partitions.find((each) => each.violation !== undefined)?.violation;
-  // Orders of several keys are not one order.
+  // The linearizations of several keys cannot be shown as one, so they are omitted.
   const whole: VerbosePartition =
     only !== undefined && others.length === 0
       ? only
@@ -125,17 +125,17 @@ function describedKey<Input, Output>(
   };
   const described = history.map((each) => ({ ...each, input: describe(each), output: undefined }));
   const [[, operations] = ['', []]] = splitByKey(model, described);
-  return { ...keyData(model, [whole.key, operations], whole, placeOf, wording), states: undefined };
+  return { ...keyData(model, [whole.key, operations], whole, toAxis, wording), states: undefined };
 }
 
-/** Explanations that speak of the times on the axis. */
+/** Makes explanations use the same times as the axis. */
 function inSeconds(history: readonly Operation[], time: (position: number) => number): Wording {
   const byId = new Map(history.map((operation) => [operation.id, operation]));
   const when = (position = Infinity) => `${(time(position) / 1_000).toFixed(3)} s`;
   return { began: (id) => when(byId.get(id)?.call), ended: (id) => when(byId.get(id)?.return) };
 }
 
-/** JSON that cannot end the element it stands in. */
+/** Serializes JSON so that it cannot close the script element that contains it. */
 function embed(data: object): string {
   return JSON.stringify(data).replaceAll('<', '\\u003c');
 }

@@ -1,30 +1,35 @@
 /**
- * The states along an order as text, each by how it differs from the one before: a queue of a thousand elements
- * changes by one.
+ * Encodes the states along a linearization as text differences, since a queue of a thousand elements changes
+ * by only one per step.
  */
 import { sharedLength } from '../explain/excerpt.ts';
-import { inWords } from '../in-words.ts';
+import { formatValue } from '../in-words.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 
-/** The characters kept at the start of the text before, those kept at its end, and the new ones between them. */
+/** The lengths of the unchanged prefix and suffix, and the new text between them. */
 export type TextChange = readonly [start: number, end: number, between: string];
 
 export interface StateTexts {
   readonly initial: string;
   /**
-   * One for each operation of the order, 0 if it changed nothing. If the texts are long, the last ones are
-   * missing.
+   * One entry per linearized operation, 0 if it changed nothing. If the states are large, the last ones are
+   * omitted.
    */
   readonly changes: readonly (TextChange | 0)[];
 }
 
-/** Later states are left out. A list that grows to three thousand elements takes about this many. */
+/**
+ * States after this many characters in total are omitted. A list that grows to 3,000 elements needs about
+ * this many.
+ */
 const charactersMax = 20_000_000;
 
-/** @param order operations one after the other; one whose answer is not to be explained has no output. */
+/**
+ * @param order the operations in linearization order. Those whose response is to be ignored have no output.
+ */
 export function stateTexts(
-  { init, step, describeState = inWords }: Model,
+  { init, step, describeState = formatValue }: Model,
   order: readonly Operation[],
 ): StateTexts {
   let state = init();

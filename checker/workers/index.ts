@@ -1,6 +1,6 @@
 /**
- * `porcupine-ts/workers`: the same check, with keys searched side by side on threads of Node. The main entry
- * needs nothing of Node; this one does.
+ * `porcupine-ts/workers`: searches keys in parallel on Node worker threads. Unlike the main entry point, it
+ * requires Node.
  */
 import { availableParallelism } from 'node:os';
 import { checkPartition, resultOfSearch } from '../check-partition.ts';
@@ -15,14 +15,17 @@ import { searchOnThreads } from './threads.ts';
 export type { ModelSource } from './model-source.ts';
 
 export interface WorkerOptions {
-  /** For each key by itself, unlike `checkOperations`, so that the speed of threads does not matter. */
+  /**
+   * Applies to each key separately, unlike in `checkOperations`, so that thread timing cannot affect the
+   * verdict.
+   */
   readonly budget?: Partial<Budget>;
-  /** Asked while the threads work. If it ends the check and no key is illegal, the verdict is undecided. */
+  /** Aborts the check. The verdict is then undecided, unless some key is already illegal. */
   readonly signal?: AbortSignal;
   readonly engine?: 'best' | 'search';
-  /** Default: one for each processor. */
+  /** Default: one per CPU. */
   readonly threads?: number;
-  /** Steps that the calling thread tries on each key before it hands it to another. Default: 20,000. */
+  /** Steps that the calling thread spends on each key before handing it to a worker. Default: 20,000. */
   readonly stepsAtOnce?: number;
 }
 
@@ -30,10 +33,10 @@ export interface WorkerOptions {
 const defaultStepsAtOnce = 20_000;
 
 /**
- * As `checkOperations`. The calling thread decides the keys that need only the linear algorithm or a short
- * search, which is faster than handing them over. Only the harder keys go to other threads. Inputs and
- * outputs are copied to the threads, so they are plain data.
- * @throws HistoryError as `checkOperations`; TypeError if the source names no model.
+ * Like `checkOperations`. The calling thread checks the keys that need only the linear algorithm or a short
+ * search, which is faster than transferring them, and sends the harder keys to workers. Inputs and outputs
+ * are copied to the workers, so they must be plain data.
+ * @throws HistoryError if the history is invalid; TypeError if `source` does not name a model.
  */
 export async function checkOperationsInWorkers<Input, Output>(
   source: ModelSource,
@@ -42,14 +45,16 @@ export async function checkOperationsInWorkers<Input, Output>(
 ): Promise<CheckResult> {
   const model = await loadModel(source);
   const partitions = splitByKey(model, operations);
-  const results = partitions.map(([key, its]) => decideAtOnce(model, key, its, options));
-  const tasks = partitions.filter((_, index) => results[index] === undefined).map(([, its]) => its);
+  const results = partitions.map(([key, keyOperations]) => decideAtOnce(model, key, keyOperations, options));
+  const tasks = partitions
+    .filter((_, index) => results[index] === undefined)
+    .map(([, keyOperations]) => keyOperations);
   const { threads = availableParallelism(), signal } = options;
   if (tasks.length < 2 || threads < 2) {
     return combineResults(
       partitions.map(
-        ([key, its], index) =>
-          results[index] ?? checkPartition(model, key, its, new Allowance(options), 'search'),
+        ([key, keyOperations], index) =>
+          results[index] ?? checkPartition(model, key, keyOperations, new Allowance(options), 'search'),
       ),
     );
   }
@@ -61,10 +66,10 @@ export async function checkOperationsInWorkers<Input, Output>(
     const budget = { ...defaultBudget, ...options.budget };
     const found = await searchOnThreads(tasks, threads, { source, budget, stopped });
     return combineResults(
-      partitions.map(([key, its], index) => {
+      partitions.map(([key, keyOperations], index) => {
         const reason = 'no thread searched it';
-        const searched = found.get(its) ?? { kind: 'undecided', reason };
-        return results[index] ?? resultOfSearch(model, key, its, searched);
+        const searched = found.get(keyOperations) ?? { kind: 'undecided', reason };
+        return results[index] ?? resultOfSearch(model, key, keyOperations, searched);
       }),
     );
   } finally {
@@ -72,7 +77,7 @@ export async function checkOperationsInWorkers<Input, Output>(
   }
 }
 
-/** Decides without a search, or by a short one, if that suffices. */
+/** Tries to check a key without a search or with a short one. Returns `undefined` if that is not enough. */
 function decideAtOnce(
   model: Model,
   key: string,

@@ -1,10 +1,10 @@
-/** Functions do not cross to another thread: a model is named by the module that exports it. */
+/** Functions cannot be sent to a worker thread, so a model is identified by the module that exports it. */
 import type { Model } from '../model.ts';
 
 export interface ModelSource {
   /** The argument of `import()`: a package, or the URL of a file, as `import.meta.resolve` gives it. */
   readonly module: string;
-  /** The name under which it exports the model, or a function that makes it. */
+  /** The name of the export: a model, or a function that returns one. */
   readonly export: string;
   /** The arguments of that function: plain data. */
   readonly arguments?: readonly unknown[];

@@ -1,4 +1,4 @@
-/** The program of each thread: searches one key after the other. */
+/** The worker thread's entry point: searches each key that it receives. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Allowance } from '../search/budget.ts';
 import { search } from '../search/search.ts';

@@ -1,4 +1,7 @@
-/** Hands keys out to threads, each the next one as soon as it is free. All messages are plain data. */
+/**
+ * Distributes keys to worker threads, giving each the next key as soon as it is idle. All messages are plain
+ * data.
+ */
 import { Worker } from 'node:worker_threads';
 import type { Operation } from '../operation.ts';
 import type { Budget } from '../search/budget.ts';
@@ -8,26 +11,29 @@ import type { ModelSource } from './model-source.ts';
 /** Given to a thread when it starts. */
 export interface ThreadSettings {
   readonly source: ModelSource;
-  /** For each key by itself. */
+  /** Applies to each key separately. */
   readonly budget: Budget;
-  /** One 32-bit word; not 0 once the caller stops the check. */
+  /** A shared 32-bit flag that becomes non-zero when the caller aborts the check. */
   readonly stopped: SharedArrayBuffer;
 }
 
-/** The operations of one key. A thread answers them with a `SearchResult`. */
+/** The operations on one key. The worker replies with a `SearchResult`. */
 export type Task = readonly Operation[];
 
-/** From source and from the build the file beside this one has another ending. */
+/** The worker's file ends in `.ts` when run from source, and in `.js` in the build. */
 const entry = new URL(import.meta.url.endsWith('.ts') ? './thread.ts' : './thread.js', import.meta.url);
 
-/** @throws the error of a thread: an answer that does not fit its input, a model that cannot be loaded. */
+/**
+ * @throws any error from a worker, such as an output that does not match its input or a model that fails to
+ * load.
+ */
 export async function searchOnThreads(
   tasks: readonly Task[],
   threads: number,
   settings: ThreadSettings,
 ): Promise<ReadonlyMap<Task, SearchResult>> {
   const found = new Map<Task, SearchResult>();
-  // The longest first keeps the threads equally busy.
+  // Starting with the longest histories balances the load.
   const waiting = tasks.toSorted((a, b) => b.length - a.length).values();
   const workers: Worker[] = [];
   try {
@@ -57,7 +63,7 @@ function work(worker: Worker, waiting: Iterator<Task>, found: Map<Task, SearchRe
     };
     worker.on('error', reject);
     worker.on('messageerror', reject);
-    worker.on('exit', () => reject(new Error('A thread of the checker ended before its work was done.')));
+    worker.on('exit', () => reject(new Error('A thread of the checker exited before it finished its work.')));
     giveNext();
   });
 }

@@ -6,7 +6,9 @@ import { initialNumber, type RegisterOperation } from '../testing/small-history.
 import { casRegister } from '../models/register.ts';
 import type { CheckResult } from '../result.ts';
 import { checkOperationsInWorkers, type ModelSource } from './index.ts';
+import { goldenFile } from '../testing/golden.ts';
 
+const { expectGolden } = goldenFile(import.meta.dirname, 'workers');
 const model = casRegister<number>({ initial: initialNumber });
 const source: ModelSource = {
   module: new URL('../index.ts', import.meta.url).href,
@@ -14,7 +16,7 @@ const source: ModelSource = {
   arguments: [{ initial: initialNumber }],
 };
 const keys = ['a', 'b', 'c', 'd', 'e'];
-/** Values repeat, so every key is searched; the positions of the keys overlap. */
+/** Values repeat, so every key needs a search. The keys' operations overlap in time. */
 const history = keys
   .flatMap((key, index) =>
     simulate(seededDraw(index + 1), { operations: 1_000, clients: 4, values: 4, key: () => key }),
@@ -25,48 +27,46 @@ const planted = history.map((each): RegisterOperation =>
   each === wrong ? { ...each, output: { value: 99 } } : each,
 );
 
-/** A result without its functions. */
+/** Converts a result to plain data for comparison. */
 const plain = ({ verdict, reason, partitions }: CheckResult) => ({
   verdict,
   reason,
   partitions: partitions.map(({ violation, ...partition }) => ({
     ...partition,
-    ...(violation && { ...violation, explain: undefined, says: violation.explain() }),
+    ...(violation && { ...violation, explain: undefined, explanation: violation.explain() }),
   })),
 });
 
-describe('keys on threads', () => {
-  test('get the verdicts, orders and explanations that they get one after the other', async () => {
+describe('keys checked on worker threads', () => {
+  test('get the same verdicts, orders and explanations as in a sequential check', async () => {
     for (const operations of [history, planted]) {
       const options = { engine: 'search', threads: 2, stepsAtOnce: 0 } as const;
-      const beside = await checkOperationsInWorkers(source, operations, options);
-      expect(plain(beside)).toEqual(plain(checkOperations(model, operations, options)));
-      expect(beside.partitions.map(({ key }) => key)).toEqual(keys);
+      const parallel = await checkOperationsInWorkers(source, operations, options);
+      expect(plain(parallel)).toEqual(plain(checkOperations(model, operations, options)));
+      expect(parallel.partitions.map(({ key }) => key)).toEqual(keys);
     }
   });
 
-  test('give the same if most are decided without a thread', async () => {
+  test('get the same results if most are checked on the calling thread', async () => {
     const easy = keys
       .flatMap((key, index) =>
         simulate(seededDraw(index + 1), { operations: 1_000, clients: 4, key: () => key }),
       )
       .map((each, id) => ({ ...each, id }));
     for (const operations of [easy, history, planted]) {
-      const beside = await checkOperationsInWorkers(source, operations, { threads: 2 });
-      expect(plain(beside)).toEqual(plain(checkOperations(model, operations)));
+      const parallel = await checkOperationsInWorkers(source, operations, { threads: 2 });
+      expect(plain(parallel)).toEqual(plain(checkOperations(model, operations)));
     }
   });
 
-  test('stop when the caller says so', async () => {
+  test('stop when the caller aborts', async () => {
     const before = await checkOperationsInWorkers(source, history, {
       threads: 2,
       signal: AbortSignal.abort(),
     });
-    expect(before).toMatchObject({
-      verdict: 'undecided',
-      reason: expect.stringMatching(/^key a: the caller stopped the search/),
-    });
-    // Hundreds of swaps open at once, and a read that none of them explains: a long search.
+    expect(before.verdict).toBe('undecided');
+    expectGolden(before.reason);
+    // Hundreds of concurrent swaps and a read that none of them explains, which makes the search very long.
     const endless = keys.flatMap((key, place) =>
       Array.from({ length: 401 }, (_, index): RegisterOperation => {
         const id = place * 1_000 + index;
@@ -88,15 +88,15 @@ describe('keys on threads', () => {
       signal: aborting.signal,
       budget: { steps: 1e12, bytes: 1e12 },
     });
-    // The check has begun, and its threads cannot have: how fast a machine is decides nothing here.
+    // The check has started but its workers cannot have yet, so the test does not depend on machine speed.
     aborting.abort();
     expect(await running).toMatchObject({
       verdict: 'undecided',
-      reason: expect.stringMatching(/the caller stopped the search/),
+      reason: before.reason,
     });
   });
 
-  test('have their budget each', async () => {
+  test('each have their own budget', async () => {
     const result = await checkOperationsInWorkers(source, history, {
       threads: 2,
       engine: 'search',
@@ -106,10 +106,10 @@ describe('keys on threads', () => {
     expect(result.partitions.map(({ verdict }) => verdict)).toEqual(keys.map(() => 'undecided'));
   });
 
-  test('need a model that can be named', async () => {
+  test('need a source that names a model', async () => {
     const nowhere = { module: 'porcupine-ts', export: 'bruteForces' };
-    await expect(checkOperationsInWorkers(nowhere, history)).rejects.toThrow(
-      'porcupine-ts exports no model under the name bruteForces',
-    );
+    const checking = checkOperationsInWorkers(nowhere, history);
+    await expect(checking).rejects.toThrow(TypeError);
+    await expect(checking).rejects.toThrow(/^porcupine-ts .* bruteForces/);
   });
 });

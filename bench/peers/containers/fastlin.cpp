@@ -1,5 +1,5 @@
-// fastlin at its best: with its rules for histories without looks, where it has them. Usage: fastlin OBJECT SECONDS MEGABYTES FILE
-// Its headers lean on those of the standard library that this one brings.
+// Runs fastlin with its faster algorithms for histories without peeks, where it has them. Usage: fastlin OBJECT SECONDS MEGABYTES FILE
+// measure.h comes first, because fastlin's headers rely on the standard headers that it includes.
 #include "measure.h"
 
 #include <limits>
@@ -14,12 +14,12 @@ using namespace fastlin;
 using value = long long;
 
 constexpr value nothing = -1;
-// Its priority queues let the largest element out first.
+// fastlin's priority queues return the largest element first, so values are subtracted from this constant.
 constexpr value above = 1LL << 40;
 
 struct object {
   bool (*check)(history_t<value>&, const value&);
-  // By kind; an answer that an element is in a set has the last.
+  // Indexed by kind. The last entry for sets is a `contains` that returned true.
   std::vector<Method> methods;
 };
 
@@ -32,12 +32,12 @@ const std::map<std::string, object> objects{
 
 int main(int, char* argv[]) {
   const std::string name = argv[1];
-  const object& its = objects.at(name);
+  const object& selected = objects.at(name);
   return measure<history_t<value>>(
       argv[4],
       [&](auto& history, const line_t& line) {
         const value element = name == "priorityQueue" && line.a != nothing ? above - line.a : line.a;
-        history.emplace_back(history.size() + 1, its.methods.at(line.kind + line.b), element, line.call, line.end);
+        history.emplace_back(history.size() + 1, selected.methods.at(line.kind + line.b), element, line.call, line.end);
       },
-      [&](auto& history) { return its.check(history, nothing); });
+      [&](auto& history) { return selected.check(history, nothing); });
 }

@@ -1,4 +1,4 @@
-// Checks a history of a container in as many rounds as half a second has room for, of which the best counts.
+// Checks a container history repeatedly for half a second, and reports the fastest round.
 // bench/peers/porcupine/main.go describes the file.
 #include <sys/resource.h>
 
@@ -10,12 +10,12 @@
 
 constexpr auto enough_rounds = std::chrono::milliseconds(500);
 
-// An operation as the file has it.
+// One operation, as a line of the input file.
 struct line_t {
   long long process, key, kind, a, b, known, call, end;
 };
 
-// Prints the verdict, the times of the first and the best round, and the memory of the first, as JSON. `check` may change its history.
+// Prints as JSON the verdict, the times of the first and fastest round, and the memory of the first. `check` may mutate its history.
 template <typename history, typename add_t, typename check_t>
 int measure(const char* path, add_t add, check_t check) {
   history lines;
@@ -25,7 +25,7 @@ int measure(const char* path, add_t add, check_t check) {
     line_t line;
     numbers >> line.process >> line.key >> line.kind >> line.a >> line.b >> line.known >> line.call >> line.end;
     if (!numbers || line.known != 1) {
-      std::cerr << "This checker knows only operations that ended: " << text << "\n";
+      std::cerr << "This checker supports only completed operations: " << text << "\n";
       return 64;
     }
     add(lines, line);

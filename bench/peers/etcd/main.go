@@ -18,7 +18,8 @@ func main() {
 	})
 }
 
-// As etcd's tests prepare a history: a request that failed may take effect at any time, and if it only reads it says nothing.
+// read prepares the history as etcd's tests do: a request with an error may take effect at any time, and is
+// dropped if it is a read.
 func read(file *os.File) []porcupine.Operation {
 	history := []porcupine.Operation{}
 	for decoder := json.NewDecoder(file); decoder.More(); {

@@ -13,16 +13,17 @@ import (
 	"raft-lab/bench/peers/porcupine/peer"
 )
 
-// An operation as a file has it, a line of whole numbers apart by blanks: process, key, kind, a, b, known (1 or 0), call, return, and
-// what else an object has, such as the elements read. objects.go defines kind, a, b and these for each object.
+// input is one line of the history file, which has space-separated integers: process, key, kind, a, b, known
+// (1 or 0), call, return, and an optional list, such as the elements read. objects.go defines kind, a, b and
+// the list for each object.
 //
-// An unknown operation may take effect until the end of the history, where it changes no answer: so it is given an end after everything,
-// and one that cannot take effect does nothing.
+// A pending operation gets a return time after all other events, where it affects no response. If it cannot
+// take effect, its step does nothing.
 type input struct {
 	key, kind, a, b int
 	known           bool
 	list            string
-	// The same list, for objects that look at its numbers.
+	// The same list as numbers, for the objects that need them.
 	numbers []int
 }
 

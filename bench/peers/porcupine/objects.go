@@ -9,21 +9,21 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// States are integers, strings or short rows of integers, so that they are compared and hashed at little cost.
+// States are integers, strings or short integer arrays, so that comparing and hashing them is cheap.
 var objects = map[string]porcupine.Model{
-	"register":      integers(stepRegister),
-	"mutex":         integers(stepMutex),
-	"queue":         strung(stepQueue),
-	"stack":         strung(stepStack),
-	"ownStack":      strung(stepStack),
-	"priorityQueue": strung(stepPriorityQueue),
-	"set":           strung(stepSet),
-	"list":          strung(stepText),
-	"text":          strung(stepText),
-	"transaction":   rowed(stepTransaction),
+	"register":      withIntegerState(stepRegister),
+	"mutex":         withIntegerState(stepMutex),
+	"queue":         withStringState(stepQueue),
+	"stack":         withStringState(stepStack),
+	"ownStack":      withStringState(stepStack),
+	"priorityQueue": withStringState(stepPriorityQueue),
+	"set":           withStringState(stepSet),
+	"list":          withStringState(stepText),
+	"text":          withStringState(stepText),
+	"transaction":   withRowState(stepTransaction),
 }
 
-// Register: 0 reads a; 1 writes a; 2 swaps a for b; 3 compared with a and saw b, or -1 if it does not say.
+// Register kinds: 0 reads a; 1 writes a; 2 swaps a for b; 3 expected a but saw b (-1 if unknown).
 func stepRegister(held int, op input) (bool, int) {
 	switch op.kind {
 	case 0:
@@ -43,7 +43,7 @@ func stepRegister(held int, op input) (bool, int) {
 	}
 }
 
-// Mutex: 0 is acquired by a; 1 is released by a. 0 holds it while it is free.
+// Mutex kinds: 0 is an acquire by a; 1 is a release by a. The state is the holder, or 0 if the lock is free.
 func stepMutex(holder int, op input) (bool, int) {
 	if op.kind == 0 && holder == 0 {
 		return true, op.a
@@ -54,7 +54,8 @@ func stepMutex(holder int, op input) (bool, int) {
 	return !op.known, holder
 }
 
-// A list of numbers is kept as a string of four bytes for each number, so that strings sort as the numbers do.
+// A list of numbers is encoded as a string with four big-endian bytes per number, so that strings sort
+// numerically.
 const wordSize = 4
 
 func word(number int) string {
@@ -63,7 +64,7 @@ func word(number int) string {
 	return string(bytes[:])
 }
 
-// Queue: 0 enqueues a; 1 dequeues a, or -1 where it was empty. The state is the elements from the oldest on.
+// Queue kinds: 0 enqueues a; 1 dequeues a (-1 if empty). The state is the elements, oldest first.
 func stepQueue(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -74,7 +75,7 @@ func stepQueue(elements string, op input) (bool, string) {
 	return !op.known || elements[:wordSize] == word(op.a), elements[wordSize:]
 }
 
-// Stack: 0 pushes a; 1 pops a, or -1 where it was empty. The state is the elements from the oldest on.
+// Stack kinds: 0 pushes a; 1 pops a (-1 if empty). The state is the elements, oldest first.
 func stepStack(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -86,7 +87,7 @@ func stepStack(elements string, op input) (bool, string) {
 	return !op.known || elements[top:] == word(op.a), elements[:top]
 }
 
-// Priority queue: 0 inserts a; 1 extracts a, or -1 where it was empty. The state is the numbers from the smallest on.
+// Priority queue kinds: 0 inserts a; 1 extracts a (-1 if empty). The state is the numbers in ascending order.
 func stepPriorityQueue(numbers string, op input) (bool, string) {
 	if op.kind == 1 {
 		return stepQueue(numbers, op)
@@ -98,7 +99,8 @@ func stepPriorityQueue(numbers string, op input) (bool, string) {
 	return true, numbers[:place] + inserted + numbers[place:]
 }
 
-// Set: 0 adds a; 1 removes a; 2 asks for a and is told b, 1 or 0. The state has a byte for each element from 0 on.
+// Set kinds: 0 adds a; 1 removes a; 2 tests for a and returns b (1 or 0). The state has one byte per possible
+// element.
 func stepSet(members string, op input) (bool, string) {
 	has := op.a < len(members) && members[op.a] == '1'
 	switch op.kind {
@@ -122,7 +124,7 @@ func stepSet(members string, op input) (bool, string) {
 	}
 }
 
-// Text and list: 0 puts a; 1 appends a; 2 reads all marks, or elements.
+// Text and list kinds: 0 puts a; 1 appends a; 2 reads all marks or elements.
 func stepText(marks string, op input) (bool, string) {
 	if op.kind == 2 {
 		return !op.known || marks == op.list, marks
@@ -135,7 +137,8 @@ func stepText(marks string, op input) (bool, string) {
 
 type row [5]int
 
-// Transaction: three numbers for each read and write, 0 or 1, the register, and its value. 0 is the value before the first.
+// A transaction has three numbers per micro-operation: 0 (read) or 1 (write), the register, and the value.
+// Registers start at 0.
 func stepTransaction(held row, op input) (bool, row) {
 	for at := 0; at < len(op.numbers); at += 3 {
 		register, value := op.numbers[at+1], op.numbers[at+2]
@@ -148,17 +151,17 @@ func stepTransaction(held row, op input) (bool, row) {
 	return true, held
 }
 
-func integers(step func(state int, op input) (bool, int)) porcupine.Model {
+func withIntegerState(step func(state int, op input) (bool, int)) porcupine.Model {
 	return objectOf(0, step, func(state int) uint64 { return uint64(state) })
 }
 
 var seed = maphash.MakeSeed()
 
-func strung(step func(state string, op input) (bool, string)) porcupine.Model {
+func withStringState(step func(state string, op input) (bool, string)) porcupine.Model {
 	return objectOf("", step, func(state string) uint64 { return maphash.String(seed, state) })
 }
 
-func rowed(step func(state row, op input) (bool, row)) porcupine.Model {
+func withRowState(step func(state row, op input) (bool, row)) porcupine.Model {
 	return objectOf(row{}, step, func(state row) uint64 {
 		hash := uint64(0)
 		for _, value := range state {

@@ -1,20 +1,20 @@
 /**
- * Finds answers that contradict the writes right before them, so that no other write can explain them. It
- * needs no search, and so it also tells quickly which answers are to blame.
+ * Finds reads that contradict the writes of the immediately preceding revisions, which no other write could
+ * explain. This needs no search, so it also makes shrinking a violation fast.
  */
 import { groupBy } from '../../group-by.ts';
 import { type EtcdOperation, isCurrentRange, writesOf } from './reads-and-changes.ts';
 import type { EtcdRange } from './requests.ts';
 
-/** @returns false if it finds one; else only a search can tell. */
+/** @returns false if it finds a contradiction; otherwise `undefined`, since a search is needed. */
 export function contradict(operations: readonly EtcdOperation[]): false | undefined {
   const writes = writesOf(operations);
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
-  /** By key, the revision that changed it; 0 if it was deleted. */
+  /** For each key, the revision that last changed it; 0 if it was deleted. */
   const lastChanges = new Map<string, number>();
   let before = 0;
   for (const revision of [...new Set([...writes.keys(), ...reads.keys()])].sort((a, b) => a - b)) {
-    // A write without an answer may have changed any key.
+    // A pending write may have changed any key.
     if (revision > before + 1 || !writes.has(revision)) lastChanges.clear();
     before = revision;
     for (const { f, key } of writes.get(revision) ?? []) lastChanges.set(key, f === 'put' ? revision : 0);

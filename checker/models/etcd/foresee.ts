@@ -1,7 +1,7 @@
 /**
- * Every revision is one write, and most writes are known before the search: from their own answers, or
- * because no other fits between the reads before and after. So the search tries unanswered writes only at
- * revisions whose write is missing, and only those that fit there.
+ * Prunes the etcd search. Each revision is one write, and most writes are known in advance, from their own
+ * responses or because no other write is consistent with the surrounding reads. So the search tries pending
+ * writes only at revisions without a known write, and only if they are consistent there.
  */
 import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
@@ -17,8 +17,8 @@ interface KeyFacts {
 }
 
 /**
- * @returns false for a state whose next revision has a write that was answered, unless there are requests that
- * change the store at any revision.
+ * @returns a predicate that is false if the next revision belongs to a completed write. It is always true if
+ * the history has pending compactions or lease grants, which can take effect at any revision.
  */
 export function admitUnknown(operations: readonly EtcdOperation[]): (state: EtcdState) => boolean {
   const isAtAny = ({ input, outcome }: EtcdOperation) =>
@@ -28,18 +28,18 @@ export function admitUnknown(operations: readonly EtcdOperation[]): (state: Etcd
   return ({ revision }) => !changes.has(revision + 1);
 }
 
-/** @returns false for a state that contradicts any answer about its revision. */
+/** @returns a predicate that is false for a state that contradicts any response at its revision. */
 export function foresee(
   operations: readonly EtcdOperation[],
   step: Model<EtcdState, EtcdInput, EtcdOutput>['step'],
 ): (state: EtcdState) => boolean {
-  const answered = operations.filter(({ outcome }) => outcome === 'ok');
-  const last = answered.reduce((latest, { output }) => Math.max(latest, output?.revision ?? 1), 1);
-  // Each revision but the first takes an operation.
+  const completed = operations.filter(({ outcome }) => outcome === 'ok');
+  const last = completed.reduce((latest, { output }) => Math.max(latest, output?.revision ?? 1), 1);
+  // Each revision after the first requires an operation.
   if (last - 1 > operations.length) return () => false;
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
-  const changes = writesOf(answered);
-  const missing = factsWhereMissing(answered, changes, last);
+  const changes = writesOf(completed);
+  const missing = factsWhereMissing(completed, changes, last);
   return (state) => {
     const { revision, isAnswered, keys } = state;
     if (!isAnswered && changes.has(revision)) return false;
@@ -53,16 +53,16 @@ export function foresee(
 }
 
 /**
- * For each revision whose write is unknown, the known facts about the keys. It goes from the newest revision
- * to the oldest: before its last put, a key had one version less.
+ * Returns the known facts about the keys at each revision whose write is unknown. Works backwards from the
+ * newest revision: before each put, the key's version was one lower.
  */
 function factsWhereMissing(
-  answered: readonly EtcdOperation[],
+  completed: readonly EtcdOperation[],
   changes: ReadonlyMap<number, readonly Change[]>,
   last: number,
 ): ReadonlyMap<number, ReadonlyMap<string, KeyFacts>> {
   const readsByRevision = groupBy(
-    answered.flatMap((each) => [...readsIn(each)]),
+    completed.flatMap((each) => [...readsIn(each)]),
     ({ until }) => until,
   );
   const missing = new Map<number, ReadonlyMap<string, KeyFacts>>();
@@ -70,15 +70,15 @@ function factsWhereMissing(
   for (let revision = last; revision > 1; revision--) {
     for (const { kv } of readsByRevision.get(revision) ?? [])
       if (kv.modRevision <= revision) keyValues.set(kv.key, kv);
-    const its = changes.get(revision);
-    if (its === undefined) {
+    const revisionChanges = changes.get(revision);
+    if (revisionChanges === undefined) {
       missing.set(revision, new Map(keyValues));
-      // The missing revision may have changed any key but those that are known to be older.
+      // The unknown write may have changed any key, except those whose modRevision is older.
       for (const [key, { modRevision = revision }] of keyValues)
         if (modRevision >= revision) keyValues.delete(key);
       continue;
     }
-    for (const { f, key } of its.toReversed()) {
+    for (const { f, key } of revisionChanges.toReversed()) {
       const { version } = keyValues.get(key) ?? {};
       if (f === 'put' && version !== undefined) keyValues.set(key, { version: version - 1 });
       else keyValues.delete(key);

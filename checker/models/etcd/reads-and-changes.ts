@@ -1,20 +1,17 @@
-/** Extracts from one answer the keys that the request read, and those that it changed. */
+/** Extracts from a response the keys that the request read and the keys that it changed. */
 import type { Operation } from '../../operation.ts';
 import type { EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult } from './requests.ts';
 
 export type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
-/** A key was as it says from its `modRevision` until this revision, and perhaps longer. */
+/** The key had this value from its `modRevision` until at least revision `until`. */
 export interface KeyRead {
   readonly kv: EtcdKeyValue;
   readonly until: number;
   readonly hasValue: boolean;
 }
 
-/**
- * Whether the range read the store's current revision. The model keeps no history with which an older one
- * could be compared.
- */
+/** Whether the range read the current revision. The model keeps no older revisions to compare with. */
 export function isCurrentRange({ input, outcome, output }: EtcdOperation): boolean {
   if (outcome !== 'ok' || input.f !== 'range' || output?.kvs === undefined) return false;
   return (input.revision ?? output.revision) === output.revision;
@@ -28,9 +25,9 @@ export function* readsIn(operation: EtcdOperation): Generator<KeyRead> {
   }
   if (input.f !== 'txn') return;
   const actions = succeeded ? input.success : input.failure;
-  for (const [place, action] of actions.entries()) {
-    // A transaction may change the keys that it has read.
-    if (action.f === 'range') yield* listed(results[place] ?? {}, revision - 1, action.keysOnly);
+  for (const [index, action] of actions.entries()) {
+    // A transaction may change the keys that it read, so the read is valid only up to the previous revision.
+    if (action.f === 'range') yield* listed(results[index] ?? {}, revision - 1, action.keysOnly);
   }
 }
 
@@ -43,21 +40,22 @@ export interface Change {
   readonly key: string;
 }
 
-/** The changes of a transaction, in their order; `undefined` without an answer that tells them. */
+/** Returns the changes of a transaction in order, or `undefined` if there is no response that shows them. */
 export function changesIn(input: EtcdInput, output: EtcdOutput | undefined): readonly Change[] | undefined {
   const { succeeded, results = [] } = output ?? {};
   if (input.f !== 'txn' || succeeded === undefined) return undefined;
-  return (succeeded ? input.success : input.failure).flatMap(({ f, key }, place) =>
-    f === 'put' || (f === 'delete' && results[place]?.deleted === 1) ? { f, key } : [],
+  return (succeeded ? input.success : input.failure).flatMap(({ f, key }, index) =>
+    f === 'put' || (f === 'delete' && results[index]?.deleted === 1) ? { f, key } : [],
   );
 }
 
-/** By revision, the changes of the write that made it, if its answer tells them. */
+/** Maps each revision to the changes of the write that created it, if that write's response shows them. */
 export function writesOf(operations: readonly EtcdOperation[]): ReadonlyMap<number, readonly Change[]> {
   const changes = new Map<number, readonly Change[]>();
   for (const { input, outcome, output } of operations) {
-    const its = outcome === 'ok' ? changesIn(input, output) : undefined;
-    if (its !== undefined && its.length > 0) changes.set(output?.revision ?? 0, its);
+    const revisionChanges = outcome === 'ok' ? changesIn(input, output) : undefined;
+    if (revisionChanges !== undefined && revisionChanges.length > 0)
+      changes.set(output?.revision ?? 0, revisionChanges);
   }
   return changes;
 }

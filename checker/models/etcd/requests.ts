@@ -1,13 +1,13 @@
-/** The requests and answers of etcd, in the words of its API. */
+/** etcd's requests and responses, named as in its API. */
 
-/** Up to, but not including, `end`; without one the key alone. */
+/** The keys in `[key, end)`, or only `key` if there is no `end`. */
 export interface EtcdRange {
   readonly f: 'range';
   readonly key: string;
   readonly end?: string;
-  /** The most keys in the answer; 0 is no limit. */
+  /** Maximum number of keys in the response; 0 means no limit. */
   readonly limit?: number;
-  /** Whether the answer leaves the values empty. */
+  /** Whether the response omits the values. */
   readonly keysOnly?: boolean;
 }
 
@@ -29,7 +29,7 @@ export type EtcdCondition =
 
 export type EtcdAction = EtcdRange | EtcdPut | EtcdDelete;
 
-/** A put or a deletion alone is a transaction without conditions. */
+/** A single put or delete is a transaction without conditions. */
 export interface EtcdTxn {
   readonly f: 'txn';
   readonly conditions: readonly EtcdCondition[];
@@ -50,14 +50,17 @@ export interface EtcdKeyValue {
   readonly key: string;
   readonly value: string;
   readonly modRevision: number;
-  /** How often the key was put since it was created; early recordings leave it out. */
+  /** Number of puts since the key was created. Recordings from older etcd tests omit it. */
   readonly version?: number;
 }
 
-/** Of an action in a transaction: a range has `kvs` and `count`, a deletion `deleted`, a put nothing. */
+/**
+ * The result of one action in a transaction: `kvs` and `count` for a range, `deleted` for a delete, empty for
+ * a put.
+ */
 export interface EtcdResult {
   readonly kvs?: readonly EtcdKeyValue[];
-  /** The number of keys in the range, also of those beyond the limit. */
+  /** The number of keys in the range, including those beyond the limit. */
   readonly count?: number;
   readonly deleted?: number;
 }
@@ -65,16 +68,16 @@ export interface EtcdResult {
 export type EtcdError = 'compacted' | 'future revision';
 
 export interface EtcdOutput extends EtcdResult {
-  /** That of the store when it answered; compactions and defragmentations have none. */
+  /** The store's revision at the time of the response. Absent for compactions and defragmentations. */
   readonly revision?: number;
   /** Whether the conditions of a transaction held, and the result of each action of that branch. */
   readonly succeeded?: boolean;
   readonly results?: readonly EtcdResult[];
-  /** The request was refused, and had no effect. */
+  /** Set if the request was rejected and had no effect. */
   readonly error?: EtcdError;
   /**
-   * Nobody received the answer, but it is known that the request took effect: a watch or a log has shown it,
-   * perhaps with its revision.
+   * The client received no response, but a watch or the log showed that the request took effect, perhaps with
+   * its revision.
    */
   readonly persisted?: boolean;
 }

@@ -1,21 +1,21 @@
 /**
- * Revisions order all writes, and every answer names one. So most requests have their place in the order
- * before the search. Often this is true even of a request without an answer, because a later read shows the
- * value that it put.
+ * Preprocesses an etcd history. Revisions order all writes and every response includes one, so the position
+ * of most requests in the linearization is known before the search. This is often true even of a pending
+ * request, because a later read shows the value that it put.
  */
 import { countWhile } from '../../count-while.ts';
 import type { EtcdAction } from './requests.ts';
 import { changesIn, type EtcdOperation, readsIn } from './reads-and-changes.ts';
 
-/** The same operations, with less left open. */
+/** Returns the same operations with fewer unknown outcomes and narrower intervals. */
 export function settle(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   return endInOrder(learn(operations));
 }
 
 /**
- * A transaction without an answer took effect if somebody read a value that only it puts, at the revision
- * that the read shows. Values that nobody read cannot be told apart, so unanswered puts of them to one key
- * are made the same.
+ * Resolves pending transactions. One took effect if a read saw a value that only it puts, at the revision
+ * that the read shows. Values that were never read are indistinguishable, so pending puts of such values to
+ * one key are made identical.
  */
 function learn(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   const revisions = revisionsRead(operations);
@@ -43,7 +43,7 @@ function learn(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   });
 }
 
-/** By key and value, the revision at which somebody read that it was put. */
+/** Maps each key-value pair that was read to its modRevision. */
 function revisionsRead(operations: readonly EtcdOperation[]): ReadonlyMap<string, number> {
   const revisions = new Map<string, number>();
   for (const operation of operations) {
@@ -53,7 +53,7 @@ function revisionsRead(operations: readonly EtcdOperation[]): ReadonlyMap<string
   return revisions;
 }
 
-/** By key and value, the operation that may have put it; null if there are several. */
+/** Maps each key-value pair to the operation that may have put it, or to null if there are several. */
 function writersOf(operations: readonly EtcdOperation[]): ReadonlyMap<string, EtcdOperation | null> {
   const writers = new Map<string, EtcdOperation | null>();
   for (const operation of operations) {
@@ -76,36 +76,39 @@ function pair({ key, value }: { readonly key: string; readonly value: string }):
 }
 
 /**
- * An operation at one revision takes effect before all at later ones, so at the latest when the first of them
- * ends. Those that would then end together end in the order of their revisions, so that the search finds each
- * in its place. Only the order of calls and ends counts: calls are numbered, and ends lie between them.
+ * Tightens return times. An operation takes effect before all operations at later revisions, so at the latest
+ * when the first of those returns. Ties are broken by revision, so that the search meets the operations in
+ * the right order. Only relative order matters: calls become indices, and returns become fractions between
+ * them.
  *
- * @param operations by call.
+ * @param operations sorted by call time.
  */
 function endInOrder(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   const ranked = operations
-    .flatMap((operation, place) => {
+    .flatMap((operation, index) => {
       const rank = rankOf(operation);
-      return rank === undefined ? [] : { place, rank, end: operation.return };
+      return rank === undefined ? [] : { index, rank, end: operation.return };
     })
     .sort((a, b) => b.rank - a.rank);
   const callsBy = (time: number) => countWhile(operations, ({ call }) => call <= time);
   const ends = operations.map((operation) => callsBy(operation.return) - 1);
   let [before, earliest, ahead] = [Infinity, Infinity, Infinity];
-  for (const [later, { place, rank, end }] of ranked.entries()) {
+  for (const [later, { index, rank, end }] of ranked.entries()) {
     if (rank < before) [before, earliest] = [rank, ahead];
     ahead = Math.min(ahead, end);
-    const latest = Math.max(operations[place]?.call ?? 0, Math.min(end, earliest));
-    ends[place] = callsBy(latest) - (later + 1) / (ranked.length + 1);
+    const latest = Math.max(operations[index]?.call ?? 0, Math.min(end, earliest));
+    ends[index] = callsBy(latest) - (later + 1) / (ranked.length + 1);
   }
-  return operations.map((operation, place) =>
+  return operations.map((operation, index) =>
     operation.outcome === 'ok'
-      ? { ...operation, call: place, return: ends[place] ?? Infinity }
-      : { ...operation, call: place },
+      ? { ...operation, call: index, return: ends[index] ?? Infinity }
+      : { ...operation, call: index },
   );
 }
 
-/** By revision, and at each the write first that made it; `undefined` if no answer names one. */
+/**
+ * Sort key: by revision, with the write that created the revision first. `undefined` if no revision is known.
+ */
 function rankOf({ input, outcome, output }: EtcdOperation): number | undefined {
   if (outcome !== 'ok' || output?.revision === undefined) return undefined;
   const isWrite = (changesIn(input, output) ?? []).length > 0;

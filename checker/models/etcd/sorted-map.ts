@@ -1,7 +1,7 @@
 /**
- * Maps from strings, in their order, that are never changed: a new one copies only the way to what differs.
- * They are treaps whose priorities are hashes of the keys, so equal maps have one shape (Seidel and Aragon
- * 1996), and comparing two maps stops at each shared branch.
+ * Immutable sorted maps with string keys. An update copies only the path to the changed node. They are treaps
+ * whose priorities are hashes of the keys, so equal maps have the same shape (Seidel and Aragon 1996), and a
+ * comparison can skip shared subtrees.
  */
 import { mix, sameStructure, structuralHash } from '../../search/structural-hash.ts';
 
@@ -14,9 +14,9 @@ interface Branch<Value> {
   readonly left: SortedMap<Value>;
   readonly right: SortedMap<Value>;
   readonly priority: number;
-  /** The hash of this key and its value, without the branches below. */
+  /** The hash of this key and value, excluding the subtrees. */
   readonly ownHash: number;
-  /** Of all keys and values. The order in which they were set does not count. */
+  /** The hash of all keys and values in this subtree, independent of insertion order. */
   readonly hash: number;
 }
 
@@ -53,7 +53,7 @@ export function remove<Value>(map: SortedMap<Value>, key: string): SortedMap<Val
     : withBranches(map, map.left, remove(map.right, key));
 }
 
-/** The keys from `start` up to, but not including, `end`, with their values. */
+/** Yields the entries with keys in `[start, end)`, in order. */
 export function* between<Value>(
   map: SortedMap<Value>,
   start = '',
@@ -80,7 +80,7 @@ export function same<Value>(a: SortedMap<Value>, b: SortedMap<Value>): boolean {
   );
 }
 
-/** Of two neighbouring maps, all keys of the first before those of the second. */
+/** Joins two maps, where all keys of `a` are less than all keys of `b`. */
 function joined<Value>(a: SortedMap<Value>, b: SortedMap<Value>): SortedMap<Value> {
   if (a === null) return b;
   if (b === null) return a;

@@ -1,4 +1,4 @@
-/** The behaviour of etcd: the state after a request, and the answer. */
+/** etcd's sequential behaviour: the next state and the response for each request. */
 import { mix } from '../../search/structural-hash.ts';
 import type {
   EtcdAction,
@@ -22,11 +22,11 @@ interface Entry {
 
 export interface EtcdState {
   readonly revision: number;
-  /** Older revisions cannot be read any more. */
+  /** The compacted revision. Older revisions can no longer be read. */
   readonly compacted: number;
   readonly keys: SortedMap<Entry>;
   readonly leases: SortedMap<true>;
-  /** Whether the write that made this revision was answered. */
+  /** Whether the write that created this revision got a response. */
   readonly isAnswered: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface Transition {
   readonly output: EtcdOutput | undefined;
 }
 
-/** An empty store has the revision 1, and revision 0 may be compacted. */
+/** An empty store is at revision 1. `compacted` is -1 because compacting revision 0 is allowed. */
 export const emptyStore: EtcdState = {
   revision: 1,
   compacted: -1,
@@ -45,7 +45,10 @@ export const emptyStore: EtcdState = {
   isAnswered: true,
 };
 
-/** Of a range at an older revision only the revision of the answer is known: the store keeps no history. */
+/**
+ * Applies a request. A range at an older revision returns only the current revision, since no history is
+ * kept.
+ */
 export function respond(state: EtcdState, input: EtcdInput): Transition {
   const { revision } = state;
   switch (input.f) {
@@ -79,14 +82,14 @@ function refused(state: EtcdState, error: EtcdError): Transition {
 
 function read(keys: SortedMap<Entry>, { key, end, limit = 0, keysOnly = false }: EtcdRange): EtcdResult {
   const kvs: EtcdKeyValue[] = [];
-  // Nothing lies between a key and the same with the least character behind it.
+  // A single key is the range up to its immediate successor, the key followed by a NUL byte.
   for (const [name, { value, modRevision, version }] of between(keys, key, end ?? `${key}\0`)) {
     kvs.push({ key: name, value: keysOnly ? '' : value, modRevision, version });
   }
   return { kvs: limit > 0 ? kvs.slice(0, limit) : kvs, count: kvs.length };
 }
 
-/** All changes of a transaction have one revision. */
+/** All changes of a transaction share one revision. */
 function transact(state: EtcdState, { conditions, success, failure }: EtcdTxn): Transition {
   const succeeded = conditions.every((condition) => holds(state.keys, condition));
   const actions = succeeded ? success : failure;
@@ -130,7 +133,7 @@ function lacksLease({ leases }: EtcdState, action: EtcdAction): boolean {
   return action.f === 'put' && action.lease !== undefined && get(leases, action.lease) === undefined;
 }
 
-/** Deletes the keys that were put with the lease. */
+/** Revokes a lease and deletes the keys attached to it. */
 function revoke(state: EtcdState, lease: string): Transition {
   if (get(state.leases, lease) === undefined) return { state, output: undefined };
   const changed = [...between(state.keys)].filter(([, stored]) => stored.lease === lease).map(([key]) => key);

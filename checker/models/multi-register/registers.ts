@@ -1,24 +1,24 @@
-/** The values of several registers, for a search: a list of values beside names that all copies share. */
+/** Compact multi-register state for the search: an array of values, and a key index that all copies share. */
 import { type RegisterValue, sameValue } from '../../blocks/register-view.ts';
 import { mix, structuralHash } from '../../search/structural-hash.ts';
 import type { MicroOperation } from './transaction.ts';
 
 export class Registers<Value extends RegisterValue> {
-  /** The place of each register's value. New ones come after the last, so that older lists stay valid. */
-  readonly #places: Map<string, number>;
+  /** The array index of each key. New keys are appended, so that older arrays stay valid. */
+  readonly #indices: Map<string, number>;
   readonly #values: readonly (Value | undefined)[];
 
-  constructor(places: Map<string, number>, values: readonly (Value | undefined)[]) {
-    this.#places = places;
+  constructor(indices: Map<string, number>, values: readonly (Value | undefined)[]) {
+    this.#indices = indices;
     this.#values = values;
   }
 
   get(key: string): Value | undefined {
-    const place = this.#places.get(key);
-    return place === undefined ? undefined : this.#values[place];
+    const index = this.#indices.get(key);
+    return index === undefined ? undefined : this.#values[index];
   }
 
-  /** The same after the writes among these. */
+  /** Returns the state after the writes among these micro-operations. */
   after(operations: readonly MicroOperation<Value>[]): Registers<Value> {
     let values: (Value | undefined)[] | undefined;
     for (const each of operations) {
@@ -26,27 +26,27 @@ export class Registers<Value extends RegisterValue> {
       if (each[0] === 'r' || value === null) continue;
       const key = each[1];
       values ??= this.#values.slice();
-      const place = this.#places.get(key) ?? this.#places.size;
-      if (place === this.#places.size) this.#places.set(key, place);
-      while (values.length < place) values.push(undefined);
-      values[place] = value;
+      const index = this.#indices.get(key) ?? this.#indices.size;
+      if (index === this.#indices.size) this.#indices.set(key, index);
+      while (values.length < index) values.push(undefined);
+      values[index] = value;
     }
-    return values === undefined ? this : new Registers(this.#places, values);
+    return values === undefined ? this : new Registers(this.#indices, values);
   }
 
   get hash(): number {
     let hash = 0;
-    for (let place = 0; place < this.#values.length; place++) {
-      const value = this.#values[place] ?? null;
-      if (value !== null) hash = (hash + mix(place, structuralHash(value))) | 0;
+    for (let index = 0; index < this.#values.length; index++) {
+      const value = this.#values[index] ?? null;
+      if (value !== null) hash = (hash + mix(index, structuralHash(value))) | 0;
     }
     return hash;
   }
 
-  /** @param other a copy of the same registers. */
+  /** @param other a state that shares this one's key index. */
   equals(other: Registers<Value>): boolean {
-    let place = Math.max(this.#values.length, other.#values.length) - 1;
-    while (place >= 0 && sameValue(this.#values[place] ?? null, other.#values[place] ?? null)) place--;
-    return place < 0;
+    let index = Math.max(this.#values.length, other.#values.length) - 1;
+    while (index >= 0 && sameValue(this.#values[index] ?? null, other.#values[index] ?? null)) index--;
+    return index < 0;
   }
 }

@@ -1,14 +1,14 @@
 /**
- * A value that is written once is in its register for one stretch of time. A transaction that wrote or read
- * it took effect at an end of that stretch or within it; a transaction that saw or left another value took
- * effect outside. So the answers narrow the time in which most transactions took effect, before the search.
- * Example: if A writes 1 in [0, 9], and B reads it in [2, 3], then A took effect by 3.
+ * Narrows the intervals of transactions before the search. A value that is written once is in its register
+ * for one contiguous period, its lifetime. A transaction that wrote or read the value took effect within that
+ * period, and one that read or wrote another value of the register took effect outside it. Example: if A
+ * writes 1 during [0, 9] and B reads it during [2, 3], then A took effect by time 3.
  */
 import type { RegisterValue } from '../../blocks/register-view.ts';
 import { type Operation, sortedByCall } from '../../operation.ts';
 import type { MultiRegisterInput, MultiRegisterOutput } from './transaction.ts';
 
-/** The time in which a transaction can have taken effect, and the registers that it touched. */
+/** The interval in which a transaction can have taken effect, and the registers that it accessed. */
 interface Transaction {
   from: number;
   until: number;
@@ -17,32 +17,32 @@ interface Transaction {
 
 interface Touch {
   readonly register: Register;
-  sees: Stay | undefined;
-  leaves: Stay | undefined;
+  sees: Lifetime | undefined;
+  leaves: Lifetime | undefined;
 }
 
-/** A value in its register. */
-interface Stay {
-  /** How often the value was written to the register. Nothing is concluded unless it was once. */
+/** The lifetime of one value in one register. */
+interface Lifetime {
+  /** How often the value was written to the register. Conclusions are valid only if it was written once. */
   times: number;
   writer: Transaction | undefined;
-  /** The register has the value at `from` at the latest, and still has it at `until`. */
+  /** The register certainly holds the value from `from` to `until`. */
   from: number;
   until: number;
 }
 
 interface Register {
-  readonly stays: Map<unknown, Stay>;
-  /** The stays that certainly last for some time, in their order. */
-  lasting: readonly Stay[];
-  /** How many of them lasted, or were over, when the transaction was called that is narrowed. */
+  readonly lifetimes: Map<unknown, Lifetime>;
+  /** The lifetimes that certainly have a positive length, sorted by start. */
+  lasting: readonly Lifetime[];
+  /** How many of `lasting` started before the call of the transaction that is being narrowed. */
   begun: number;
 }
 
 /**
- * The same transactions, with less time to take effect; `undefined` if one has none left, so that no order
- * explains them.
- * @param atFirst the values of registers that do not begin with null.
+ * Returns the same transactions with narrower intervals, or `undefined` if an interval becomes empty, which
+ * makes the history illegal.
+ * @param atFirst the initial values other than null.
  */
 export function settle<Value extends RegisterValue>(
   operations: readonly Operation<MultiRegisterInput<Value>, MultiRegisterOutput<Value>>[],
@@ -53,14 +53,14 @@ export function settle<Value extends RegisterValue>(
     const earlierRegister = registers.get(key);
     if (earlierRegister !== undefined) return earlierRegister;
     const first = { times: 1, writer: undefined, from: -Infinity, until: -Infinity };
-    const register = { stays: new Map([[atFirst.get(key) ?? null, first]]), lasting: [], begun: 0 };
+    const register = { lifetimes: new Map([[atFirst.get(key) ?? null, first]]), lasting: [], begun: 0 };
     registers.set(key, register);
     return register;
   };
   const transactions = operations.map((operation) => read(operation, registerOf));
-  const answered = transactions.filter((_, index) => operations[index]?.outcome === 'ok');
-  measureStays(answered, registers.values());
-  for (const transaction of answered) {
+  const completed = transactions.filter((_, index) => operations[index]?.outcome === 'ok');
+  measureLifetimes(completed, registers.values());
+  for (const transaction of completed) {
     narrow(transaction);
     if (transaction.from > transaction.until) return undefined;
   }
@@ -90,11 +90,11 @@ function read<Value extends RegisterValue>(
     if (touch === undefined) touches.push((touch = { register, sees: undefined, leaves: undefined }));
     if (each[0] === 'r') {
       if (output === undefined || touch.leaves !== undefined) continue;
-      touch.sees ??= stayOf(register, output.value[place]?.[2]);
+      touch.sees ??= lifetimeOf(register, output.value[place]?.[2]);
     } else if (value !== null) {
       // No other transaction sees a value that the same transaction overwrites.
       if (touch.leaves !== undefined) touch.leaves.times = Infinity;
-      touch.leaves = stayOf(register, value);
+      touch.leaves = lifetimeOf(register, value);
       touch.leaves.times++;
       touch.leaves.writer = transaction;
     }
@@ -102,15 +102,15 @@ function read<Value extends RegisterValue>(
   return transaction;
 }
 
-function stayOf({ stays }: Register, value: unknown): Stay {
-  const earlierStay = stays.get(value);
-  if (earlierStay !== undefined) return earlierStay;
-  const stay = { times: 0, writer: undefined, from: Infinity, until: -Infinity };
-  stays.set(value, stay);
-  return stay;
+function lifetimeOf({ lifetimes }: Register, value: unknown): Lifetime {
+  const earlierLifetime = lifetimes.get(value);
+  if (earlierLifetime !== undefined) return earlierLifetime;
+  const lifetime = { times: 0, writer: undefined, from: Infinity, until: -Infinity };
+  lifetimes.set(value, lifetime);
+  return lifetime;
 }
 
-function measureStays(transactions: readonly Transaction[], registers: Iterable<Register>): void {
+function measureLifetimes(transactions: readonly Transaction[], registers: Iterable<Register>): void {
   for (const { from, until, touches } of transactions) {
     for (const { sees, leaves } of touches) {
       if (sees !== undefined) lengthen(sees, from, until);
@@ -118,30 +118,34 @@ function measureStays(transactions: readonly Transaction[], registers: Iterable<
     }
   }
   for (const register of registers) {
-    register.lasting = [...register.stays.values()]
+    register.lasting = [...register.lifetimes.values()]
       .filter(({ times, from, until }) => times === 1 && from < until)
       .sort((a, b) => a.from - b.from);
   }
 }
 
-/** A transaction that took effect between these times touches it. */
-function lengthen(stay: Stay, from: number, until: number): void {
-  if (until < stay.from) stay.from = until;
-  if (from > stay.until) stay.until = from;
+/** Extends a lifetime for a transaction that accessed the value at some time in `[from, until]`. */
+function lengthen(lifetime: Lifetime, from: number, until: number): void {
+  if (until < lifetime.from) lifetime.from = until;
+  if (from > lifetime.until) lifetime.until = from;
 }
 
-/** Leaves it only the time in which its answer was possible. Transactions come by call. */
+/**
+ * Narrows a transaction's interval to when its response was possible. Must be called in order of call time.
+ */
 function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // The transaction begins the stay of the value that it leaves, and ends that of the value that it sees.
+    // The transaction starts the lifetime of the value that it writes, and ends that of the value it
+    // replaces.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;
       transaction.from = Math.max(transaction.from, since);
     }
-    const isOther = (stay: Stay | undefined) => stay !== undefined && stay !== sees && stay !== leaves;
+    const isOther = (lifetime: Lifetime | undefined) =>
+      lifetime !== undefined && lifetime !== sees && lifetime !== leaves;
     const atFirst = lastBefore(register, transaction.from);
     if (atFirst !== undefined && isOther(atFirst))
       transaction.from = Math.max(transaction.from, atFirst.until);
@@ -151,8 +155,11 @@ function narrow(transaction: Transaction): void {
   }
 }
 
-/** The last that has lasted for some time then, or is over. Mostly it is one of the first since the call. */
-function lastBefore(register: Register, time: number): Stay | undefined {
+/**
+ * Returns the last lifetime that started before `time`. Uses exponential search, as it is usually near the
+ * call.
+ */
+function lastBefore(register: Register, time: number): Lifetime | undefined {
   let [count, step] = [register.begun, 1];
   for (; isBefore(register, count + step - 1, time); step *= 2) count += step;
   while (step > 1) {
@@ -163,6 +170,6 @@ function lastBefore(register: Register, time: number): Stay | undefined {
 }
 
 function isBefore({ lasting }: Register, place: number, time: number): boolean {
-  const stay = lasting[place];
-  return stay !== undefined && stay.from < time;
+  const lifetime = lasting[place];
+  return lifetime !== undefined && lifetime.from < time;
 }

@@ -1,8 +1,8 @@
-/** Operations on several registers at once. */
+/** The input and output types of multi-register transactions. */
 import type { RegisterValue } from '../../blocks/register-view.ts';
 
 /**
- * `r` reads a key, `w` writes it, in Jepsen's words. In the output the reads carry the values that they saw.
+ * A read (`r`) or write (`w`) of one key, as in Jepsen. In the output, reads include the value that they saw.
  */
 export type MicroOperation<Value extends RegisterValue> = readonly [
   f: 'r' | 'w',
@@ -15,7 +15,7 @@ export interface MultiRegisterInput<Value extends RegisterValue> {
   readonly value: readonly MicroOperation<Value>[];
 }
 
-/** The operations of the input again, in the same order. */
+/** The micro-operations of the input, in the same order, with the values that were read. */
 export interface MultiRegisterOutput<Value extends RegisterValue> {
   readonly value: readonly MicroOperation<Value>[];
 }

@@ -1,9 +1,9 @@
-/** The sections of the page, one for each key, and the actions of buttons, keys and the pointer. */
+/** Page script: one section per key, and the handlers for buttons, keyboard and pointer. */
 export const controls = String.raw`
 const axis = document.getElementById('axis');
 const sections = document.getElementById('keys');
 const filter = document.getElementById('filter');
-/** More sections than anybody scrolls through: the others are found by name. */
+/** Maximum number of keys shown at once. The others can be found with the search box. */
 const sectionsMax = 100;
 
 axis.style.height = 22 + rows.length * rowHeight + 'px';
@@ -11,7 +11,7 @@ axis.style.height = 22 + rows.length * rowHeight + 'px';
 const observer = new IntersectionObserver((entries) => {
   for (const { target, isIntersecting } of entries) {
     target.key.isOnScreen = isIntersecting;
-    // A canvas that nobody sees needs no memory.
+    // Free the memory of an off-screen canvas.
     if (!isIntersecting) target.width = 0;
   }
   repaint();
@@ -66,7 +66,9 @@ function choose(operation) {
   if (point < view.from + margin || point > view.to - margin) move((point - view.from) / (view.to - view.from) - 0.5);
 }
 
-/** The operation under the pointer; in the row of the state, the one that made it. */
+/**
+ * Returns the operation under the pointer. In the state row, that is the operation that produced the state.
+ */
 function operationAt({ target: { key }, offsetX, offsetY }) {
   const row = Math.floor(offsetY / heightOf(key)) - (key.turns.length > 0 ? 1 : 0);
   const position = positionAt(offsetX);
@@ -144,8 +146,8 @@ const kinds = new Set(operations.map(({ kind }) => kind));
 if (operations.some(({ number }) => number)) kinds.add('effect');
 if (data.keys.some(({ until }) => until < Infinity)) kinds.add('until');
 const meanings = {
-  ok: 'answered', info: 'never answered', fail: 'refused', core: 'contradiction', support: 'what it builds on',
-  effect: 'takes effect', until: 'no order from here on',
+  ok: 'completed', info: 'unknown outcome', fail: 'failed', core: 'contradiction', support: 'needed for the contradiction',
+  effect: 'linearization point', until: 'not linearizable from here on',
 };
 const legend = Object.entries(meanings).filter(([kind]) => kinds.has(kind));
 document.getElementById('legend').append(...legend.map(([kind, meaning]) => make('li', kind, meaning)));

@@ -1,11 +1,11 @@
 /**
- * Describes the operation that is chosen or pointed at: its effect, its place in the order, and the state
- * around it.
+ * Page script: the details panel for the selected or hovered operation, with its position in the
+ * linearization and the states before and after it.
  */
 export const details = String.raw`
 const panel = document.getElementById('details');
 const hint = panel.firstElementChild;
-/** The operation that the panel tells of, and the one it returns to when the pointer leaves. */
+/** The operation shown in the panel, and the selected one, which is shown again when the pointer leaves. */
 let panelOperation, chosen;
 
 function make(tag, className, ...inner) {
@@ -24,9 +24,9 @@ function show(operation) {
 
 function paragraphsOn(operation) {
   const { id, process, call, end, text, isRefused } = operation;
-  const time = end === Infinity ? 'from ' + moment(call) + ', never answered'
+  const time = end === Infinity ? 'from ' + moment(call) + ', no response'
     : moment(call) + ' to ' + moment(end);
-  const refused = isRefused ? ', refused' : '';
+  const refused = isRefused ? ', failed' : '';
   return [
     make('p', '', make('code', 'what', text), ' ', make('span', 'soft', 'process ' + process + ', ' + time + refused + ', operation ' + id)),
     make('p', '', [placeOf(operation), roleOf(operation)].join(' ')),
@@ -36,17 +36,17 @@ function paragraphsOn(operation) {
 
 function placeOf(operation) {
   const { key, number, isRefused, call } = operation;
-  if (operation === key.breaking) return 'No order explains this answer and all that ended before it.';
-  if (number) return 'Takes effect as number ' + number + ' of ' + key.order.length + ' in the order that was found.';
-  if (isRefused) return 'It was refused, and has no place in the order.';
-  if (!key.states && !key.order.length) return 'No order was found.';
-  return call < key.until ? 'The order that was found does without it.' : 'The order ends before it.';
+  if (operation === key.breaking) return 'No linearization allows this response together with all earlier ones.';
+  if (number) return 'Takes effect as number ' + number + ' of ' + key.order.length + ' in the linearization.';
+  if (isRefused) return 'It failed, so it is not in the linearization.';
+  if (!key.states && !key.order.length) return 'No linearization was found.';
+  return call < key.until ? 'The linearization does not need it.' : 'The linearizable prefix ends before it.';
 }
 
 function roleOf({ kind, isBounding }) {
-  if (isBounding) return 'It is part of the contradiction, and so is its time.';
+  if (isBounding) return 'It is part of the contradiction, and its timing matters.';
   if (kind === 'core') return 'It is part of the contradiction.';
-  return kind === 'support' ? 'The contradiction builds on it.' : '';
+  return kind === 'support' ? 'The contradiction depends on it.' : '';
 }
 
 function statesAround(operation) {
@@ -57,12 +57,12 @@ function statesAround(operation) {
   const change = key.states.changes[number - 1];
   if (change === undefined) return [];
   const after = stateAfter(key, number);
-  if (change === 0) return ['State ', ...excerpt(after, 0, 0), ' stays'];
+  if (change === 0) return ['State ', ...excerpt(after, 0, 0), ' unchanged'];
   const before = stateAfter(key, number - 1), [start, kept] = change;
   return ['State ', ...excerpt(before, start, before.length - kept), ' → ', ...excerpt(after, start, after.length - kept)];
 }
 
-/** A text with a part of it marked. A long text is cut to the surroundings of that part. */
+/** Renders text with one part highlighted. Long text is truncated around that part. */
 function excerpt(text, from, to) {
   const around = 40, longest = 120;
   const begin = from > around ? from - around : 0;

@@ -1,11 +1,14 @@
-/** The operations as objects, on lanes: one for each client, the same one under every key. */
+/**
+ * Page script: turns the embedded data into operation objects, and gives each client the same lane for all
+ * keys.
+ */
 export const history = String.raw`
 const data = JSON.parse(document.getElementById('data').textContent);
 
 for (const key of data.keys) {
   key.until ??= Infinity;
   key.operations = key.operations.map(([id, process, call, end, outcome, text]) => {
-    // The kind decides the colour: the outcome, or the part that the operation has in a contradiction.
+    // The kind selects the colour: the outcome, or the operation's role in a violation.
     const kind = ['ok', 'info', 'fail'][outcome];
     return { id, process, call, end: end ?? Infinity, text, key, kind, isRefused: kind === 'fail' };
   });
@@ -20,7 +23,7 @@ for (const key of data.keys) {
 }
 const operations = data.keys.flatMap((key) => key.operations).sort((a, b) => a.call - b.call);
 
-// A client whose operation had no answer goes on as another process, which gets a lane that became free so.
+// After an unknown outcome a client continues as a new process, which reuses a lane that was freed that way.
 const lastOf = new Map(operations.map((operation) => [operation.process, operation]));
 const laneOf = new Map();
 const freeAfter = [];

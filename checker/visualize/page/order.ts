@@ -1,8 +1,8 @@
-/** The order that was found: the time at which each operation takes effect, and the state from there on. */
+/** Page script: computes the linearization point of each operation and the state that follows it. */
 export const order = String.raw`
 /**
- * Operations take effect as early as the order allows, after the latest call so far. Those that do so after the
- * same call share the time up to the next event.
+ * Each linearization point is as early as possible, just after the latest call so far. Operations that follow
+ * the same call are spread evenly up to the next event.
  */
 for (const { order, operations } of data.keys) {
   const events = Float64Array.from(operations.flatMap(({ call, end }) => [call, end])).sort();
@@ -19,25 +19,29 @@ for (const { order, operations } of data.keys) {
   }
 }
 
-/** All operations of a key in the order in which arrow keys lead through them: those without a place are last. */
+/** The order in which the arrow keys visit a key's operations. Those not in the linearization come last. */
 for (const key of data.keys) {
   key.sequence = [...key.order, ...key.operations.filter(({ number }) => number === undefined)];
 }
 
-/** The places of the order after which the state is another, each with the time. The first is the beginning. */
+/**
+ * The linearization steps at which the state changes, with their times. The first entry is the initial state.
+ */
 for (const key of data.keys) {
   key.turns = key.states ? [{ place: 0, point: -Infinity }] : [];
   key.states?.changes.forEach((change, place) => {
     if (change) key.turns.push({ place: place + 1, point: key.order[place].point });
   });
   key.remembered = [key.states?.initial];
-  // If states are long, the page has only the first of them.
+  // If the states are large, the page contains only the first ones.
   key.statesUntil = key.order[key.states?.changes.length]?.point ?? key.until;
 }
 
 const betweenRemembered = 64;
 
-/** The state after this many operations of the order, as far as it is known. */
+/**
+ * Returns the state after this many linearized operations, by applying differences to a cached checkpoint.
+ */
 function stateAfter({ remembered, states }, place) {
   const last = Math.min(Math.floor(place / betweenRemembered), remembered.length - 1);
   let text = remembered[last];

@@ -1,4 +1,4 @@
-/** The picture as a reader uses it. */
+/** Tests the visualization in a browser, as a user would use it. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import {
@@ -9,11 +9,12 @@ import {
 import { checkOperationsVerbose } from '../../check.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../../models/register.ts';
 import type { Operation } from '../../operation.ts';
-import { drawHistory } from '../draw.ts';
+import { visualizeHistory } from '../draw.ts';
+import { goldenFile } from '../../testing/golden.ts';
 
 type RegisterOperation = Operation<RegisterInput<string | null>, RegisterOutput<string | null>>;
 
-/** Of each key two writes and a read, one after the other; on one key the read is stale. */
+/** Each key has two sequential writes and a read. On one key the read is stale. */
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'stale'];
 const history = keys.flatMap((key, place): RegisterOperation[] => {
   const operation = (step: number) => ({
@@ -27,7 +28,9 @@ const history = keys.flatMap((key, place): RegisterOperation[] => {
   ];
 });
 
-describeInBrowser('the picture', () => {
+const { expectGolden } = goldenFile(import.meta.dirname, 'page');
+
+describeInBrowser('the visualization', () => {
   let browser: Browser;
   let page: Page;
   const complaints: string[] = [];
@@ -43,23 +46,24 @@ describeInBrowser('the picture', () => {
     const model = register({ initial: null });
     const result = checkOperationsVerbose(model, history);
     const annotations = [{ row: 'faults', label: 'a cut', from: 5, to: 30 }];
-    // Another document: scripts of one share their names.
+    // Load a new document, because scripts in the same document share their top-level names.
     await page.goto('about:blank');
-    await page.setContent(drawHistory({ model, history, result, annotations }));
+    await page.setContent(visualizeHistory({ model, history, result, annotations }));
   });
 
   const picture = (key: string) => page.getByRole('slider', { name: `Operations on key ${key}` });
   const details = () => page.locator('footer').innerText();
-  /** Rows are those of the picture: the state, and then the processes. */
+  /** Row 0 is the state, and the following rows are the processes. */
   const click = async (key: string, row: number, position: number) => {
     const left = await page.evaluate<number>(`x(${position})`);
     await picture(key).click({ position: { x: left, y: row * 24 + 12 } });
   };
 
-  test('names the keys, the illegal one first, and begins with its contradiction', async () => {
+  test('lists the keys with the illegal one first, and starts with its violation selected', async () => {
     const headings = await page.locator('h2').allInnerTexts();
     expect(headings.slice(0, 2)).toEqual(['Key stale illegal: stale read', 'Key a linearizable']);
-    expect(await details()).toMatch(/read → "old".*No order explains this answer.*State "new" → impossible/s);
+    expect(await details()).toMatch(/read → "old".*State "new" → impossible/s);
+    expectGolden(await details());
   });
 
   test('a click on an operation shows the state before and after it', async () => {
@@ -67,25 +71,25 @@ describeInBrowser('the picture', () => {
     await click('a', 2, 25);
     expect(await details()).toMatch(/write "new" process 1, 20 to 30.*number 2 of 3.*State "old" → "new"/s);
     await click('a', 3, 45);
-    expect(await details()).toMatch(/read → "new".*State "new" stays/s);
-    // The row of the state leads to the operation that made it.
+    expect(await details()).toMatch(/read → "new".*State "new" unchanged/s);
+    // A click in the state row selects the operation that produced that state.
     await click('a', 0, 15);
     expect(await details()).toMatch(/write "old".*State null → "old"/s);
   });
 
-  test('arrow keys lead through the order', async () => {
-    const told: (string | null)[] = [];
+  test('arrow keys step through the linearization', async () => {
+    const labels: (string | null)[] = [];
     await picture('b').focus();
     for (const key of ['ArrowRight', 'ArrowRight', 'End', 'ArrowLeft', 'Home']) {
       await page.keyboard.press(key);
-      told.push(await picture('b').getAttribute('aria-valuetext'));
+      labels.push(await picture('b').getAttribute('aria-valuetext'));
     }
     const [first, second, third] = [
       'write "old", state "old"',
       'write "new", state "new"',
       'read → "new", state "new"',
     ];
-    expect(told).toEqual([first, second, third, second, first]);
+    expect(labels).toEqual([first, second, third, second, first]);
   });
 
   test('a key is found by its name', async () => {
@@ -93,7 +97,7 @@ describeInBrowser('the picture', () => {
     expect(await page.locator('h2').allInnerTexts()).toEqual(['Key stale illegal: stale read']);
   });
 
-  test('keeps nobody out, is no wider than a phone, and complains of nothing', async () => {
+  test('is accessible, fits a phone screen, and logs no errors', async () => {
     await page.setViewportSize({ width: 390, height: 800 });
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });

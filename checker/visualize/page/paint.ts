@@ -1,20 +1,22 @@
-/** Draws the axis with its annotations, and the lanes of each key that is on the screen. */
+/** Page script: paints the axis with its annotations, and the lanes of each visible key. */
 export const paint = String.raw`
 const rowHeight = 24;
-// A canvas has a greatest height.
+// Browsers limit the height of a canvas.
 const heightOf = (key) => Math.min(rowHeight, 12000 / (key.lanes.length + 1));
 const rows = [...new Set(data.annotations.map(({ row }) => row))];
 let letter = 7;
 
 const style = getComputedStyle(document.documentElement);
-/** As the style sheet has them at this frame. */
+/** Colours from the style sheet, cached for the current frame. */
 const colours = new Map();
 function colour(name) {
   if (!colours.has(name)) colours.set(name, style.getPropertyValue('--' + name));
   return colours.get(name);
 }
 
-/** Empties the canvas, writes the names at the left, and keeps all later drawing to the right of them. */
+/**
+ * Clears the canvas, paints the row labels on the left, and clips all further painting to the right of them.
+ */
 function penFor(canvas, names, rowHeight, top = 0) {
   const ratio = devicePixelRatio, height = canvas.clientHeight;
   canvas.width = width * ratio;
@@ -33,14 +35,14 @@ function penFor(canvas, names, rowHeight, top = 0) {
   return pen;
 }
 
-/** As much of the text as there is room for; wide letters are squeezed. */
+/** Paints as much of the text as fits. Wide characters are compressed. */
 function write(pen, text, left, middle, room) {
   const fits = Math.floor(room / letter);
   if (fits < 2 && fits < text.length) return;
   pen.fillText(text.length > fits ? text.slice(0, fits - 1) + '…' : text, left, middle, room);
 }
 
-/** The place of the last entry that is not after a position, or of the first. */
+/** Returns the index of the last entry at or before a position, or 0 if there is none. */
 function lastBefore(list, position, of) {
   let low = 0, high = list.length;
   while (low < high) {
@@ -50,7 +52,10 @@ function lastBefore(list, position, of) {
   return Math.max(0, low - 1);
 }
 
-/** The edges of a bar, and of the next one. Without an end it is as long as its text, if there is room. */
+/**
+ * Returns the edges of a bar and the start of the next. A pending operation is as wide as its label, if that
+ * fits.
+ */
 function edges(lane, place) {
   const { call, end, text } = lane[place];
   const left = x(call), next = Math.min(width, x(lane[place + 1]?.call ?? Infinity));
@@ -95,7 +100,7 @@ function paintKey(key) {
   key.lanes.forEach((lane, row) => paintLane(pen, lane, (row + firstLane) * rowHeight, rowHeight));
 }
 
-/** The state of the object from each change to the next, as far as the order reaches. */
+/** Paints the model state between consecutive changes, up to the end of the linearization. */
 function paintStates(pen, key, rowHeight) {
   const { turns, until, statesUntil } = key;
   let covered = -Infinity;
@@ -120,7 +125,7 @@ function paintLane(pen, lane, top, rowHeight) {
   const onTop = [];
   for (let place = lastBefore(lane, view.from, ({ call }) => call); place < lane.length && lane[place].call <= view.to; place++) {
     const { right } = edges(lane, place);
-    // Several operations on one pixel are drawn as one.
+    // Operations that fall on the same pixel are painted only once.
     if (lane[place].kind === 'core' || lane[place].kind === 'support' || lane[place] === panelOperation) onTop.push(place);
     else if (right >= covered) {
       paintBar(pen, lane, place, top, rowHeight);
@@ -158,10 +163,7 @@ function paintBar(pen, lane, place, top, rowHeight) {
   }
 }
 
-/**
- * Between the edges; an operation without an end fades out. A mark above them shows the time at which it
- * takes effect.
- */
+/** Fills a bar, which fades out if the operation is pending, and marks its linearization point above it. */
 function paintInside(pen, { kind, end, point }, [left, top, length, height]) {
   pen.fillStyle = colour(kind);
   if (end === Infinity) {
@@ -177,7 +179,7 @@ function paintInside(pen, { kind, end, point }, [left, top, length, height]) {
 }
 
 let isFramePending = false;
-/** Draws everything anew before the next frame. */
+/** Schedules a full repaint for the next frame. */
 function repaint() {
   if (isFramePending) return;
   isFramePending = true;

@@ -1,4 +1,6 @@
-/** The page's script, as text because it runs in a browser and nothing else here does. */
+/**
+ * The page's script. It is kept as strings, because it runs in the browser and is embedded in the HTML file.
+ */
 import { controls } from './controls.ts';
 import { details } from './details.ts';
 import { history } from './history.ts';

@@ -1,4 +1,4 @@
-/** The page's look, in light and in dark. The canvases take their colours from here. */
+/** The page's style sheet, with light and dark themes. The canvases also read their colours from it. */
 export const pageStyle = `
 :root {
   color-scheme: light dark;

@@ -1,10 +1,10 @@
-/** The stretch of time in view, the same for all keys, and times in words. */
+/** Page script: the visible time range, which all keys share, and the formatting of times. */
 export const view = String.raw`
 const positions = [...operations, ...data.annotations].flatMap(({ call, end, from, to }) => [call ?? from, end ?? to]).filter(Number.isFinite);
 const first = positions.reduce((a, b) => Math.min(a, b), Infinity);
 const last = positions.reduce((a, b) => Math.max(a, b), -Infinity);
 const length = last > first ? last - first : 1;
-// Operations without an end need room behind the last event.
+// Pending operations need some space after the last event.
 const whole = positions.length === 0 ? { from: 0, to: 1 } : { from: first - length * 0.01, to: last + length * 0.06 };
 const view = { ...whole };
 
@@ -20,17 +20,17 @@ function zoom(factor, around = (view.from + view.to) / 2) {
   look(around - (around - view.from) * factor, around + (view.to - around) * factor);
 }
 
-/** The pixels of the names at the left. */
+/** Width of the row labels on the left, in pixels. */
 const gutter = 84;
-/** Of the page. To ask for it at every bar would lay out the page each time. */
+/** The page width, cached because reading it for every bar would force a layout each time. */
 let width = document.documentElement.clientWidth;
 const x = (position) => gutter + ((position - view.from) / (view.to - view.from)) * (width - gutter);
 const positionAt = (pixel) => view.from + ((pixel - gutter) / (width - gutter)) * (view.to - view.from);
 
-/** Positions have no unit; times have that in which the whole history is told. */
+/** Positions have no unit. Times use ms or s, depending on the length of the history. */
 const [unit, one] = !data.isTimed ? ['', 1] : length < 1e3 ? [' ms', 1] : [' s', 1e3];
 
-/** Round times, or whole positions, each with its label. */
+/** Returns the axis ticks at round times or whole positions, each with its label. */
 function ticks() {
   const apart = 80;
   const least = Math.max(((view.to - view.from) / one / (width - gutter)) * apart, data.isTimed ? 0 : 1);

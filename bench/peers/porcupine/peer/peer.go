@@ -1,5 +1,6 @@
-// Package peer measures Porcupine at its best: not verbose, in as many rounds as half a second has room for, of which the best counts.
-// A program that uses it is called with OBJECT SECONDS MEGABYTES FILE, and answers with a line of JSON.
+// Package peer measures Porcupine in its fastest mode (not verbose). It repeats the check for half a second
+// and reports the fastest round. A program that uses it takes the arguments OBJECT SECONDS MEGABYTES FILE,
+// and prints one line of JSON.
 package peer
 
 import (
@@ -18,11 +19,11 @@ import (
 
 const enoughRounds = 500 * time.Millisecond
 
-// The time between two looks at the limits.
-const looksApart = 50 * time.Millisecond
+// The interval between checks of the time and memory limits.
+const watchInterval = 50 * time.Millisecond
 
-// Times are in milliseconds: of the first check, and of the fastest.
-type answer struct {
+// Times are in milliseconds: Ms for the fastest check, and MsCold for the first.
+type measurement struct {
 	Verdict string  `json:"verdict"`
 	Ms      float64 `json:"ms"`
 	MsCold  float64 `json:"msCold"`
@@ -32,7 +33,7 @@ type answer struct {
 
 var verdicts = map[bool]string{true: "linearizable", false: "illegal"}
 
-// Main is the whole program. A check that takes more time or memory than allowed is undecided.
+// Main runs the benchmark. A check that exceeds the time or memory limit is undecided.
 func Main(read func(object string, file *os.File) (porcupine.Model, []porcupine.Operation)) {
 	if len(os.Args) != 5 {
 		Check(fmt.Errorf("usage: %s OBJECT SECONDS MEGABYTES FILE", os.Args[0]))
@@ -42,7 +43,7 @@ func Main(read func(object string, file *os.File) (porcupine.Model, []porcupine.
 	Check(err)
 	model, history := read(os.Args[1], file)
 	go watch(seconds, megabytes)
-	var result answer
+	var result measurement
 	for begun := time.Now(); result.Verdict == "" || time.Since(begun) < enoughRounds; {
 		runtime.GC()
 		start := time.Now()
@@ -51,7 +52,7 @@ func Main(read func(object string, file *os.File) (porcupine.Model, []porcupine.
 		ms := msSince(start)
 		roundStart.Store(nil)
 		if result.Verdict == "" {
-			result = answer{verdicts[isLegal], ms, ms, peakMb(), ""}
+			result = measurement{verdicts[isLegal], ms, ms, peakMb(), ""}
 		}
 		result.Ms = min(result.Ms, ms)
 	}
@@ -60,40 +61,41 @@ func Main(read func(object string, file *os.File) (porcupine.Model, []porcupine.
 
 var roundStart atomic.Pointer[time.Time]
 
-// Porcupine has no limit on memory, and looks at the clock only between two steps, of which one may take minutes.
+// watch enforces the limits. Porcupine has no memory limit, and checks its timeout only between steps, which
+// may take minutes.
 func watch(seconds, megabytes int) {
-	for range time.Tick(looksApart) {
+	for range time.Tick(watchInterval) {
 		start := roundStart.Load()
 		if start == nil {
 			continue
 		}
 		ms, held := msSince(*start), peakMb()
 		if held > float64(megabytes) {
-			end(answer{"undecided", ms, ms, held, fmt.Sprintf("held %d MB", megabytes)})
+			end(measurement{"undecided", ms, ms, held, fmt.Sprintf("held %d MB", megabytes)})
 		}
 		if ms > float64(seconds*1000) {
-			end(answer{"undecided", ms, ms, held, fmt.Sprintf("took %d s", seconds)})
+			end(measurement{"undecided", ms, ms, held, fmt.Sprintf("took %d s", seconds)})
 		}
 	}
 }
 
-// Never unlocked: only one of the check and its watcher may answer.
-var answering sync.Mutex
+// Never unlocked, so that only the check or the watcher prints a result, not both.
+var printing sync.Mutex
 
-func end(result answer) {
-	answering.Lock()
+func end(result measurement) {
+	printing.Lock()
 	Check(json.NewEncoder(os.Stdout).Encode(result))
 	os.Exit(0)
 }
 
-// Number reads a whole number.
+// Number parses an integer, and exits if it is invalid.
 func Number(text string) int {
 	number, err := strconv.Atoi(text)
 	Check(err)
 	return number
 }
 
-// Check ends the program if it was called in a way it does not know, or cannot read its file.
+// Check exits with code 64 on an error, such as invalid arguments or an unreadable file.
 func Check(err error) {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -101,7 +103,7 @@ func Check(err error) {
 	}
 }
 
-// The most memory that this process has held.
+// peakMb returns the peak resident memory of this process.
 func peakMb() float64 {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
