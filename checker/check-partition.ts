@@ -4,7 +4,7 @@
  */
 import { checkRegister } from './blocks/check-blocks.ts';
 import { verifyOrder } from './certificate.ts';
-import { findIllegalReturn } from './explain/breaking-end.ts';
+import { findIllegalReturn } from './explain/find-illegal-return.ts';
 import { explainStuck } from './explain/stuck.ts';
 import type { Decision, Model } from './model.ts';
 import type { Operation } from './operation.ts';

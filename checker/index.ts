@@ -90,4 +90,4 @@ export {
   visualizeHistory,
   /** @deprecated Use `visualizeHistory`. */
   visualizeHistory as drawHistory,
-} from './visualize/draw.ts';
+} from './visualize/visualize-history.ts';

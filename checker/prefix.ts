@@ -4,7 +4,7 @@
  * and a binary search finds it for everything else.
  */
 import { checkRegister } from './blocks/check-blocks.ts';
-import { findIllegalReturn, prefix } from './explain/breaking-end.ts';
+import { findIllegalReturn, prefix } from './explain/find-illegal-return.ts';
 import type { Model } from './model.ts';
 import { watchHistory } from './monitor/watch-history.ts';
 import type { Operation } from './operation.ts';

@@ -2,7 +2,7 @@
  * Validates each history once, when it enters the package. Plain JavaScript callers have no type checks, and
  * a misspelled outcome must not be treated as an unknown outcome.
  */
-import { formatValue } from './in-words.ts';
+import { formatValue } from './format-value.ts';
 import { HistoryError, type Operation, type Outcome } from './operation.ts';
 
 /** The parts of a model that validation needs. */

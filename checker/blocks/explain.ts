@@ -1,7 +1,7 @@
 /** Classifies a register violation as an anomaly and explains it in one or two sentences. */
 import { excerpt } from '../explain/excerpt.ts';
 import { type Phrases, sentence, phrasesOf } from '../explain/wording.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Operation } from '../operation.ts';
 import type { Anomaly, Violation } from '../result.ts';
 import { at, none, type RecordedActions } from './actions.ts';

@@ -6,7 +6,7 @@ import { TextError } from '../formats/decode-text.ts';
 import { HistoryError } from '../operation.ts';
 import type { CheckResult, Verdict, Wording } from '../result.ts';
 import { timeLimit } from '../time-limit.ts';
-import { visualizeHistory } from '../visualize/draw.ts';
+import { visualizeHistory } from '../visualize/visualize-history.ts';
 import { type Arguments, parseArguments, usage, UsageError } from './arguments.ts';
 import { readHistory, type ReadHistory, readRequests } from './read-history.ts';
 import { hintsOn, timeOrderHint } from './hints.ts';

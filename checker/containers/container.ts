@@ -4,12 +4,12 @@
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Decision, Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { follows, type KeyOf } from '../validate.ts';
 import { latestLeaving } from './leaving-times.ts';
-import type { Peek, Placement, Rules, Lifetimes } from './stay.ts';
+import type { Peek, Placement, Rules, Lifetimes } from './lifetimes.ts';
 
 /** An insertion, a removal or a peek. */
 interface ContainerInput {

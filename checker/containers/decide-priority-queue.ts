@@ -1,6 +1,6 @@
 /** Priority queues: an element can be removed only in a slot in which no smaller element is present. */
 import { FreeSlots } from './free-slots.ts';
-import type { Rules, Lifetimes } from './stay.ts';
+import type { Rules, Lifetimes } from './lifetimes.ts';
 
 export const priorityQueueRules: Rules = {
   ...{ put: 'insert', take: 'extract', isLastFirst: false },

@@ -1,6 +1,6 @@
 /** Queues: elements are dequeued in the order in which they were enqueued. */
 import { FreeSlots } from './free-slots.ts';
-import { bySlot, type Placement, type Rules, type Lifetimes } from './stay.ts';
+import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
 
 export const queueRules: Rules = {
   ...{ put: 'enqueue', take: 'dequeue', isLastFirst: false },

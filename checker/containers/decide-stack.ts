@@ -1,7 +1,7 @@
 /** Stacks: of two elements that were on the stack together, the one pushed first is popped last. */
 import { Covers } from './covers.ts';
 import { Highest } from './highest.ts';
-import { bySlot, type Placement, type Rules, type Lifetimes } from './stay.ts';
+import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
 
 export const stackRules: Rules = {
   ...{ put: 'push', take: 'pop', peek: 'peek', isLastFirst: true },

@@ -2,7 +2,7 @@
  * Finds for each element the slot by which it must have been removed, because otherwise it would have blocked
  * the removal of another element.
  */
-import type { Rules, Lifetimes } from './stay.ts';
+import type { Rules, Lifetimes } from './lifetimes.ts';
 
 /** @returns the deadline of each element; `never` if it may stay in the container. */
 export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {

@@ -1,5 +1,5 @@
 /** Fills in defaults (process numbers and positions) for the caller's `Wording`. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import type { Wording } from '../result.ts';

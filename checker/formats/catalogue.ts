@@ -11,7 +11,7 @@ import { queue } from '../models/queue.ts';
 import { casRegister, register, type RegisterOutput } from '../models/register.ts';
 import { set } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';
 import { keyText, type RecordedCall, type Translator } from './event.ts';
 import {
@@ -28,7 +28,7 @@ import {
   text,
   unknownCall,
   type OperationTranslator,
-} from './words.ts';
+} from './translators.ts';
 
 /** A model, and the translator from recorded calls and responses to its inputs and outputs. */
 export interface CatalogueEntry extends Translator<unknown, unknown> {

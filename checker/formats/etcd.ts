@@ -4,7 +4,7 @@
  */
 import type { EtcdInput, EtcdOutput } from '../models/etcd/requests.ts';
 import { HistoryError, type Operation } from '../operation.ts';
-import { operationOf, type RequestRecord } from './etcd-words.ts';
+import { operationOf, type RequestRecord } from './etcd-records.ts';
 
 /** The requests of one client. */
 export interface Recording {

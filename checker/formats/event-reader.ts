@@ -3,7 +3,7 @@
  * because silently ignoring a field could make any history pass, or a correct one fail.
  */
 import { excerpt } from '../explain/excerpt.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError, type Outcome } from '../operation.ts';
 import { DataReader } from './data-reader.ts';
 import { keyText } from './event.ts';

@@ -1,6 +1,6 @@
 /** Jepsen-style history events, independent of the file format, and their pairing into operations. */
 import { excerpt } from '../explain/excerpt.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError, openOperation, type Operation, type Outcome, withEnd } from '../operation.ts';
 import { structuralKey } from '../search/structural-key.ts';
 

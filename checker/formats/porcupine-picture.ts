@@ -2,7 +2,7 @@
  * Extracts a history from a Porcupine visualization, which is all that the tests of MIT's courses save of a
  * non-linearizable history. Operations are parsed from the descriptions that their key-value model prints.
  */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';
 import type { Records, Take } from './records.ts';
 

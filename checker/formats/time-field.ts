@@ -1,6 +1,6 @@
 /** Detects timestamps in fields with names other than `time`, `start` and `end`. */
 import { excerpt } from '../explain/excerpt.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { dateIn, numberIn } from './time.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 /** Parses event timestamps. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';
 
 /**

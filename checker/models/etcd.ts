@@ -1,5 +1,5 @@
 /** A model of the etcd API: ranges, transactions, leases and compactions, with their revisions. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import { contradict } from './etcd/contradict.ts';
 import { admitUnknown, foresee } from './etcd/foresee.ts';

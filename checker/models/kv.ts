@@ -1,5 +1,5 @@
 /** A key-value store of strings with get, put, append and delete. Each key is checked separately. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import { foreseeText } from './foresee-text.ts';
 

@@ -1,5 +1,5 @@
 /** Append-only lists, one per key. A read returns the whole list. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { structuralHash } from '../search/structural-hash.ts';

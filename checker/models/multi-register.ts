@@ -1,5 +1,5 @@
 /** Several registers that transactions read and write atomically. The history is not partitioned by key. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { type RegisterValue, sameValue } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
 import { Registers } from './multi-register/registers.ts';

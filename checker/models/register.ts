@@ -1,5 +1,5 @@
 /** A map of independent registers with read, write and compare-and-set. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { type RegisterAction, type RegisterValue, sameValue, valueAfter } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
 import { HistoryError } from '../operation.ts';

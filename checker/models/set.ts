@@ -1,6 +1,6 @@
 /** Sets, one per key, with add, remove, a membership test, and a read of all elements. */
 import { decideSet } from '../containers/decide-set.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { ListValue } from './list-append.ts';
 

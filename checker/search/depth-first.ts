@@ -13,7 +13,7 @@ import { Bags, emptyBag } from './bags.ts';
 import type { Machine } from './machine.ts';
 import { alreadyVisited, Memo } from './memo.ts';
 import { emptySet, mostSmallSlots, type SlotSets, slotSets } from './slot-sets.ts';
-import { type PendingList, pendingListOf, without } from './strays.ts';
+import { type PendingList, pendingListOf, without } from './pending-list.ts';
 import type { Order, Timeline } from './timeline.ts';
 
 export type SearchResult =

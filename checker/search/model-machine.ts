@@ -1,5 +1,5 @@
 /** Adapts any `Model` to the `Machine` interface of the search. */
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model, ModelState } from '../model.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Machine } from './machine.ts';

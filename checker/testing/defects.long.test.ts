@@ -68,7 +68,7 @@ const defects: Readonly<Record<string, Defect>> = {
     to: 'from: 0',
   },
   'only the first of equal pending operations can take effect': {
-    file: 'search/strays.ts',
+    file: 'search/pending-list.ts',
     from: 'if (next !== undefined) {',
     to: 'if (false) {',
     object: 'queue',

@@ -3,7 +3,7 @@
  * by only one per step.
  */
 import { sharedLength } from '../explain/excerpt.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 

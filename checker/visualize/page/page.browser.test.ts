@@ -9,7 +9,7 @@ import {
 import { checkOperationsVerbose } from '../../check.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../../models/register.ts';
 import type { Operation } from '../../operation.ts';
-import { visualizeHistory } from '../draw.ts';
+import { visualizeHistory } from '../visualize-history.ts';
 import { goldenFile } from '../../testing/golden.ts';
 
 type RegisterOperation = Operation<RegisterInput<string | null>, RegisterOutput<string | null>>;

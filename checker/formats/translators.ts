@@ -3,7 +3,7 @@
  * rejected here, because a model would treat the former as null and the latter as a success.
  */
 import { excerpt } from '../explain/excerpt.ts';
-import { formatValue } from '../in-words.ts';
+import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';
 import { sameStructure } from '../search/structural-hash.ts';
 import { keyText, type RecordedCall } from './event.ts';

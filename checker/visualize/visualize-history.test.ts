@@ -3,7 +3,7 @@ import { checkOperationsVerbose } from '../check.ts';
 import { queue, type QueueInput, type QueueOutput } from '../models/queue.ts';
 import { register, type RegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
-import { visualizeHistory } from './draw.ts';
+import { visualizeHistory } from './visualize-history.ts';
 import { pageScript } from './page/script.ts';
 
 const model = register({ initial: null });
