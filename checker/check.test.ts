@@ -103,7 +103,7 @@ describe('touching intervals', () => {
     expect(verdict(2.5)).toBe('illegal');
   });
 
-  test.each(['may have zero length (%s)', 'search'] as const)('may have no length (%s)', (engine) => {
+  test.each(['best', 'search'] as const)('may have zero length (%s)', (engine) => {
     const operations = [
       { ...write, call: 2, return: 2 },
       { ...read, call: 2, return: 2 },

@@ -34,34 +34,31 @@ function breaksAt(history: readonly RegisterOperation[]): number {
 }
 
 describe('the longest linearizable prefix', () => {
-  test.each(['agrees with brute force (%s)', 'search'] as const)(
-    'ends where brute force says (%s)',
-    (engine) => {
-      const seen = { whole: 0, broken: 0, later: 0 };
-      for (let seed = 1; seed <= 4_000; seed++) {
-        const history = smallHistory(seededDraw(seed), 7);
-        const [part] = checkOperationsVerbose(model, history, { engine }).partitions;
-        const prefix = part?.prefix;
-        expect({ seed, until: prefix?.until }).toEqual({ seed, until: breaksAt(history) });
-        const until = prefix?.until ?? 0;
-        expect(
-          verifyOrder(
-            model,
-            known(history, (end) => end < until, until),
-            prefix?.order ?? [],
-          ),
-        ).toBe(undefined);
-        if (until === Infinity) seen.whole++;
-        else seen.broken++;
-        if (part?.completing !== undefined && part.completing !== prefix?.completing) seen.later++;
-      }
-      expect(seen.whole).toBeGreaterThan(500);
-      expect(seen.broken).toBeGreaterThan(500);
-      // The search knows the later responses of open operations, so in some histories it fails at an earlier
-      // return.
-      if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
-    },
-  );
+  test.each(['best', 'search'] as const)('agrees with brute force (%s)', (engine) => {
+    const seen = { whole: 0, broken: 0, later: 0 };
+    for (let seed = 1; seed <= 4_000; seed++) {
+      const history = smallHistory(seededDraw(seed), 7);
+      const [part] = checkOperationsVerbose(model, history, { engine }).partitions;
+      const prefix = part?.prefix;
+      expect({ seed, until: prefix?.until }).toEqual({ seed, until: breaksAt(history) });
+      const until = prefix?.until ?? 0;
+      expect(
+        verifyOrder(
+          model,
+          known(history, (end) => end < until, until),
+          prefix?.order ?? [],
+        ),
+      ).toBe(undefined);
+      if (until === Infinity) seen.whole++;
+      else seen.broken++;
+      if (part?.completing !== undefined && part.completing !== prefix?.completing) seen.later++;
+    }
+    expect(seen.whole).toBeGreaterThan(500);
+    expect(seen.broken).toBeGreaterThan(500);
+    // The search knows the later responses of open operations, so in some histories it fails at an earlier
+    // return.
+    if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
+  });
 
   test('is found in a long history, and the rest of the result matches the plain check', () => {
     const history = simulate(seededDraw(4), { operations: 50_000, clients: 8, infoPercent: 1 });

@@ -75,8 +75,7 @@ export const objects = {
   priorityQueue: inNumbers(priorityQueue(), putOrTake),
   mutex: inNumbers(mutex(), ({ f, owner }) => [f === 'acquire' ? 0 : 1, Number(owner), 0]),
   set: inNumbers(set(), (input, output) => {
-    if (input.f === 'The benchmark does not support reads of a whole set.')
-      throw new RangeError('Reads of whole sets are not measured: give none.');
+    if (input.f === 'read') throw new RangeError('The benchmark does not support reads of a whole set.');
     if (input.f === 'contains') return output && [2, Number(input.value), Number(output.contains)];
     return [input.f === 'add' ? 0 : 1, Number(input.value), 0];
   }),
@@ -87,8 +86,7 @@ export const objects = {
   ),
   /** A string of appended marks, as in Porcupine's own key-value test data. */
   text: inNumbers(kv({ absent: '' }), (input, output) => {
-    if (input.f === 'The benchmark does not support deletions.')
-      throw new RangeError('Deletions are not measured: give none.');
+    if (input.f === 'delete') throw new RangeError('The benchmark does not support deletions.');
     if (input.f === 'get') return output && [2, 0, 0, ...marksIn(output.value ?? '')];
     return [input.f === 'put' ? 0 : 1, marksIn(input.value)[0] ?? 0, 0];
   }),

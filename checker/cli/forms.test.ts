@@ -226,12 +226,9 @@ describe('responses', () => {
     expect(await check('cas-register', after(1, false, 2))).toMatchObject(illegal(/aborted read/));
   });
 
-  test.each([undefined, null, true, '%p acknowledges a write', 1, '1', {}])(
-    '%p says that a write was done',
-    async (response) => {
-      expect(await check('register', calls(['write', 1, response]))).toEqual(linearizable);
-    },
-  );
+  test.each([undefined, null, true, 'OK', 1, '1', {}])('%p acknowledges a write', async (response) => {
+    expect(await check('register', calls(['write', 1, response]))).toEqual(linearizable);
+  });
 
   test.each<[string, string, unknown, unknown]>([
     ['register', 'write', 1, 'ErrVersion'],

@@ -6,7 +6,7 @@ export const priorityQueueRules: Rules = {
   ...{ put: 'insert', take: 'extract', isLastFirst: false },
   ranks: places,
   bars: places,
-  index: ({ inBefore, outAfter, outBefore, elements, values, never }) => {
+  place: ({ inBefore, outAfter, outBefore, elements, values, never }) => {
     const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
     const free = new FreeSlots(never);
     // A larger element never blocks a smaller one, so each is checked only against the smaller ones.

@@ -58,7 +58,7 @@ export interface Rules {
   /**
    * Returns undefined if no linearization exists. An element that is never removed may outlast all others.
    */
-  readonly index: (lifetimes: Lifetimes) => Placement | undefined;
+  readonly place: (lifetimes: Lifetimes) => Placement | undefined;
   /**
    * Element A must be removed before element B if B's rank exceeds A's bar, and B was removed after A had
    * certainly been inserted.
