@@ -10,6 +10,8 @@ type Times = readonly [call: number, end: number];
 const { expectGolden } = goldenFile(import.meta.dirname, 'explain');
 const model = casRegister({ initial: null });
 const key = 'x';
+const futureRead = 'read from the future';
+const doubleSwap = 'two swaps from one value';
 const operation = (
   process: number,
   [call, end]: Times,
@@ -174,7 +176,7 @@ describe('each anomaly has a name, a core and an explanation', () => {
 
   test('read from the future', () => {
     expect(explained(read(3, [0, 1], 'a'), write(1, [2, 3], 'a'))).toEqual({
-      anomaly: 'read from the future',
+      anomaly: futureRead,
       core: [0, 2],
       bounding: [0, 2],
     });
@@ -183,7 +185,7 @@ describe('each anomaly has a name, a core and an explanation', () => {
   test('two swaps from one value', () => {
     const history = [write(1, [0, 1], 'a'), swap(2, [2, 5], 'a', 'b'), swap(3, [3, 4], 'a', 'c')];
     expect(explained(...history)).toEqual({
-      anomaly: 'two swaps from one value',
+      anomaly: doubleSwap,
       core: [2, 3],
       bounding: [],
     });
