@@ -10,7 +10,7 @@ import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
 import { coverage, coverageCounts, skippedNeeds, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
-import { labFailure } from './lab-failure.ts';
+import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
 import { messages } from './properties/messages.ts';
 import { membership } from './properties/membership/membership.ts';

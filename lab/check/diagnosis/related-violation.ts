@@ -6,7 +6,7 @@ import { valueToWrite } from '../../formats/history/operations.ts';
 import type { TraceLine } from '../../formats/history/trace.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Violation } from '../invariants/violation.ts';
-import { lastWord } from '../invariants/places.ts';
+import { lastWord } from '../invariants/traces/applied-writes.ts';
 
 /**
  * Prefers a violation by an operation in the evidence, then one whose proof contains an entry that those

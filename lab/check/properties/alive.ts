@@ -1,9 +1,9 @@
 /** A node that ends without the lab's signal, or does not come up, has failed. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
-import { lastWords } from '../last-words.ts';
+import { lastWords } from './exit-output.ts';
 import { late, property, violation, type Finding } from '../property.ts';
-import { runToTheEnd } from '../skips.ts';
+import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
 /** How long the contract gives a node until `/status` answers 200. */

@@ -19,7 +19,7 @@ import {
   type Evidence,
   type Finding,
 } from '../property.ts';
-import { voterSetUnknown } from '../skips.ts';
+import { voterSetUnknown } from './skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../words.ts';
 
 const leastGraceMs = 5_000;

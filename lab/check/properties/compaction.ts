@@ -17,7 +17,7 @@ import {
   type Check,
   type Finding,
 } from '../property.ts';
-import { withoutFeature } from '../skips.ts';
+import { withoutFeature } from './skips.ts';
 import { listed, seconds } from '../words.ts';
 
 /** A node compacts after "about" the planned number of entries: under load it may be this many times late. */

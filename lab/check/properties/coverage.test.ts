@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { coverage, coverageCounts, seenCounts } from './coverage.ts';
-import { describeNeed } from '../needs.ts';
+import { describeNeed } from './coverage-requirements.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning } from '../testdata/evidence.ts';
 

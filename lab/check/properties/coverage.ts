@@ -21,7 +21,7 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { strikes, type StepTimes } from '../facts/steps.ts';
-import { describeNeed, lackingFor, skippedDiskNeeds } from '../needs.ts';
+import { describeNeed, lackingFor, skippedDiskNeeds } from './coverage-requirements.ts';
 import { doubt, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import { listed } from '../words.ts';

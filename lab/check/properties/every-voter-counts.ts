@@ -10,7 +10,7 @@ import { answerOf, lastLineOf, nodesAsked } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { doubt, late, notApplicable, property, type Finding } from '../property.ts';
-import { runToTheEnd } from '../skips.ts';
+import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
 
 /** A time of the final reads during which the same nodes were cut off. */

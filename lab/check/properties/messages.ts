@@ -18,8 +18,8 @@ import {
 import { MessageIndex } from '../invariants/messages/message-index.ts';
 import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
-import { isPlain } from '../invariants/places.ts';
-import { withoutFeature } from '../skips.ts';
+import { isPlain } from '../invariants/traces/applied-writes.ts';
+import { withoutFeature } from './skips.ts';
 import { formatDetails } from '../violation-formats.ts';
 import { seconds } from '../words.ts';
 

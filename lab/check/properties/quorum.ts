@@ -20,7 +20,7 @@ import type { Facts } from '../facts/facts.ts';
 import { mayTell, reached, reachesOf, type Reach } from '../facts/reach.ts';
 import { operationTimes } from '../operation-times.ts';
 import { allOf, notApplicable, property, violation, type Check, type Evidence } from '../property.ts';
-import { voterSetUnknown, withoutChange } from '../skips.ts';
+import { voterSetUnknown, withoutChange } from './skips.ts';
 import { listed, seconds } from '../words.ts';
 
 export const quorum = property('quorum', 'safety', (facts) => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { tracesOfMessages } from './message-traces.ts';
+import { tracesOfMessages } from '../../check/invariants/messages/message-traces.ts';
 import type { Call } from './rpc.ts';
 import { readMessages, shortCall } from './messages.ts';
 

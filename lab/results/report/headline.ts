@@ -1,5 +1,5 @@
 /** The one-sentence summary of a verdict, for runs that have no failure story. */
-import { didWrong } from '../story/deeds/deeds.ts';
+import { didWrong } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 

@@ -1,6 +1,6 @@
 /** The tables below the timeline in `report.html`. */
 import type { Plan } from '../../formats/plan/plan.ts';
-import { meaningOfNeed } from '../../check/needs.ts';
+import { meaningOfNeed } from '../../check/properties/coverage-requirements.ts';
 import { seconds } from '../../check/words.ts';
 import { escaped } from '../../support/escape.ts';
 import type { Results } from './results.ts';

@@ -7,7 +7,7 @@ import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { didWrong } from './deeds/deeds.ts';
+import { didWrong } from './rule-texts/describe-rule.ts';
 import type { Text } from './text.ts';
 
 type Diagnosis = NonNullable<Judgement['cause']>;

@@ -2,7 +2,7 @@
 import type { Passage, Stretch } from '../diagram/moment.ts';
 import { Standings } from '../diagram/standings.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { tracesIn } from '../../formats/history/message-traces.ts';
+import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { TraceEvent, Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { watchedCluster } from './watched-cluster.ts';

@@ -2,7 +2,7 @@
  * Selects the steps of a failure story: the evidence, the violation, and the elections and faults that led to
  * it.
  */
-import { tracesIn } from '../../formats/history/message-traces.ts';
+import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
 import { printedAt } from '../../formats/history/own-lines.ts';
@@ -10,9 +10,9 @@ import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/standstills.ts';
-import { lastWord } from '../../check/invariants/places.ts';
+import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { didWrong, doneRight } from './deeds/deeds.ts';
+import { didWrong, doneRight } from './rule-texts/describe-rule.ts';
 import {
   disruptionsIn,
   electionsIn,

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { LoggedEntry } from '../diagram/moment.ts';
-import { TracedNode } from '../../check/invariants/traced-node.ts';
+import { TracedNode } from '../../check/invariants/traces/traced-node.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
 
 export class WatchedNode {

@@ -14,7 +14,7 @@ import {
   checkOnlyConflictsTruncated,
 } from '../rules/replication.ts';
 import { checkAppliedInOrder, checkSnapshotIsNewer } from '../rules/state-machine.ts';
-import type { TracedNode } from '../traced-node.ts';
+import type { TracedNode } from './traced-node.ts';
 import type { Violation } from '../violation.ts';
 import type { Report } from './report.ts';
 

@@ -5,7 +5,7 @@
 import { hasWritten, valueToWrite, type Operation } from '../../../formats/history/operations.ts';
 import type { Traces } from '../../../formats/history/trace.ts';
 import { nodeOf } from '../../describe-operation.ts';
-import { appliedWriteOf, appliedWritesIn, isPlain, lastWord } from '../places.ts';
+import { appliedWriteOf, appliedWritesIn, isPlain, lastWord } from './applied-writes.ts';
 import {
   checkAcknowledgedWriteCommitted,
   checkRejectedWriteNotCommitted,

@@ -6,7 +6,7 @@ import type { ClientEvent, NodeId } from '../../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../../formats/history/operations.ts';
 import type { Traces, TraceEvent } from '../../../formats/history/trace.ts';
 import { nodeOf } from '../../describe-operation.ts';
-import { appliedWriteOf, isPlain, type AppliedWrite, type AppliedWrites } from '../places.ts';
+import { appliedWriteOf, isPlain, type AppliedWrite, type AppliedWrites } from './applied-writes.ts';
 import {
   checkReadAfterOwnCommit,
   checkReadConfirmsLeadership,

@@ -6,7 +6,7 @@ import type { Operation } from '../../../formats/history/operations.ts';
 import type { Traces } from '../../../formats/history/trace.ts';
 import { raftRuleNames } from '../catalogue.ts';
 import type { VoterConfig } from '../quorums.ts';
-import { TracedNode } from '../traced-node.ts';
+import { TracedNode } from './traced-node.ts';
 import type { Violation } from '../violation.ts';
 import { checkElections } from './check-elections.ts';
 import { checkLine } from './check-node.ts';

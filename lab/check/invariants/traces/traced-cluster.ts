@@ -4,7 +4,7 @@ import type { TraceEvent } from '../../../formats/history/trace.ts';
 import { FirstEntries } from '../first-entries.ts';
 import type { VoterConfig } from '../quorums.ts';
 import type { Position, TermLog } from '../term-log.ts';
-import type { TracedNode } from '../traced-node.ts';
+import type { TracedNode } from './traced-node.ts';
 import type { NodeTraceEvent } from '../violation.ts';
 
 interface EventInTerm extends NodeTraceEvent {

@@ -5,7 +5,7 @@ import { graceNs } from '../../facts/calm.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { strikes } from '../../facts/steps.ts';
 import { late, violation, type Check } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
 /**

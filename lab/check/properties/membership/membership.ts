@@ -1,7 +1,7 @@
 /** Changes are granted or refused cleanly, new voters serve, and nodes outside disturb nobody (Raft §6). */
 import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
-import { withoutChange, withoutChanges } from '../../skips.ts';
+import { withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../words.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
 import { outsidersFaults, watchedNs } from './outsiders.ts';

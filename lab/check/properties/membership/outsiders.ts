@@ -6,7 +6,7 @@ import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { delaysWithin } from '../../../formats/history/hold-ups.ts';
 import { late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
 /** The consequences of a fault or a change before are over by then. */

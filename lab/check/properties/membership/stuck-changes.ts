@@ -6,7 +6,7 @@ import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { hasWritten } from '../../../formats/history/operations.ts';
 import { late, type Check, type Evidence } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../words.ts';
 
 /** How long the contract gives a new voter to catch up. */

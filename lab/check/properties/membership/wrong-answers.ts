@@ -6,7 +6,7 @@ import type { Try } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../../words.ts';
 
 /** Granted, and another configuration than the one asked for. */

@@ -8,7 +8,7 @@ import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../../words.ts';
 import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
 

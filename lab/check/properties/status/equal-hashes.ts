@@ -4,7 +4,7 @@ import type { Status } from '../../../formats/history/history.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { withoutStatusFields } from '../../skips.ts';
+import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../words.ts';
 import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
 

@@ -3,7 +3,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
 import { violation, type Check } from '../../property.ts';
-import { withoutChange, withoutChanges, withoutFeature } from '../../skips.ts';
+import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
 /** For each node, the first time that it goes by a configuration before one that it has applied. */

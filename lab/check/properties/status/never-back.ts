@@ -7,7 +7,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Evidence } from '../../property.ts';
-import { runToTheEnd } from '../../skips.ts';
+import { runToTheEnd } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
 const inOneLife = ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const;

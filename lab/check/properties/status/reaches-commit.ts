@@ -2,7 +2,7 @@
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { doubt, late, type Check } from '../../property.ts';
-import { runToTheEnd, withoutStatusFields } from '../../skips.ts';
+import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
 export function behindCommit(facts: Facts): Check {

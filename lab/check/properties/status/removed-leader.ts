@@ -7,7 +7,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
-import { withoutChange } from '../../skips.ts';
+import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
 /** The time that it has to tell the others of the commit, and to hand over. */

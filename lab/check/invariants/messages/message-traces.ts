@@ -2,12 +2,12 @@
  * Converts captured messages into the trace lines that the nodes could have printed (`docs/trace.md`). The result is good
  * enough to render votes and entries in a report, but too incomplete to check invariants.
  */
-import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
-import { isBindingVoteRequest } from '../../check/invariants/messages/rpc-facts.ts';
-import type { NodeId } from './history.ts';
-import type { MessageLine } from './messages.ts';
-import type { AppendEntries, LogEntry } from './rpc.ts';
-import type { Traces, TraceEvent, TraceLine } from './trace.ts';
+import { MessageIndex } from './message-index.ts';
+import { isBindingVoteRequest } from './rpc-facts.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { MessageLine } from '../../../formats/history/messages.ts';
+import type { AppendEntries, LogEntry } from '../../../formats/history/rpc.ts';
+import type { Traces, TraceEvent, TraceLine } from '../../../formats/history/trace.ts';
 
 interface Sources {
   readonly traces?: Traces | undefined;

@@ -1,6 +1,6 @@
 /** Reasons and remedies that several checks share. Reports list checks with the same reason together. */
-import type { Skip } from '../support/check-outcome.ts';
-import type { Facts } from './facts/facts.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import type { Facts } from '../facts/facts.ts';
 
 export const runToTheEnd = 'Fix what ended the run early, and run it again.';
 

@@ -1,9 +1,9 @@
 /** Failures of the lab or its environment. They are always reported, and never blamed on a node. */
-import { conclude } from '../support/check-outcome.ts';
-import type { Facts } from './facts/facts.ts';
-import { doubt, property, type Finding } from './property.ts';
+import { conclude } from '../../support/check-outcome.ts';
+import type { Facts } from '../facts/facts.ts';
+import { doubt, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { seconds } from './words.ts';
+import { seconds } from '../words.ts';
 
 export const labFailure = property('lab', 'lab', (facts) => ({
   findings: failuresIn(facts),

@@ -2,12 +2,12 @@
  * Describes the coverage requirements that a plan may have (`coverage.ts` lists them), and the features that
  * each one needs.
  */
-import type { Skip } from '../support/check-outcome.ts';
-import { cutWords, shapeWords } from '../formats/plan/describe-fault.ts';
-import { concernsDisks } from '../formats/plan/plan.ts';
-import type { Facts } from './facts/facts.ts';
-import { lagWithin } from '../formats/history/hold-ups.ts';
-import type { SkippedCheck } from './property.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { cutWords, shapeWords } from '../../formats/plan/describe-fault.ts';
+import { concernsDisks } from '../../formats/plan/plan.ts';
+import type { Facts } from '../facts/facts.ts';
+import { lagWithin } from '../../formats/history/hold-ups.ts';
+import type { SkippedCheck } from '../property.ts';
 import { withoutFeature, withoutStatusFields } from './skips.ts';
 
 const meanings = new Map([

@@ -1,8 +1,8 @@
 /** The state of one node, reconstructed line by line from its trace. */
-import type { NodeId } from '../../formats/history/history.ts';
-import type { TraceEvent, TraceLine } from '../../formats/history/trace.ts';
-import { TermLog } from './term-log.ts';
-import type { VoterConfig } from './quorums.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import type { TraceEvent, TraceLine } from '../../../formats/history/trace.ts';
+import { TermLog } from '../term-log.ts';
+import type { VoterConfig } from '../quorums.ts';
 
 type LineOf<Kind extends TraceLine['raft']> = Extract<TraceLine, { raft: Kind }>;
 

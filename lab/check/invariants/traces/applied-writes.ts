@@ -1,6 +1,6 @@
 /** Finds the writes of clients in the traced log, by the value that each one wrote. */
-import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
-import type { AppliedCommand, TracedCluster } from './traces/traced-cluster.ts';
+import { valueToWrite, type Operation } from '../../../formats/history/operations.ts';
+import type { AppliedCommand, TracedCluster } from './traced-cluster.ts';
 
 export interface AppliedWrite extends AppliedCommand {
   /** The index of the last copy of the command. A retried command may be in the log twice, but takes effect once. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { lastWords } from './last-words.ts';
+import { lastWords } from './exit-output.ts';
 
 const frames = (line: string): string => `${line}\n`.repeat(40);
 
