@@ -7,10 +7,10 @@
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
 import { peerBytesSent } from './properties/budget.ts';
-import { lastLineOf, nodeOf, nodesAsked } from './describe-operation.ts';
+import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
-import { mayTell, reached, reachesOf, type Reach } from './facts/reach.ts';
+import { mayDeliver, reached, reachesOf, type Reach } from './facts/reach.ts';
 import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
 import { listed, seconds } from './words.ts';
 
@@ -80,7 +80,7 @@ function valueFlows(operations: readonly Operation[]): ValueFlow[] {
     const [write, other] = writes.get(completion.value) ?? [];
     if (write?.completion === undefined || other !== undefined || write.startNs > read.endNs) return [];
     if ((comparisons.get(completion.value)?.[0]?.startNs ?? Infinity) < read.endNs) return [];
-    const sources = [...new Set([...nodesAsked(write).map(({ node }) => node), nodeOf(write)])];
+    const sources = [...new Set([...requestTargets(write).map(({ node }) => node), nodeOf(write)])];
     return sources.includes(completion.node) ? [] : [{ write, sources, read }];
   });
 }
@@ -127,7 +127,7 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
 }
 
 function isReachable(partition: Reach, from: readonly NodeId[], to: NodeId): boolean {
-  return reached(partition, from, (one, other) => mayTell(partition, one, other)).has(to);
+  return reached(partition, from, (one, other) => mayDeliver(partition, one, other)).has(to);
 }
 
 /**

@@ -11,7 +11,7 @@ export function nodeOf({ invoke, completion }: Operation): string {
 }
 
 /** Returns the result of the operation in a word or two. */
-export function answerOf({ completion }: Operation): string {
+export function describeResult({ completion }: Operation): string {
   return completion?.error ?? completion?.type ?? 'no response';
 }
 
@@ -21,7 +21,7 @@ export function lastLineOf({ invoke, completion }: Operation): number {
 }
 
 /** Returns every node to which the operation was sent, with the time. */
-export function nodesAsked({ invoke, completion }: Operation): Pick<ClientEvent, 'node' | 'time'>[] {
+export function requestTargets({ invoke, completion }: Operation): Pick<ClientEvent, 'node' | 'time'>[] {
   return [invoke, ...(completion?.attempts ?? [])];
 }
 

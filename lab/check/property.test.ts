@@ -1,6 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { conclude } from '../support/check-outcome.ts';
-import { allOf, doubt, late, property, requiredProperty, violation, type Finding } from './property.ts';
+import {
+  allOf,
+  inconclusive,
+  late,
+  property,
+  requiredProperty,
+  violation,
+  type Finding,
+} from './property.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 import { mentioning } from './testdata/evidence.ts';
 
@@ -15,7 +23,7 @@ describe('the most severe findings of a property determine its verdict and evide
   const stuck = late(facts, { fromNs: 0, toNs: second }, second, evidence('stuck'));
 
   test('a safety violation outranks a liveness failure, which outranks an inconclusive finding', () => {
-    const unknown = doubt('safety', 'unsure');
+    const unknown = inconclusive('safety', 'unsure');
     const findings = [unknown, stuck, violation(evidence('wrong'))];
     expect(judged(...findings)).toEqual({
       name: 'p',

@@ -97,7 +97,7 @@ interface OutcomeFields {
  * What a property's check returns. An empty list of findings is not allowed: a pass needs a count of what was
  * examined.
  */
-export type PropertyAnswer = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
+export type PropertyOutcome = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
 
 export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
@@ -105,7 +105,7 @@ export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
  * Defines a property that is skipped if it has nothing to examine.
  * @param concern the concern of a passing result. A failure gets the concern of its finding.
  */
-export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyAnswer): Property {
+export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyOutcome): Property {
   return (facts) => {
     const outcome = check(facts);
     if (!('examined' in outcome || 'skipped' in outcome)) return worstOf(name, outcome[0], outcome);
@@ -124,7 +124,7 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
 export function requiredProperty(
   name: string,
   concern: Concern,
-  check: (facts: Facts) => PropertyAnswer,
+  check: (facts: Facts) => PropertyOutcome,
 ): (facts: Facts) => PropertyResult {
   const evaluate = property(name, concern, check);
   return (facts) => {
@@ -144,7 +144,7 @@ export function skippedProperty(
 }
 
 /** Returns the outcome of a property that has nothing to check with this plan or these nodes. */
-export function notApplicable(skipped: Skip): PropertyAnswer {
+export function notApplicable(skipped: Skip): PropertyOutcome {
   return { skipped, skipKind: 'not-applicable' };
 }
 
@@ -204,7 +204,7 @@ export function violation(evidence: Evidence): Finding {
  * Returns an inconclusive finding.
  * @param summary suggests a run that would be conclusive
  */
-export function doubt(concern: Concern, summary: string, events: readonly number[] = []): Finding {
+export function inconclusive(concern: Concern, summary: string, events: readonly number[] = []): Finding {
   return { verdict: 'undecided', concern, evidence: { summary, events } };
 }
 

@@ -11,7 +11,7 @@ import { graceNs } from './facts/calm.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { strikes } from './facts/steps.ts';
-import { doubt, overloaded, type Finding } from './property.ts';
+import { inconclusive, overloaded, type Finding } from './property.ts';
 import { seconds } from './words.ts';
 
 /** The share of the fault phase that unplanned outages may take. */
@@ -43,7 +43,7 @@ export function starvation(facts: Facts): Finding | undefined {
         'coverage',
         `${summary} The machine was overloaded. Run again with less load on it, or with fewer nodes.`,
       )
-    : doubt(
+    : inconclusive(
         'coverage',
         `${summary} Check that the machine is idle and that the nodes start quickly, then run again.`,
       );

@@ -62,7 +62,7 @@ export function reached(
 }
 
 /** Whether something that `from` learned may have reached `to`, on the links between the two. */
-export function mayTell({ down, paused, silent, cuts }: Reach, from: NodeId, to: NodeId): boolean {
+export function mayDeliver({ down, paused, silent, cuts }: Reach, from: NodeId, to: NodeId): boolean {
   if (silent.has(from) || cuts.get(from)?.includes(to) === true) return false;
   return [from, to].every((node) => !down.has(node) && !paused.has(node));
 }

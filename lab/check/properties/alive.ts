@@ -1,7 +1,7 @@
 /** A node that ends without the lab's signal, or does not come up, has failed. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
-import { lastWords } from './exit-output.ts';
+import { parseExitOutput } from './exit-output.ts';
 import { late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from '../words.ts';
@@ -24,7 +24,7 @@ export const alive = property('alive', 'safety', (facts) => {
     if (event.f === 'exit' && !goingDown.has(event.node)) return [violation(exitEvidence(event))];
     if (event.f !== 'start-failed') return [];
     const { node, time, index, value } = event;
-    const { crash, lines } = lastWords(value.output);
+    const { crash, lines } = parseExitOutput(value.output);
     const why = [value.message, crash].filter((reason) => reason !== undefined).join(' ');
     const evidence = {
       summary: `Expected ${node} to come up, but at ${seconds(time)} it had not: ${why}`,
@@ -46,7 +46,7 @@ function exitEvidence({ node, time, index, value }: Extract<HistoryEvent, { f: '
   const { code, signal, limit, output } = value;
   const byItself = `it ended by itself, ${signal === null ? `with exit code ${code}` : `by signal ${signal}`}`;
   const how = limit === undefined ? byItself : `it was ended, since ${limit}`;
-  const { crash, lines } = lastWords(output);
+  const { crash, lines } = parseExitOutput(output);
   return {
     summary: `Expected ${node} to run until it is told to stop, but at ${seconds(time)} ${how}${crash === undefined ? '.' : `: ${crash}`}`,
     events: [index],

@@ -6,7 +6,7 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import { answerOf, lastLineOf, nodesAsked } from '../describe-operation.ts';
+import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { servingStretches, type Serving } from '../facts/majorities.ts';
@@ -133,7 +133,7 @@ function everyVoterAsked(
   const toNs = Math.max(silence.fromNs + graceNs, silence.toNs - graceNs / 2);
   const targets = new Set<NodeId>(
     operations
-      .flatMap(nodesAsked)
+      .flatMap(requestTargets)
       .filter(({ time }) => time >= fromNs && time <= toNs)
       .map(({ node }) => node),
   );
@@ -152,6 +152,6 @@ function evidenceOf(
       `Expected ${nodes}, a majority that was connected, running and undisturbed from ${seconds(stretch.fromNs)} to ${seconds(stretch.toNs)}, ` +
       `to serve within ${seconds(graceNs)}, but no ${kind} was served by ${nodes} from ${seconds(fromNs)} to ${seconds(toNs)}.`,
     events: attempts.slice(-3).map(lastLineOf),
-    details: counted(attempts.map((operation) => `${operation.invoke.node}: ${answerOf(operation)}`)),
+    details: counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
   };
 }

@@ -3,7 +3,7 @@ import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs } from '../../formats/history/hold-ups.ts';
 import type { Facts } from '../facts/facts.ts';
-import { doubt, notApplicable, overloaded, property, violation } from '../property.ts';
+import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 
 /** Room for each operation, at each node: some hundred times an entry with its acknowledgement. */
@@ -15,7 +15,10 @@ export const budget = property('budget', 'safety', (facts) => {
   const sent = peerBytesSent(facts);
   if (sent === undefined)
     return [
-      doubt('safety', 'The lab recorded no usage, so the bytes are not known. A whole run would decide it.'),
+      inconclusive(
+        'safety',
+        'The lab recorded no usage, so the bytes are not known. A whole run would decide it.',
+      ),
     ];
   if (sent.bytes.size === 0)
     return notApplicable({

@@ -9,7 +9,7 @@ import { votersAt, type Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import {
   allOf,
-  doubt,
+  inconclusive,
   late,
   notApplicable,
   property,
@@ -65,7 +65,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
     });
   if (able.every(({ status }) => status.appliedIndex === undefined || status.snapshotIndex === undefined))
     return [
-      doubt(
+      inconclusive(
         'safety',
         'The nodes list the feature "snapshot", but their status lacks appliedIndex or snapshotIndex: with both fields it can be decided.',
         able.map(({ index }) => index),

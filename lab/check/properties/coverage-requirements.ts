@@ -72,7 +72,7 @@ export function skippedDiskNeeds({ plan, skippedDiskFaults }: Facts): SkippedChe
  * Returns why these nodes or this machine cannot meet a requirement. Undefined if they can, or if their
  * features are unknown.
  */
-export function lackingFor(facts: Facts, need: string): Skip | undefined {
+export function skipOfRequirement(facts: Facts, need: string): Skip | undefined {
   const { polls, features, phases } = facts;
   const diskFault = skippedDiskNeeds(facts).find(({ name }) => name === need);
   if (diskFault !== undefined) return diskFault;

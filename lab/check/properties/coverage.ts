@@ -21,8 +21,8 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { strikes, type StepTimes } from '../facts/steps.ts';
-import { describeNeed, lackingFor, skippedDiskNeeds } from './coverage-requirements.ts';
-import { doubt, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
+import { describeNeed, skipOfRequirement, skippedDiskNeeds } from './coverage-requirements.ts';
+import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import { listed } from '../words.ts';
 
@@ -51,7 +51,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
     const because = skipped.map(
       ({ value }) => ` Step ${value.step} was skipped: ${value.reason ?? 'no reason given'}.`,
     );
-    return doubt(
+    return inconclusive(
       'coverage',
       `Expected to see ${describeNeed(name)} at least ${times(needed)}, saw it ${times(seen)}.${because.join('')} A longer run, or another seed, would decide it.`,
       skipped.map(({ index }) => index),
@@ -71,7 +71,7 @@ function uninjectedFaults(facts: Facts): Finding[] {
   const { skippedDiskFaults } = facts;
   if (skippedDiskFaults?.required !== true) return [];
   const names = listed(skippedDiskNeeds(facts).map(({ name }) => name));
-  return [doubt('coverage', `The plan asks for ${names}, but ${describeSkip(skippedDiskFaults)}`)];
+  return [inconclusive('coverage', `The plan asks for ${names}, but ${describeSkip(skippedDiskFaults)}`)];
 }
 
 /** The faults and needs of the plan that were skipped because of the machine or the nodes' features. */
@@ -106,7 +106,7 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
   const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
     const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
-    const skip = isLacking(count) ? lackingFor(facts, name) : undefined;
+    const skip = isLacking(count) ? skipOfRequirement(facts, name) : undefined;
     return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
   });
 }

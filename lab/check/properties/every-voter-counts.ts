@@ -6,10 +6,10 @@
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { answerOf, lastLineOf, nodesAsked } from '../describe-operation.ts';
+import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { doubt, late, notApplicable, property, type Finding } from '../property.ts';
+import { inconclusive, late, notApplicable, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
 
@@ -27,12 +27,15 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
       remedy: 'Run with three voters or more.',
     });
   const keys = [...new Set(operations.map(({ key }) => key))].toSorted();
-  if (keys.length === 0) return [doubt('liveness', 'No key was ever written or read.')];
+  if (keys.length === 0) return [inconclusive('liveness', 'No key was ever written or read.')];
   const rounds = roundsOf(facts);
   const uncut = voters.filter((voter) => !rounds.some(({ cut }) => cut.includes(voter)));
   const findings = [
     ...uncut.map((voter) =>
-      doubt('liveness', `${voter} was never cut off for the final reads. A whole run would decide it.`),
+      inconclusive(
+        'liveness',
+        `${voter} was never cut off for the final reads. A whole run would decide it.`,
+      ),
     ),
     ...rounds.flatMap((round) => judgeRound(facts, round, keys)),
   ];
@@ -69,7 +72,7 @@ function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Findin
     (node) =>
       !cut.includes(node) && lives.get(node)?.some((life) => life.fromNs <= fromNs && life.toNs >= toNs),
   );
-  const doubtful = (why: string): Finding[] => [doubt('liveness', `${seen}, but ${why}.`, [index])];
+  const doubtful = (why: string): Finding[] => [inconclusive('liveness', `${seen}, but ${why}.`, [index])];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))
     return doubtful(`only ${listed(rest)} ran all the time, which is no majority`);
   const hadNs = plan.recoverWithinMs * nsPerMs;
@@ -79,7 +82,7 @@ function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Findin
     );
   const targets = reads
     .filter(({ key }) => unread.includes(key))
-    .flatMap(nodesAsked)
+    .flatMap(requestTargets)
     .map(({ node }) => node);
   const unasked = rest.filter((node) => !targets.includes(node));
   if (unasked.length > 0) return doubtful(`the lab did not ask ${listed(unasked)}`);
@@ -90,7 +93,8 @@ function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Findin
       details: reads
         .slice(-6)
         .map(
-          (read) => `read of ${read.key} at ${read.invoke.node}, ${seconds(read.startNs)}: ${answerOf(read)}`,
+          (read) =>
+            `read of ${read.key} at ${read.invoke.node}, ${seconds(read.startNs)}: ${describeResult(read)}`,
         ),
     }),
   ];

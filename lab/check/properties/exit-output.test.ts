@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { lastWords } from './exit-output.ts';
+import { parseExitOutput } from './exit-output.ts';
 
 const frames = (line: string): string => `${line}\n`.repeat(40);
 
@@ -38,12 +38,12 @@ const crashes: readonly (readonly [language: string, output: string, crash: stri
 ];
 
 test.each(crashes)('extracts the message of a crash in %s', (_, output, crash) => {
-  const result = lastWords(`n1 listens\n${output}`);
+  const result = parseExitOutput(`n1 listens\n${output}`);
   expect(result.crash).toBe(crash);
   expect(result.lines.join(' ')).toContain(crash);
 });
 
 test('does not treat a caught and logged error as a crash', () => {
   const logged = 'Error: connection refused\n    at connect (raft.js:2:4)\nsleeping\ngoing down\n';
-  expect(lastWords(logged)).toEqual({ lines: logged.trimEnd().split('\n') });
+  expect(parseExitOutput(logged)).toEqual({ lines: logged.trimEnd().split('\n') });
 });

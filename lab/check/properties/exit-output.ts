@@ -26,7 +26,7 @@ const errorStarts: readonly RegExp[] = [
   /^(?:terminate called|Unhandled exception).*/i,
 ];
 
-export function lastWords(output: string): ExitOutput {
+export function parseExitOutput(output: string): ExitOutput {
   const lines = output.split('\n').filter((line) => line.trim() !== '');
   const at = Math.max(
     lines.findLastIndex((line) => errorStarts.some((pattern) => pattern.test(line))),

@@ -1,7 +1,7 @@
 /** Failures of the lab or its environment. They are always reported, and never blamed on a node. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
-import { doubt, property, type Finding } from '../property.ts';
+import { inconclusive, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { seconds } from '../words.ts';
 
@@ -25,7 +25,7 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
       );
     }),
     ...unread.map((record) =>
-      doubt(
+      inconclusive(
         'lab',
         `${record}. The record may contain a violation. Restore it and run "raft-lab check" again, or run the test again.`,
       ),
@@ -33,7 +33,7 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
     ...(rest === undefined
       ? []
       : [
-          doubt(
+          inconclusive(
             'lab',
             `The history does not fit in memory. Only its first ${history.length} events were fully checked; in the remaining ${rest.events}, only the responses to clients were. To check all of it, run NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded} raft-lab check`,
           ),

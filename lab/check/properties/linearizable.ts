@@ -7,7 +7,7 @@ import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
 import { attemptsOf, describeOperation, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { operationTimes, type TimeText } from '../operation-times.ts';
-import { doubt, requiredProperty, violation, type Evidence } from '../property.ts';
+import { inconclusive, requiredProperty, violation, type Evidence } from '../property.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) => {
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
@@ -28,7 +28,7 @@ export const linearizable = requiredProperty('linearizable', 'safety', (facts) =
       .toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0))
       .map(violation),
     ...partitions.flatMap(({ key, reason }) =>
-      reason === undefined ? [] : [doubt('safety', `Key ${key} is undecided: ${reason}.`)],
+      reason === undefined ? [] : [inconclusive('safety', `Key ${key} is undecided: ${reason}.`)],
     ),
   ];
   const missing = missingEvidence(answered);

@@ -15,9 +15,9 @@ import {
 } from '../../formats/history/configurations.ts';
 import type { ChangeEvent, Membership, NodeId } from '../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
-import { describeOperation, nodeOf, nodesAsked } from '../describe-operation.ts';
+import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
-import { mayTell, reached, reachesOf, type Reach } from '../facts/reach.ts';
+import { mayDeliver, reached, reachesOf, type Reach } from '../facts/reach.ts';
 import { operationTimes } from '../operation-times.ts';
 import { allOf, notApplicable, property, violation, type Check, type Evidence } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
@@ -63,8 +63,8 @@ export const quorum = property('quorum', 'safety', (facts) => {
 
 /** Nodes that could have received the request and acknowledged it to the answering node. */
 function informed(reach: Reach, asked: readonly NodeId[], answered: NodeId): ReadonlySet<NodeId> {
-  const hearers = reached(reach, asked, (from, to) => mayTell(reach, from, to));
-  return hearers.intersection(reached(reach, [answered], (from, to) => mayTell(reach, to, from)));
+  const hearers = reached(reach, asked, (from, to) => mayDeliver(reach, from, to));
+  return hearers.intersection(reached(reach, [answered], (from, to) => mayDeliver(reach, to, from)));
 }
 
 /** Whether the node's commit index did not rise between the write and its acknowledgement. */
@@ -77,7 +77,7 @@ function isAnsweredUncommitted({ pollsByNode }: Facts, operation: Operation): bo
 }
 
 /** Whether an operation was certainly answered by a node that could not reach a majority meanwhile. */
-export function isAnsweredAlone(facts: Facts, operation: Operation): boolean {
+export function isServedAlone(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
   const reach = reachesOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
   if (reach === undefined || (completion?.index ?? Infinity) >= reach.endIndex) return false;
@@ -86,7 +86,7 @@ export function isAnsweredAlone(facts: Facts, operation: Operation): boolean {
 
 /** The nodes that can have heard of it; undefined if they are a majority of any configuration that may be in force. */
 function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<NodeId> | undefined {
-  const targets = nodesAsked(operation).map(({ node }) => node);
+  const targets = requestTargets(operation).map(({ node }) => node);
   const nodes = informed(reach, targets, nodeOf(operation));
   return reach.possible.some((one) => isQuorum([one], (node) => nodes.has(node))) ? undefined : nodes;
 }

@@ -2,9 +2,9 @@
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { disturbs } from '../../formats/plan/plan.ts';
-import { answerOf, lastLineOf } from '../describe-operation.ts';
+import { describeResult, lastLineOf } from '../describe-operation.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
-import { doubt, late, requiredProperty, type PropertyAnswer } from '../property.ts';
+import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
 import { counted, listed, nsPerMs, seconds } from '../words.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
@@ -12,7 +12,7 @@ export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   if (recover !== undefined)
     return recoversFrom(facts, recover.fromNs, recover.index, facts.plan.recoverWithinMs);
   return [
-    doubt(
+    inconclusive(
       'liveness',
       'The run ended before everything was healed, so there was nothing to recover from. A whole run would decide it.',
     ),
@@ -25,7 +25,7 @@ export function recoversFrom(
   healedNs: number,
   healed: number,
   withinMs: number,
-): PropertyAnswer {
+): PropertyOutcome {
   const withinNs = withinMs * nsPerMs;
   const limitNs = healedNs + withinNs;
   const writes = facts.operations.filter(({ f, endNs }) => f !== 'read' && endNs >= healedNs);
@@ -44,7 +44,7 @@ export function recoversFrom(
   const attempts = writes.filter(({ startNs }) => startNs <= limitNs);
   if (attempts.length === 0 || facts.endNs < limitNs)
     return [
-      doubt(
+      inconclusive(
         'liveness',
         `No write was accepted after ${beginning(facts)}, but the run ${attempts.length === 0 ? 'tried none' : 'ended'} within the ${seconds(withinNs)} that a cluster has. A whole run would decide it.`,
         [healed],
@@ -59,7 +59,7 @@ export function recoversFrom(
     late(facts, { fromNs: healedNs, toNs: untilNs }, withinNs, {
       summary: `Expected a leader and an accepted write within ${seconds(withinNs)} of ${beginning(facts)} at ${seconds(healedNs)}, but of ${writes.length} writes tried until ${seconds(untilNs)} none was accepted.`,
       events: [healed, ...writes.slice(-3).map(lastLineOf)],
-      details: [...roles(facts, untilNs), ...counted(writes.map(answerOf))],
+      details: [...roles(facts, untilNs), ...counted(writes.map(describeResult))],
     }),
   ];
 }
@@ -72,7 +72,7 @@ function beginning({ steps }: Facts): string {
 }
 
 /** A write was accepted in time; some node ought to say that it leads. */
-function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): PropertyAnswer {
+function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): PropertyOutcome {
   const later = facts.polls.filter(({ answeredNs }) => answeredNs >= healedNs);
   const took = `A write was accepted ${seconds(acceptedNs - healedNs)} after ${beginning(facts)}`;
   const leading = later.filter(({ status }) => status.role === 'leader').length;
@@ -87,7 +87,7 @@ function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: n
   const voters = votersAt(facts, acceptedNs);
   const isAsked = (voter: string): boolean =>
     later.some(({ node, askedNs }) => node === voter && askedNs >= acceptedNs);
-  if (!voters.every(isAsked)) return [doubt('liveness', describeSkip(outcome.skipped), [write])];
+  if (!voters.every(isAsked)) return [inconclusive('liveness', describeSkip(outcome.skipped), [write])];
   const summary = `${took}, but no node ever said that it leads: expected role "leader" in the status of one of ${listed(voters)}.`;
   return [{ verdict: 'fail', concern: 'liveness', evidence: { summary, events: [write] } }];
 }

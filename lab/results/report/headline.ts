@@ -1,5 +1,5 @@
 /** The one-sentence summary of a verdict, for runs that have no failure story. */
-import { didWrong } from '../story/rule-texts/describe-rule.ts';
+import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 
@@ -35,6 +35,6 @@ export function ruleViolationNote({
   if (verdict === 'fail' || cause === undefined) return undefined;
   return {
     en: `A Raft rule was violated, but no check failed as a result: ${cause.says}`,
-    zh: `违反了一条 Raft 规则，但没有导致检查失败：${didWrong(cause.rule, cause.deed?.node).zh}`,
+    zh: `违反了一条 Raft 规则，但没有导致检查失败：${describeViolationOf(cause.rule, cause.deed?.node).zh}`,
   };
 }

@@ -7,7 +7,7 @@ import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { didWrong } from './rule-texts/describe-rule.ts';
+import { describeViolationOf } from './rule-texts/describe-rule.ts';
 import type { Text } from './text.ts';
 
 type Diagnosis = NonNullable<Judgement['cause']>;
@@ -43,7 +43,7 @@ export function locateViolation(
 
 /** Describes the violation in one sentence. The English text includes the terms and log indexes, if they are known. */
 export function explainViolation({ rule, node, deed }: LocatedViolation): Text {
-  return { ...didWrong(rule, node), ...(deed && { en: deed.says }) };
+  return { ...describeViolationOf(rule, node), ...(deed && { en: deed.says }) };
 }
 
 /** For a rule that is violated by a response to a client, returns the operation with that response. */

@@ -12,7 +12,7 @@ import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { stallsIn } from '../../check/standstills.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { didWrong, doneRight } from './rule-texts/describe-rule.ts';
+import { describeViolationOf, describeCorrectBehaviour } from './rule-texts/describe-rule.ts';
 import {
   disruptionsIn,
   electionsIn,
@@ -51,7 +51,9 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
   const marked = entriesOf(core, violation, traces);
   const clusterAt = watchedCluster(facts, traces, key, marked);
   return {
-    headline: violation ? didWrong(violation.rule, violation.node) : wording.headline(failed.name, key),
+    headline: violation
+      ? describeViolationOf(violation.rule, violation.node)
+      : wording.headline(failed.name, key),
     rule: cause?.rule,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark } = event;
@@ -71,7 +73,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
     node: violation?.node,
     faultyBehaviour: violation?.deed && explainViolation(violation),
     symptom: wording.finding(failed.name, key, firstSentence(evidence.summary)),
-    correctBehaviour: cause && doneRight(cause.rule),
+    correctBehaviour: cause && describeCorrectBehaviour(cause.rule),
     key,
     marked,
   };

@@ -1,7 +1,7 @@
 /** After recovery every voter applies the highest commit reported before the final reads. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { doubt, late, type Check } from '../../property.ts';
+import { inconclusive, late, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
@@ -38,7 +38,7 @@ export function behindCommit(facts: Facts): Check {
     const limitNs = plan.recoverWithinMs * nsPerMs;
     if (hadNs < limitNs)
       return [
-        doubt(
+        inconclusive(
           'liveness',
           `${lag}; the run ended ${seconds(Math.max(0, hadNs))} later, too early to tell whether ${voter} catches up. A longer run would decide it.`,
           events,

@@ -13,13 +13,13 @@ const texts: Readonly<Record<RaftRuleName, RuleTexts>> = {
 };
 
 /** Returns a sentence about what the node did to violate the rule. */
-export function didWrong(rule: RaftRuleName, node: string | undefined): Text {
+export function describeViolationOf(rule: RaftRuleName, node: string | undefined): Text {
   const [en, , zh] = texts[rule];
   return { en: en.replace('{}', () => node ?? 'A node'), zh: zh.replace('{}', () => node ?? '某个节点') };
 }
 
 /** Returns a sentence about what a correct node does, with the source of the rule. */
-export function doneRight(rule: RaftRuleName): Text {
+export function describeCorrectBehaviour(rule: RaftRuleName): Text {
   const [, en, , zh] = texts[rule];
   const { source } = raftRules[rule];
   return { en: `${en.slice(0, -1)} (${source}).`, zh: `${zh.slice(0, -1)}（${source}）。` };
