@@ -32,9 +32,9 @@ export interface Exchange extends CapturedRequest {
   /** The responses before the first gap in the capture. */
   readonly responses: CapturedResponse[];
   /** What the request revealed about its sender. Undefined if the sender is not tracked. */
-  readonly news: RequestNews | undefined;
+  readonly news?: RequestNews | undefined;
   /** The known state of the receiver when the request was sent. Undefined if the receiver is not tracked. */
-  readonly receiverBefore: NodeSnapshot | undefined;
+  readonly receiverBefore?: NodeSnapshot | undefined;
 }
 
 /** The request of `exchange` or, if `response` is set, one of its responses. */
