@@ -14,7 +14,7 @@ import { SimCluster } from './world/sim-cluster.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 /** The delays make some test cases inconclusive. If most were, the absence of failures would prove nothing. */
-const passedMin = 0.75 * questions.length;
+const passedMin = 0.9 * questions.length;
 
 const busy = {
   ...realConditions,

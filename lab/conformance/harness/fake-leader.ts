@@ -12,7 +12,7 @@ import { describeResponse } from './transcript.ts';
 type LeaderContext = HarnessContext & { readonly peers: FakePeers };
 
 /** How a leader's RPCs reach the node. Steps supply their own transport, because they can partition the leader. */
-export interface LeaderTransport {
+interface LeaderTransport {
   readonly call: FakePeers['call'];
   /** Called once per heartbeat interval. */
   readonly sendHeartbeat: (leader: FakeLeader) => Promise<unknown>;

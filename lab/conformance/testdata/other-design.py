@@ -362,7 +362,7 @@ class Node:
             self.wait_for_leader()
             return {"voteGranted": True}
 
-    def hear(self, request):
+    def on_leader_contact(self, request):
         if request["term"] > self.term:
             self.newer_term(request["term"])
         self.follow(request["from"])
@@ -372,7 +372,7 @@ class Node:
     def append(self, request):
         if request["term"] < self.term:
             return {"success": False}
-        self.hear(request)
+        self.on_leader_contact(request)
         before, entries = request["prevLogIndex"], request["entries"][: 1 if "takes-one-entry" in VARIANTS else None]
         end = before + len(entries)
         if before > self.last or (before >= self.start and self.term_at(before) != request["prevLogTerm"]):
@@ -391,7 +391,7 @@ class Node:
     def install(self, request):
         if request["term"] < self.term:
             return {}
-        self.hear(request)
+        self.on_leader_contact(request)
         index, term = request["lastIncludedIndex"], request["lastIncludedTerm"]
         if index <= self.commit:
             self.journal.finish_rename()

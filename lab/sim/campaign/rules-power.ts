@@ -25,10 +25,8 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
     'it must lose an entry in a power cut, be elected again, and get a read index request from the only follower that has the entry',
   'counts-its-vote-early':
     'it requests votes only after its own vote is on disk, so its peers see no difference',
-  'the old voters of a joint configuration still count the demoted node, as Raft requires':
-    'the old half of a joint configuration counts a learner all the same, as Raft wants it',
-  'a power cut must leave a partial write that parses as whole entries':
-    'a power cut has to leave a part of a write that reads like whole entries',
+  'demotes-at-once': 'the old voters of a joint configuration still count the demoted node, as Raft requires',
+  'keeps-torn-writes': 'a power cut must leave a partial write that parses as whole entries',
   'saves-entries-before-term': 'the power must fail between two consecutive writes',
   'trusts-torn-snapshots': 'the power must fail between two consecutive writes',
 };
