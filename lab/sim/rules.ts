@@ -1,4 +1,7 @@
-/** Runs conformance test cases against the reference node or a mutant in virtual time. The whole suite takes seconds. */
+/**
+ * Runs conformance test cases against the reference node or a mutant in virtual time. The whole suite takes
+ * seconds.
+ */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { questions } from '../conformance/cases/all-cases.ts';

@@ -1,4 +1,6 @@
-/** Fuzzing: runs generated step sequences against one node, in parallel, until one fails or the time is up. */
+/**
+ * Fuzzing: runs generated step sequences against one node, in parallel, until one fails or the time is up.
+ */
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';

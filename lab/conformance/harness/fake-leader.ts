@@ -1,4 +1,7 @@
-/** A fake peer that acts as leader. It sends heartbeats in the background, and entries when it is instructed to. */
+/**
+ * A fake peer that acts as leader. It sends heartbeats in the background, and entries when it is instructed
+ * to.
+ */
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
@@ -11,7 +14,10 @@ import { describeResponse } from './transcript.ts';
 
 type LeaderContext = HarnessContext & { readonly peers: FakePeers };
 
-/** How a leader's RPCs reach the node. Steps supply their own transport, because they can partition the leader. */
+/**
+ * How a leader's RPCs reach the node. Steps supply their own transport, because they can partition the
+ * leader.
+ */
 interface LeaderTransport {
   readonly call: FakePeers['call'];
   /** Called once per heartbeat interval. */
@@ -75,7 +81,10 @@ export class FakeLeader {
     this.#isStopped = true;
   }
 
-  /** Returns whether two heartbeats in the interval were more than `ms` apart, which happens on an overloaded machine. */
+  /**
+   * Returns whether two heartbeats in the interval were more than `ms` apart, which happens on an overloaded
+   * machine.
+   */
   wasSilentFor(ms: number, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean {
     return this.#heartbeatTimesMs.some((timeMs, index) => {
       const previousMs = this.#heartbeatTimesMs[index - 1] ?? timeMs;
@@ -146,7 +155,10 @@ export class FakeLeader {
     return this.matchIndex;
   }
 
-  /** Limits the batch size, because a slow node would time out on megabytes and be sent the same batch forever. */
+  /**
+   * Limits the batch size, because a slow node would time out on megabytes and be sent the same batch
+   * forever.
+   */
   #endOfBatch(previous: number, upTo: number): number {
     let bytes = 0;
     const fitting = this.log.since(previous + 1).findIndex((entry) => {
@@ -156,7 +168,10 @@ export class FakeLeader {
     return fitting < 0 ? upTo : Math.min(upTo, previous + Math.max(1, fitting));
   }
 
-  /** Like `sendUntilResponse`, for a node that is known to have the entry `previous`. A rejection is a violation. */
+  /**
+   * Like `sendUntilResponse`, for a node that is known to have the entry `previous`. A rejection is a
+   * violation.
+   */
   async sendExpectingSuccess(previous: number, upTo?: number): Promise<Answer> {
     const response = await this.sendUntilResponse(previous, upTo);
     if (response.success === true) return response;
@@ -174,7 +189,10 @@ export class FakeLeader {
     this.matchIndex = index;
   }
 
-  /** Repeats `send` until the node responds. Throws `Inconclusive` on a timeout, or if the node is in another term. */
+  /**
+   * Repeats `send` until the node responds. Throws `Inconclusive` on a timeout, or if the node is in another
+   * term.
+   */
   async sendUntilResponse(previous: number, upTo = this.lastIndex): Promise<Answer> {
     const { time, judge } = this.#harness;
     const response = await time.retryUntil(() => this.send(previous, upTo));
@@ -193,7 +211,10 @@ export class FakeLeader {
     );
   }
 
-  /** Sends one AppendEntries with the entries after `previous` up to `upTo`. Resolves with undefined on a timeout. */
+  /**
+   * Sends one AppendEntries with the entries after `previous` up to `upTo`. Resolves with undefined on a
+   * timeout.
+   */
   send(
     previous: number,
     upTo = this.lastIndex,
@@ -204,7 +225,9 @@ export class FakeLeader {
     return this.#transport.call(this.name, request, undefined, isHeartbeat);
   }
 
-  /** Sends an empty AppendEntries at `matchIndex`, as a dedicated heartbeat message if the protocol has one. */
+  /**
+   * Sends an empty AppendEntries at `matchIndex`, as a dedicated heartbeat message if the protocol has one.
+   */
   sendHeartbeat(commitIndex = this.commitIndex): Promise<Answer | undefined> {
     return this.send(this.matchIndex, this.matchIndex, commitIndex, true);
   }

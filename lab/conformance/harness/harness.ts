@@ -1,4 +1,7 @@
-/** The single-node test harness: one real node, surrounded by fake peers and a client. Every test case runs in one. */
+/**
+ * The single-node test harness: one real node, surrounded by fake peers and a client. Every test case runs in
+ * one.
+ */
 import type { ViolationError } from '../../check/invariants/violation.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
@@ -92,13 +95,17 @@ export class Harness implements AsyncDisposable {
     this.cluster.onExit((exit) => this.#onExit(exit));
     await this.peers.listen();
     await this.#startNode();
-    // A test case that installs a snapshot needs an empty log: the snapshot would contradict committed entries.
+    // A test case that installs a snapshot needs an empty log: the snapshot would contradict committed
+    // entries.
     const { hasOwnEntries, snapshot } = this.commands;
     if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
       await this.#commitOwnEntries();
   }
 
-  /** Elects a service so that it appends its own entries, then deposes it. These entries become `commands.first`. */
+  /**
+   * Elects a service so that it appends its own entries, then deposes it. These entries become
+   * `commands.first`.
+   */
   async #commitOwnEntries(): Promise<void> {
     this.judge.isLearning = true;
     for (const node of this.cluster.nodes) this.peers.follower(node).log.clear([]);
@@ -116,8 +123,8 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Waits until a leading service has committed its own entries and serves a read. Before that it may block client
-   * requests, and it would propose its own entries again after losing its leadership.
+   * Waits until a leading service has committed its own entries and serves a read. Before that it may block
+   * client requests, and it would propose its own entries again after losing its leadership.
    */
   async waitUntilServing(): Promise<void> {
     await this.time.succeeds(async () => (await this.client.read('z')).type === 'ok');
@@ -131,7 +138,9 @@ export class Harness implements AsyncDisposable {
     }
   }
 
-  /** Crashes the node and starts it again from its disk. Unlike a kill, a power cut discards unflushed data. */
+  /**
+   * Crashes the node and starts it again from its disk. Unlike a kill, a power cut discards unflushed data.
+   */
   async restart(crash: 'power-cut' | 'kill' = 'power-cut'): Promise<void> {
     this.judge.hasRestored = true;
     await (crash === 'kill' ? this.disk.kill() : this.disk.cutPower());
@@ -142,8 +151,8 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Makes a fake peer the leader, as if all fake peers had elected it and had its log. It sends heartbeats until the
-   * next call of `lead`, `stopLeader` or `electNode`.
+   * Makes a fake peer the leader, as if all fake peers had elected it and had its log. It sends heartbeats
+   * until the next call of `lead`, `stopLeader` or `electNode`.
    * @param log by default only the entries that every log starts with
    */
   lead(name: NodeId, log = new FakeLog(this.commands.first), term = this.peers.newTerm()): FakeLeader {
@@ -181,7 +190,10 @@ export class Harness implements AsyncDisposable {
     return term;
   }
 
-  /** Sends the node a client write. Throws `Inconclusive` unless the first attempt that reaches it is acknowledged. */
+  /**
+   * Sends the node a client write. Throws `Inconclusive` unless the first attempt that reaches it is
+   * acknowledged.
+   */
   async commit(key: string, value: string, request?: string): Promise<void> {
     if (this.commands.hasOwnEntries && !this.#isServing) await this.waitUntilServing();
     this.#isServing = true;
@@ -191,7 +203,8 @@ export class Harness implements AsyncDisposable {
       (attempt) => this.mayExit || wasSent(attempt),
     );
     if (outcome.type === 'ok') return;
-    // Overload can cost a correct node its leadership, but only briefly. The node is blamed only if retries fail too.
+    // Overload can cost a correct node its leadership, but only briefly. The node is blamed only if retries
+    // fail too.
     const retried = await this.retryUntilServed(() => this.client.write(key, value, request));
     const requiredBy = retried.type === 'ok' ? undefined : 'leader-serves';
     throw new Inconclusive('n1 commits a write as leader', `the write failed (${outcome.error})`, requiredBy);
@@ -204,8 +217,8 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Returns the rule that required the node to be leader by now, judging by its RPCs from index `since` on. Returns
-   * undefined if the node could not win, for example because too many peers have a newer log.
+   * Returns the rule that required the node to be leader by now, judging by its RPCs from index `since` on.
+   * Returns undefined if the node could not win, for example because too many peers have a newer log.
    */
   ruleRequiringElection(since: number): RaftRuleName | undefined {
     const { peers } = this;
@@ -217,17 +230,23 @@ export class Harness implements AsyncDisposable {
     return requests.every(isPreVote) ? 'voters-campaign' : 'elected-by-quorum';
   }
 
-  /** Throws `ViolationError` if the node's responses to peers, clients or the operator contradict its messages. */
+  /**
+   * Throws `ViolationError` if the node's responses to peers, clients or the operator contradict its
+   * messages.
+   */
   checkResponses(): Promise<void> {
     return this.judge.checkResponses(this.voters, this.settings.electionMs[0]);
   }
 
-  /** Throws `Inconclusive` if the node has sent nothing since its last input, and also ignores a new leader. */
+  /**
+   * Throws `Inconclusive` if the node has sent nothing since its last input, and also ignores a new leader.
+   */
   async requireResponsive(): Promise<void> {
     if (this.mayExit || this.isRemoved) return;
     const precondition = 'n1 still responds at the end of the test case';
     const isAlive = this.evidence.watchForActivity();
-    // Try waiting first. Most nodes send something unprompted, and a new leader could expose an unrelated bug.
+    // Try waiting first. Most nodes send something unprompted, and a new leader could expose an unrelated
+    // bug.
     const withinMs = this.settings.electionMs[1];
     if (await completes(this.time.until(precondition, isAlive, { withinMs }))) return;
     this.lead('n2', this.peers.latestLog);
@@ -244,8 +263,8 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * The node is isolated while it starts. On an overloaded machine it could otherwise win an election before the
-   * test case continues, and commit entries that the next fake leader does not have.
+   * The node is isolated while it starts. On an overloaded machine it could otherwise win an election before
+   * the test case continues, and commit entries that the next fake leader does not have.
    */
   #startNode(): Promise<void> {
     return this.peers.whileIsolated(() => this.cluster.start(realNode));

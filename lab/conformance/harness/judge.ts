@@ -1,4 +1,7 @@
-/** Records every message of a test case as evidence, and checks it against the invariants that apply to all test cases. */
+/**
+ * Records every message of a test case as evidence, and checks it against the invariants that apply to all
+ * test cases.
+ */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { checkResentCommands, checkSender } from '../../check/invariants/messages/check-message.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
@@ -52,7 +55,10 @@ export class HarnessJudge {
   readonly messages: NodeState;
   readonly #time: HarnessTime;
   readonly #initialConfigs: readonly VoterConfig[];
-  /** The first loss of an acknowledged entry. It is reported only at the end, because most test cases check something else. */
+  /**
+   * The first loss of an acknowledged entry. It is reported only at the end, because most test cases check
+   * something else.
+   */
   #lostEntry: ViolationError | undefined;
 
   /** @param initialEntries the number of entries that every log starts with */
@@ -75,7 +81,10 @@ export class HarnessJudge {
     if (this.violation !== undefined) throw this.violation;
   }
 
-  /** The first violation explains every later error, except a failure of the lab, which may have caused the violation. */
+  /**
+   * The first violation explains every later error, except a failure of the lab, which may have caused the
+   * violation.
+   */
   causeOf(error: unknown): unknown {
     return error instanceof LabError ? error : (this.violation ?? error);
   }
@@ -113,8 +122,8 @@ export class HarnessJudge {
   }
 
   /**
-   * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry, sent a response that
-   * its messages contradict, or left a client without a response.
+   * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry, sent a
+   * response that its messages contradict, or left a client without a response.
    */
   async checkResponses(voters: readonly NodeId[], pauseMs: number): Promise<void> {
     this.violation ??= this.#lostEntry;

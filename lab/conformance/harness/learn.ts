@@ -1,6 +1,6 @@
 /**
- * Probes a node before it is tested. The encoding of commands and snapshots is up to the implementation, so the
- * harness elects the node, sends it writes, and records the entries and the snapshot that it replicates.
+ * Probes a node before it is tested. The encoding of commands and snapshots is up to the implementation, so
+ * the harness elects the node, sends it writes, and records the entries and the snapshot that it replicates.
  */
 import type { LogEntry } from '../../formats/history/rpc.ts';
 import { standardWrites, type Commands, type LearnedSnapshot, type LearnedWrite } from './commands.ts';
@@ -9,9 +9,13 @@ import type { Harness } from './harness.ts';
 import { Inconclusive } from './outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from './profile.ts';
 
-/** The snapshot is provoked by this many times `snapshotEntries` writes, since a node may retain a log suffix. */
+/**
+ * The snapshot is provoked by this many times `snapshotEntries` writes, since a node may retain a log suffix.
+ */
 const snapshotsWritten = 3;
-/** A node that has not compacted its log yet sends entries instead of a snapshot, so the harness tries again. */
+/**
+ * A node that has not compacted its log yet sends entries instead of a snapshot, so the harness tries again.
+ */
 const snapshotAttemptsMax = 3;
 /** Each further attempt waits this much longer for the compaction. */
 const compactionMs = 500;
@@ -129,15 +133,16 @@ async function learnSnapshot(
 }
 
 /**
- * Learns writes that alternate between x and y, followed by writes to z, which no step reads. A node may number its
- * commands, so fake leaders must use each entry at most once, and in this order.
+ * Learns writes that alternate between x and y, followed by writes to z, which no step reads. A node may
+ * number its commands, so fake leaders must use each entry at most once, and in this order.
  */
 async function learnUniqueWrites(
   harness: Harness,
   { pairs, requests }: Supply,
 ): Promise<{ readonly writes: readonly LearnedWrite[]; readonly paceMs: number }> {
   const { peers, time } = harness;
-  // Use up the low command numbers. Otherwise the node could confuse a fake leader's entry with its own request.
+  // Use up the low command numbers. Otherwise the node could confuse a fake leader's entry with its own
+  // request.
   for (let count = 0; count < requests; count += fillerBatch)
     await Promise.all(Array.from({ length: fillerBatch }, () => harness.commit('z', 'skipped')));
   await time.until('n1 sends its whole log to its followers', () =>

@@ -31,7 +31,9 @@ export function provenViolation(expected: string, seen: string, rule: CheckName)
 
 type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
 
-/** Returns the error that fails a test case, if a function of `check/invariants/rules` has found a violation. */
+/**
+ * Returns the error that fails a test case, if a function of `check/invariants/rules` has found a violation.
+ */
 export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
   return found && new ViolationError({ ...found, ...details });
 }
@@ -48,8 +50,8 @@ export class Inconclusive extends Error {
   readonly precondition: string;
   readonly seen: string;
   /**
-   * The rule that obliges a correct node to meet the precondition. Set only if the harness gave the node everything
-   * that it needed and waited for the full liveness timeout.
+   * The rule that obliges a correct node to meet the precondition. Set only if the harness gave the node
+   * everything that it needed and waited for the full liveness timeout.
    */
   readonly requiredBy: RaftRuleName | undefined;
 
@@ -104,7 +106,9 @@ export function notApplicable(
   return new Skipped('node', { reason, remedy });
 }
 
-/** Skips a test case in which the node never had the opportunity to violate the rule. The runner retries it. */
+/**
+ * Skips a test case in which the node never had the opportunity to violate the rule. The runner retries it.
+ */
 export function noEvidence(reason: string): Skipped {
   const remedy = 'Fix any failed test cases first, then run this one alone (--only) on an idle machine.';
   return new Skipped('no-evidence', { reason, remedy });
@@ -137,8 +141,8 @@ export async function completes(wait: Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * For `catch` on background tasks: ignores the errors that only mean that the test case has ended. A violation is
- * not lost, because the next wait of the test case throws it too.
+ * For `catch` on background tasks: ignores the errors that only mean that the test case has ended. A
+ * violation is not lost, because the next wait of the test case throws it too.
  */
 export function ignoreTestEnd(error: unknown): void {
   if (!(error instanceof ViolationError || error instanceof HarnessStopped)) throw error;

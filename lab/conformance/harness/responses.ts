@@ -1,4 +1,7 @@
-/** Records the node's responses to clients and operators, and checks them against the messages of the test case. */
+/**
+ * Records the node's responses to clients and operators, and checks them against the messages of the test
+ * case.
+ */
 import {
   checkResponses,
   writesWithKnownOutcome,
@@ -21,7 +24,10 @@ export class HarnessResponses {
   readonly toOperator: OperatorResponse[] = [];
   /** The writes that have no response yet. */
   readonly openWrites = new Set<WriteRequest>();
-  /** The values that a compare-and-set expected. They are not checked, because an entry may contain them without writing them. */
+  /**
+   * The values that a compare-and-set expected. They are not checked, because an entry may contain them
+   * without writing them.
+   */
   readonly comparedValues = new Set<string>();
   readonly #index: MessageIndex;
   readonly #time: HarnessTime;
@@ -37,7 +43,10 @@ export class HarnessResponses {
     return checkResponses(this.#index, responses, () => configs).violations[0];
   }
 
-  /** Waits for the responses to the writes whose outcome the node knows. Throws `ViolationError` after the liveness timeout. */
+  /**
+   * Waits for the responses to the writes whose outcome the node knows. Throws `ViolationError` after the
+   * liveness timeout.
+   */
   async requireResponses(pauseMs: number): Promise<void> {
     const time = this.#time;
     const writes = writesWithKnownOutcome(this.#index, [...this.openWrites].filter(this.#isCheckable));

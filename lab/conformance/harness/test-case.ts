@@ -6,13 +6,17 @@ import type { CheckName } from './outcome.ts';
 import type { ProfileRequest } from './profile.ts';
 import type { HarnessSettings } from './settings.ts';
 
-/** Handwritten test cases check one Raft rule. Those made from steps (`stepsCase`) are `TestCase<CheckName>`. */
+/**
+ * Handwritten test cases check one Raft rule. Those made from steps (`stepsCase`) are `TestCase<CheckName>`.
+ */
 export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Selects the test case: `raft-lab rules --only NAME`. */
   readonly name: string;
   /** The rule that is reported for a violation that does not name a Raft rule itself. */
   readonly rule: Rule;
-  /** Checks outside the catalogue, such as a crash, that are reported under their own name instead of `rule`. */
+  /**
+   * Checks outside the catalogue, such as a crash, that are reported under their own name instead of `rule`.
+   */
   readonly otherChecks?: readonly Rule[];
   /** The section of the paper or thesis: "Raft §5.2". */
   readonly source: string;
@@ -22,23 +26,31 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   readonly reports?: readonly string[];
   /** The test case is skipped unless the node lists all of these features. */
   readonly needs?: readonly Feature[];
-  /** True for a recommendation that the paper does not require. A violation gives a hint instead of a failure. */
+  /**
+   * True for a recommendation that the paper does not require. A violation gives a hint instead of a failure.
+   */
   readonly isAdvice?: true;
   /** True if the test case can run on a node that holds elections but cannot commit writes yet. */
   readonly withoutWrites?: true;
   /** Overrides of the default cluster settings. */
   readonly cluster?: Partial<HarnessSettings>;
-  /** True if the disk must stall or reject writes. Unlike a power cut, these faults cannot be replaced by a kill. */
+  /**
+   * True if the disk must stall or reject writes. Unlike a power cut, these faults cannot be replaced by a
+   * kill.
+   */
   readonly failsDisk?: true;
   /** What the harness must learn about the node beforehand, if the standard writes are not enough. */
   readonly profile?: ProfileRequest;
   /** True if `run` ends with its own final checks, which replace those of the runner. */
   readonly hasOwnFinalChecks?: true;
-  /** Throws `ViolationError` if the node violates a rule, `Inconclusive` if a precondition is not met, or `Skipped`. */
+  /**
+   * Throws `ViolationError` if the node violates a rule, `Inconclusive` if a precondition is not met, or
+   * `Skipped`.
+   */
   readonly run: (harness: Harness) => Promise<void>;
   /**
-   * Runs on an empty disk after a violation of `rule`, and returns whether a cluster of such nodes would be unsafe.
-   * If not, or if that cannot be determined, the node gets a hint instead of a failure.
+   * Runs on an empty disk after a violation of `rule`, and returns whether a cluster of such nodes would be
+   * unsafe. If not, or if that cannot be determined, the node gets a hint instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
 }

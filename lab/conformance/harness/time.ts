@@ -56,7 +56,10 @@ export class HarnessTime {
     return this.nowMs * nsPerMs;
   }
 
-  /** Whether the machine has been too busy, since the harness was created, for a timeout to count against the node. */
+  /**
+   * Whether the machine has been too busy, since the harness was created, for a timeout to count against the
+   * node.
+   */
   get wasOverloaded(): boolean {
     return wasOverloaded(this.load());
   }

@@ -10,7 +10,9 @@ import { missingFeature, type Scenario } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
 
 interface ReplayOptions {
-  /** How many copies of the steps run in parallel. A handwritten test case is confirmed by the runner instead. */
+  /**
+   * How many copies of the steps run in parallel. A handwritten test case is confirmed by the runner instead.
+   */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;
 }

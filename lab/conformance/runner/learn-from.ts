@@ -2,7 +2,10 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
-/** Probing failed: the node did not start, or did not lead and commit although all fake peers responded at once. */
+/**
+ * Probing failed: the node did not start, or did not lead and commit although all fake peers responded at
+ * once.
+ */
 export class NodeNotTestable extends Error {
   override readonly name = 'NodeNotTestable';
   /** The cause, as a clause. */

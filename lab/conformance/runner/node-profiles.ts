@@ -1,4 +1,6 @@
-/** Probes the node on demand and caches the profiles. If probing fails, it is tried again with lower demands. */
+/**
+ * Probes the node on demand and caches the profiles. If probing fails, it is tried again with lower demands.
+ */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
@@ -25,7 +27,9 @@ export interface ProbedProfile extends NodeProfile {
 export const earlySnapshotEntries = 8;
 /** Keeps a node with faulty snapshots from taking one while a whole `Supply` is learned. */
 const noSnapshotEntries = 10_000;
-/** The fallback for a node that cannot commit many writes in a row. It may still be enough to show the bug. */
+/**
+ * The fallback for a node that cannot commit many writes in a row. It may still be enough to show the bug.
+ */
 const smallSupply: Supply = { pairs: 3, requests: 10 };
 
 const emptyProfile: NodeProfile = { features: [], commands: noCommands, paceMs: paceMsMin };
@@ -60,8 +64,8 @@ export class NodeProfiles {
   }
 
   /**
-   * Returns a profile whose snapshot was taken in this very cluster, or undefined if probing fails. The snapshot of a
-   * service with its own entries may contain member IDs that are valid in one cluster only.
+   * Returns a profile whose snapshot was taken in this very cluster, or undefined if probing fails. The
+   * snapshot of a service with its own entries may contain member IDs that are valid in one cluster only.
    */
   async inCluster(cluster: Cluster, settings: HarnessSettings): Promise<NodeProfile | undefined> {
     const probing =

@@ -1,4 +1,7 @@
-/** Repeats a test case until its result is reliable. `lab/support/overload.ts` decides when the machine is to blame. */
+/**
+ * Repeats a test case until its result is reliable. `lab/support/overload.ts` decides when the machine is to
+ * blame.
+ */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { confirm } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
@@ -12,8 +15,8 @@ export interface RepeatOptions {
   /** If false, the first result that a stall of the lab cannot explain is final. Defaults to true. */
   readonly confirms?: boolean;
   /**
-   * If true, the caller runs other test cases in parallel and reruns an inconclusive one alone. It must then call
-   * `failIfRequired` itself on any inconclusive result that it accepts.
+   * If true, the caller runs other test cases in parallel and reruns an inconclusive one alone. It must then
+   * call `failIfRequired` itself on any inconclusive result that it accepts.
    */
   readonly isProvisional?: boolean;
 }
@@ -68,7 +71,8 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;
     if (result.outcome === 'failed') return result;
-    // The node is blamed only if the same rule required the precondition each time, on a machine that was not overloaded.
+    // The node is blamed only if the same rule required the precondition each time, on a machine that was not
+    // overloaded.
     const isConsistent = agreeing.every(
       (other) =>
         other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,
@@ -77,7 +81,9 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
   }
 }
 
-/** Turns a confirmed inconclusive result into a failure if a rule obliged the node to meet the precondition. */
+/**
+ * Turns a confirmed inconclusive result into a failure if a rule obliged the node to meet the precondition.
+ */
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)
     return result;

@@ -118,7 +118,9 @@ function inconclusive(
   return { outcome: 'inconclusive', precondition, seen, requiredBy, wasOverloaded };
 }
 
-/** Returns whether the node fails to serve /status for the whole liveness timeout, as a deadlocked node would. */
+/**
+ * Returns whether the node fails to serve /status for the whole liveness timeout, as a deadlocked node would.
+ */
 async function hangs(harness: Harness): Promise<boolean> {
   if (harness.mayExit) return false;
   // A stalled disk would be a legitimate reason to block.

@@ -11,7 +11,10 @@ export interface SuiteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Up to this many inconclusive results may be due to the parallel load, and are rerun alone. More point to the node. */
+/**
+ * Up to this many inconclusive results may be due to the parallel load, and are rerun alone. More point to
+ * the node.
+ */
 const rerunsMax = 5;
 
 /**
@@ -47,8 +50,9 @@ export async function* runSuite(
 }
 
 /**
- * Groups test cases by their cluster settings, so that few clusters are created. The first test case stays first: in
- * the full suite it checks that the node can commit writes at all, which explains the results of the others.
+ * Groups test cases by their cluster settings, so that few clusters are created. The first test case stays
+ * first: in the full suite it checks that the node can commit writes at all, which explains the results of
+ * the others.
  */
 function inRunOrder(cases: readonly TestCase[]): TestCase[] {
   const settingsOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
@@ -58,7 +62,9 @@ function inRunOrder(cases: readonly TestCase[]): TestCase[] {
   ];
 }
 
-/** Calls `next` repeatedly in each of `lanes` parallel lanes, and yields the results. Undefined ends a lane. */
+/**
+ * Calls `next` repeatedly in each of `lanes` parallel lanes, and yields the results. Undefined ends a lane.
+ */
 async function* inParallel<T>(lanes: number, next: () => Promise<T | undefined>): AsyncGenerator<T> {
   const running = new Map<number, Promise<{ readonly lane: number; readonly result: T | undefined }>>();
   const start = (lane: number): void => {

@@ -6,7 +6,10 @@ export interface SkippedCases {
   readonly names: readonly string[];
 }
 
-/** Groups the skipped test cases by reason. Missing disk faults come last, so that they appear next to the summary. */
+/**
+ * Groups the skipped test cases by reason. Missing disk faults come last, so that they appear next to the
+ * summary.
+ */
 export function skippedCases(results: readonly TestResult[]): readonly SkippedCases[] {
   const all = results
     .filter((result) => result.outcome === 'skipped')

@@ -4,7 +4,9 @@ import type { CheckOutcome, Skip } from '../../support/check-outcome.ts';
 import { questions } from '../cases/all-cases.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
-/** The result of fuzzing. It has `examined` if at least one sequence of steps passed, and `skipped` otherwise. */
+/**
+ * The result of fuzzing. It has `examined` if at least one sequence of steps passed, and `skipped` otherwise.
+ */
 export type FuzzSummary = CheckOutcome & {
   /** The number of sequences that passed. */
   readonly passed: number;
@@ -25,8 +27,9 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
 }
 
 /**
- * Returns the failures, without hints, in the order of the suite, which puts causes before their consequences. A test
- * case that found a violation of some other rule locates the bug less precisely, so it is sorted last.
+ * Returns the failures, without hints, in the order of the suite, which puts causes before their
+ * consequences. A test case that found a violation of some other rule locates the bug less precisely, so it
+ * is sorted last.
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>
@@ -38,8 +41,8 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
 }
 
 /**
- * Returns the exit code of docs/results.md: 1 for a failure, and 3 if a test case was inconclusive, if all were
- * skipped, or if fuzzing finished no sequence.
+ * Returns the exit code of docs/results.md: 1 for a failure, and 3 if a test case was inconclusive, if all
+ * were skipped, or if fuzzing finished no sequence.
  */
 export function exitCodeOf(results: readonly TestResult[], fuzz?: FuzzSummary): 0 | 1 | 3 {
   if (failedCases(results).length > 0 || fuzz?.failure !== undefined) return 1;

@@ -27,9 +27,15 @@ interface Failed<Rule> {
   readonly seen: string;
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
   readonly isTimingIndependent: boolean;
-  /** The number of steps up to the violation. The final checks after a sequence of steps count as one more step. */
+  /**
+   * The number of steps up to the violation. The final checks after a sequence of steps count as one more
+   * step.
+   */
   readonly stepsRun: number;
-  /** Set if the violation is of another rule and was found afterwards: the result for the test case's own rule. */
+  /**
+   * Set if the violation is of another rule and was found afterwards: the result for the test case's own
+   * rule.
+   */
   readonly ownResult?: PassedOrSkipped | undefined;
 }
 

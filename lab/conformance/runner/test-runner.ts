@@ -19,7 +19,9 @@ export interface RunOptions extends RepeatOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs any number of test cases concurrently against one implementation, reusing clusters and node profiles. */
+/**
+ * Runs any number of test cases concurrently against one implementation, reusing clusters and node profiles.
+ */
 export class TestRunner implements AsyncDisposable {
   readonly profiles: NodeProfiles;
   readonly #target: TestTarget;
@@ -88,7 +90,9 @@ export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
   return needs.includes('snapshot');
 }
 
-/** Returns the result of a test case that cannot run on a node with this profile, or undefined if it can run. */
+/**
+ * Returns the result of a test case that cannot run on a node with this profile, or undefined if it can run.
+ */
 export function resultIfNotRunnable<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   { features, failure }: ProbedProfile,
@@ -109,7 +113,10 @@ export function resultIfNotRunnable<Rule extends CheckName>(
   });
 }
 
-/** Resolves with undefined as soon as `signal` is aborted. The work itself continues, since other runs share it. */
+/**
+ * Resolves with undefined as soon as `signal` is aborted. The work itself continues, since other runs share
+ * it.
+ */
 async function unlessAborted<T>(
   remainOperational: Promise<T>,
   signal: AbortSignal | undefined,

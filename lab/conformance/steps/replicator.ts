@@ -1,6 +1,6 @@
 /**
- * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, it moves `nextIndex` back after
- * each rejection until the logs match, and then sends the rest.
+ * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, it moves `nextIndex`
+ * back after each rejection until the logs match, and then sends the rest.
  */
 import { checkLogSurvivesRestart } from '../../check/invariants/rules/durability.ts';
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
@@ -23,7 +23,10 @@ interface ReplicationContext {
   readonly harness: Harness;
   readonly disk: StalledDisk;
   readonly call: FakePeers['call'];
-  /** Whether leaders resend entries that the node already has, and deliver each append again after the next one. */
+  /**
+   * Whether leaders resend entries that the node already has, and deliver each append again after the next
+   * one.
+   */
   readonly echoes: boolean;
   /** Returns whether the peer's messages reach the node. */
   isConnected(peer: NodeId): boolean;
@@ -126,7 +129,10 @@ export class Replicator {
   }
 }
 
-/** Sends one heartbeat unless the leader is partitioned from the node. The leader steps down if it sees a later term. */
+/**
+ * Sends one heartbeat unless the leader is partitioned from the node. The leader steps down if it sees a
+ * later term.
+ */
 export async function sendHeartbeat(peers: ReplicationContext, leader: FakeLeader): Promise<void> {
   if (!peers.isConnected(leader.name)) return;
   const response = await leader.sendHeartbeat();

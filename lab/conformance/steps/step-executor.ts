@@ -39,7 +39,9 @@ export class StepExecutor {
     this.checkInvariants();
   }
 
-  /** Throws `ViolationError` if a message violated an invariant, or if the client history is not linearizable. */
+  /**
+   * Throws `ViolationError` if a message violated an invariant, or if the client history is not linearizable.
+   */
   checkInvariants(): void {
     const { judge } = this.harness;
     judge.throwIfViolated();
@@ -73,7 +75,8 @@ export class StepExecutor {
       case 'lead':
         return this.#lead(step);
       case 'append': {
-        // After `behind`, y is never overwritten, so that reading it shows whether the snapshot was installed.
+        // After `behind`, y is never overwritten, so that reading it shows whether the snapshot was
+        // installed.
         const keyAt = (_: unknown, index: number): string =>
           this.#startedBehind || index % 2 === 0 ? 'x' : 'y';
         return this.peers.append(Array.from({ length: step.writes }, keyAt), step.peers);
@@ -140,7 +143,9 @@ export class StepExecutor {
     }
   }
 
-  /** Elects a peer and waits for one heartbeat, so that the node knows its new leader before the next step. */
+  /**
+   * Elects a peer and waits for one heartbeat, so that the node knows its new leader before the next step.
+   */
   async #lead({ peer, term }: StepOf<'lead'>): Promise<void> {
     const { harness, peers } = this;
     this.elections.isLeading = false;
@@ -180,7 +185,10 @@ export class StepExecutor {
     }
   }
 
-  /** Requests a leadership transfer. The target is elected as soon as it receives TimeoutNow, unless the step `fails`. */
+  /**
+   * Requests a leadership transfer. The target is elected as soon as it receives TimeoutNow, unless the step
+   * `fails`.
+   */
   async #transfer({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
     const { harness, peers, elections } = this;
     const [, withinMs] = harness.settings.electionMs;
