@@ -70,7 +70,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const { scenario, result } = shrunk ?? first;
   const { steps } = scenario;
   const { rule, expected, seen, transcript } = result;
-  const failure = { seed, rule: raftRuleOf(failing.result.rule), expected, seen, transcript };
+  const failure = { seed, rule: raftRuleOf(rule), expected, seen, transcript };
   return {
     summary: { ...summary, failure: { ...failure, steps: describeSteps(steps) } },
     reproducer: smallTest({ mistake: rule, seen, voters, snapshotEntries, steps, node: record }),

@@ -16,7 +16,7 @@ export interface Found extends FailingScenario {
 export interface NotFound {
   /** True if the time limit or Ctrl-C stopped the search. */
   readonly wasStopped: boolean;
-  /** The number of candidates that were replayed to their end.  */
+  /** The number of candidates that were replayed to their end. */
   readonly tried: number;
   /** How many of them showed the violation, but were then not confirmed. */
   readonly unconfirmed: number;

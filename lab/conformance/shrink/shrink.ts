@@ -9,7 +9,7 @@ type Steps = readonly Step[];
 
 /** A smaller scenario must fail this often in a row. One lucky failure would lead the search to flaky scenarios. */
 const failuresInARow = 2;
-/** How long confirmation may continue after the search has been stopped. It normally takes a third of this. */
+/** How long confirmation may continue after the search has been stopped. */
 const graceMsDefault = 30_000;
 /** The lengths of the suffixes that are tried first. */
 const suffixLengths = [2, 4, 8, 16, 32];
