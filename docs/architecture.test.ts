@@ -84,7 +84,7 @@ async function violatedRules(directory: string): Promise<Set<string>> {
     {
       cwd: directory,
       maxBuffer: 64 * 2 ** 20,
-      // The exit code counts violations.
+      // dependency-cruiser exits with the number of violations, so a non-zero exit code is expected.
     },
   ).catch((error: unknown) => error as { stdout: string });
   const { summary } = JSON.parse(stdout) as { summary: { violations: { rule: { name: string } }[] } };
@@ -100,7 +100,9 @@ test('the repository violates no import rule', async () => {
   expect(await violatedRules(root)).toEqual(new Set());
 });
 
-/** The imports of a file, by path from the root; a package stands for all of its files. */
+/**
+ * Returns a file's imports as paths from the repository root. A workspace package is returned as its folder.
+ */
 async function importsOf(file: string): Promise<string[]> {
   const source = await readFile(join(root, file), 'utf8');
   return [...source.matchAll(/from '([^']+)'/g)].map(([, name = '']) =>
@@ -108,16 +110,16 @@ async function importsOf(file: string): Promise<string[]> {
   );
 }
 
-test('ARCHITECTURE.md leads through a run by files, each used by one before it', async () => {
+test('each file in the walkthrough of ARCHITECTURE.md is imported by an earlier file', async () => {
   const text = await readFile(join(root, 'ARCHITECTURE.md'), 'utf8');
   const [, section = ''] = /## A run, file by file\n(.*?)\n## /s.exec(text) ?? [];
   const [first = '', ...others] = [...section.matchAll(/`([\w/-]+\/[\w-]+\.ts)`/g)].map(
     ([, file = '']) => file,
   );
   expect(others.length).toBeGreaterThan(10);
-  const known = new Set(await importsOf(first));
+  const reachable = new Set(await importsOf(first));
   for (const file of others) {
-    expect([...known]).toContain(known.has(dirname(file)) ? dirname(file) : file);
-    for (const imported of await importsOf(file)) known.add(imported);
+    expect([...reachable]).toContain(reachable.has(dirname(file)) ? dirname(file) : file);
+    for (const imported of await importsOf(file)) reachable.add(imported);
   }
 });

@@ -1,4 +1,4 @@
-/** The pages that are there in Chinese have what the English ones have: parts, commands and links. */
+/** Checks that each Chinese course page has the same structure, commands and links as the English page. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -11,7 +11,7 @@ const partsOf = (page: string): string[] =>
     .split('\n')
     .flatMap((line) => /^(?:#+|-|\||<details>)/.exec(line)?.[0] ?? []);
 
-/** As they are seen from the English page; the pages lead to each other, too. */
+/** Returns a page's links relative to `home`, without the link to the same page in the other language. */
 function linksFrom(page: string, home: string): string[] {
   return linksIn(page)
     .map((link) => (/^[a-z]+:/.test(link) ? link : relative(home, join(dirname(page), link))))
@@ -20,7 +20,8 @@ function linksFrom(page: string, home: string): string[] {
 }
 
 describe.each(pages)('%s', (page) => {
-  test('has the same parts', () => expect(partsOf(`zh/${page}`)).toEqual(partsOf(page)));
+  test('has the same headings, list items and table rows', () =>
+    expect(partsOf(`zh/${page}`)).toEqual(partsOf(page)));
 
   test('shows the same commands and reports', () => {
     const shown = (of: string) =>
@@ -28,7 +29,7 @@ describe.each(pages)('%s', (page) => {
     expect(shown(`zh/${page}`)).toEqual(shown(page));
   });
 
-  test('leads to the same pages', () => {
+  test('links to the same pages', () => {
     const translated = linksFrom(`zh/${page}`, 'zh').map((link) => link.replace(/^\.\.\//, ''));
     expect(translated.toSorted()).toEqual(linksFrom(page, '.'));
   });

@@ -1,4 +1,4 @@
-/** Commands that the pages show are there, with the options that they are shown with. */
+/** Checks that every command, option and make target shown in the docs exists. */
 import { spawnSync } from 'node:child_process';
 import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,8 +21,8 @@ const lines = pages
   .flatMap(commandsIn);
 const unique = (items: readonly string[]): string[] => [...new Set(items)].toSorted();
 
-test('the program is named as it is found', () => {
-  // `make install` says how to put it on the path, and only pages that show that may call it by its name.
+test('commands call raft-lab by its path', () => {
+  // raft-lab is not on the PATH unless the reader has followed the hint that `make install` prints.
   expect(lines.filter((line) => /^(?:\$ )?raft-lab /.test(line))).toEqual([]);
 });
 
@@ -36,8 +36,8 @@ const flags = unique(
 
 const helps = new Map<string, string>();
 function helpOf(command: string): string {
-  const known = helps.get(command);
-  if (known !== undefined) return known;
+  const cached = helps.get(command);
+  if (cached !== undefined) return cached;
   const { stdout, status } = spawnSync(join(home, 'raft-lab'), [command, '--help'], { encoding: 'utf8' });
   const help = status === 0 ? stdout : '';
   helps.set(command, help);

@@ -1,4 +1,6 @@
-/** The commands in contract.md print the output shown there, on the reference node. */
+/**
+ * Checks that the commands in contract.md print the documented output when run against the reference node.
+ */
 import { exec } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -10,14 +12,14 @@ import { matches, parseCurl, printed, stepsIn } from './testing/console.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const nodeAtPort: Readonly<Record<string, string>> = { 8081: 'n1', 8082: 'n2', 8083: 'n3' };
-/** Until every node has applied what a command has changed. */
+/** Time to wait until every node has applied the previous command's change. */
 const settledMs = 1_000;
 
 const consoles = fencesIn('contract.md').filter(({ language }) => language === 'console');
 const steps = consoles
   .filter(({ marks }) => marks.includes('run'))
   .flatMap(({ line, text }) => stepsIn(text).map((step) => ({ line, ...step })));
-/** Their output differs each time. */
+/** Commands that measure timing, so their output differs on every run. */
 const measurements = consoles
   .filter(({ marks }) => !marks.includes('run'))
   .flatMap(({ text }) => stepsIn(text).map(({ command }) => command));
@@ -33,10 +35,10 @@ describe('contract.md', () => {
     const shownHeaders = [...output.matchAll(/^([a-z-]+): /gm)].map(([, name = '']) => name);
     const call = parseCurl(command);
     await cluster.clock.sleep(settledMs);
-    const answer = await cluster
+    const response = await cluster
       .endpoint(nodeAtPort[call.url.port] ?? '', 'clients')
       .send({ ...call, path: call.url.pathname, timeoutMs: 5_000 });
-    expect(printed(call, answer, shownHeaders)).toMatch(matches(output));
+    expect(printed(call, response, shownHeaders)).toMatch(matches(output));
   });
 
   test.each(measurements)('%s', async (command) => {

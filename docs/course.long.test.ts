@@ -1,4 +1,4 @@
-/** The lab reports the mistakes of the course as the pages show it. */
+/** Checks that the drill's output for each example bug matches the transcript in the course. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,18 +15,18 @@ const steps = readdirSync(join(import.meta.dirname, 'course'))
   .filter(({ language, marks }) => language === 'console' && marks.includes('lab'))
   .flatMap(({ file, text }) => stepsIn(text).map((step) => ({ file, ...step })));
 
-test('each of the six labs shows a mistake', () => expect(steps).toHaveLength(6));
+test('each of the six labs shows an example bug', () => expect(steps).toHaveLength(6));
 
 test.each(steps)('$file: $command', ({ command, output }) => {
   const [program, ...args] = command.split(' ');
-  // The reader is in the folder of the node, within the checkout.
+  // The course assumes that the reader is in the node's folder, inside the checkout.
   expect(program).toBe('../raft-lab');
   const lab = join(import.meta.dirname, '../raft-lab');
   const { stdout } = spawnSync(lab, [...args, '--cluster', 'process'], {
     cwd: directory,
     encoding: 'utf8',
   });
-  const said = stdout.split('\n').map((line) => line.trim());
+  const printedLines = stdout.split('\n').map((line) => line.trim());
   for (const shown of output.split('\n').map((line) => line.trim()))
-    expect(said).toContainEqual(expect.stringMatching(matches(shown)));
+    expect(printedLines).toContainEqual(expect.stringMatching(matches(shown)));
 });

@@ -1,4 +1,4 @@
-/** Links between the pages lead to a file that exists and to a heading that is there; so do paths in code. */
+/** Checks that links point to existing files and headings, and that paths in inline code exist. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,32 +13,32 @@ const inDocs = readdirSync(docs, { recursive: true, encoding: 'utf8' });
 const atRoot = readdirSync(join(docs, '..')).map((file) => `../${file}`);
 const pages = [...inDocs, ...atRoot].filter((file) => file.endsWith('.md'));
 
-/** Whether the playground has the scene or the mutant of a link. */
-function isOpened(hash: string): boolean {
+/** Returns whether the scenario or mutant in a playground link exists. */
+function isValidPlaygroundLink(hash: string): boolean {
   const linked = parseLink(hash);
   if (linked === undefined) return false;
   if ('scenario' in linked) return scenarios.some(({ name }) => name === linked.scenario);
   return !('seed' in linked) || mutants.some(({ name }) => name === linked.mutant);
 }
 
-const isElsewhere = (target: string): boolean => /^[a-z]+:/.test(target);
+const isExternal = (target: string): boolean => /^[a-z]+:/.test(target);
 
 describe.each(pages)('%s', (page) => {
-  const links = linksIn(page).filter((target) => !isElsewhere(target));
+  const links = linksIn(page).filter((target) => !isExternal(target));
 
-  test('its links lead somewhere', () => {
+  test('has no broken links', () => {
     const broken = links.filter((target) => {
       const [path = '', anchor] = target.split('#');
       const file = path === '' ? page : join(dirname(page), path);
-      // It is built later, and the part after `#` names a scene or a mutant.
-      if (file === 'playground.html') return !isOpened(`#${anchor ?? ''}`);
+      // The playground is generated, and its URL fragment names a scenario or a mutant.
+      if (file === 'playground.html') return !isValidPlaygroundLink(`#${anchor ?? ''}`);
       if (!existsSync(join(docs, file))) return true;
       return anchor !== undefined && !anchorsIn(file).has(anchor);
     });
     expect(broken).toEqual([]);
   });
 
-  test('the files that it names are there', () => {
+  test('mentions only files that exist', () => {
     expect(pathsIn(page).filter((path) => !existsSync(join(docs, '..', path)))).toEqual([]);
   });
 });

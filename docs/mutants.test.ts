@@ -1,27 +1,27 @@
 /**
- * The page of mutants has a row or a reason for each, and those that were caught soon are caught again;
- * `mutants.long.test.ts` has them all.
+ * Checks that mutants.md lists every mutant, and that the mutants that were detected quickly are still
+ * detected. `mutants.long.test.ts` reruns all mutants.
  */
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../lab/support/mutants.ts';
 import { outOfReach } from '../lab/sim/campaign/out-of-reach.ts';
 import { findable, finderOf, misses, rows } from './testing/mutants-page.ts';
 
-/** Of virtual time: a run that is over by then takes a moment. */
-const soonSeconds = 3;
-const soon = findable.filter(({ seconds }) => seconds <= soonSeconds);
+/** Only mutants detected within this much virtual time are rerun here, which keeps the test fast. */
+const quickSecondsMax = 3;
+const detectedQuickly = findable.filter(({ seconds }) => seconds <= quickSecondsMax);
 
-describe('the page of mutants', () => {
+describe('mutants.md', () => {
   test('names every mutant once', () => {
     const named = [...rows.map(({ mutant }) => mutant), ...misses].sort();
     expect(named).toEqual(mutants.map(({ name }) => name).sort());
   });
 
-  test('says of none that nobody knows why it is not caught', () => {
+  test('gives a reason for every undetected mutant', () => {
     expect(misses.filter((mutant) => outOfReach[mutant] === undefined)).toEqual([]);
   });
 
-  test.each(soon)('$mutant is caught', async (row) => {
+  test.each(detectedQuickly)('$mutant is caught', async (row) => {
     expect(await finderOf(row)).toBeDefined();
   });
 });

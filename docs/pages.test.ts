@@ -1,4 +1,4 @@
-/** Pages with lists of variables, pages or messages list all of them, and nothing else. */
+/** Checks the lists of variables, pages and error messages in the docs against the repository. */
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,18 +22,18 @@ const sources = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
   .map(read)
   .join('\n');
 
-test('variables.md has the variables of the sources', () => {
+test('variables.md lists exactly the variables that the source code uses', () => {
   const names = (text: string) => unique(text.match(/\bRAFT_LAB_[A-Z_]+/g) ?? []);
   expect(names(read('docs/variables.md'))).toEqual(names(sources));
 });
 
-test('the index leads to every page', () => {
+test('the index links to every page', () => {
   const pages = globSync('*.md', { cwd: import.meta.dirname }).filter((page) => page !== 'README.md');
   expect(pages.filter((page) => !linksIn('README.md').includes(page))).toEqual([]);
 });
 
-test('trouble.md quotes messages of the lab', () => {
-  /** Of a shell, of make and of engines. */
+test('the messages quoted in trouble.md occur in the source code', () => {
+  /** Messages that come from the shell, make or the container engine, and not from the lab. */
   const others = /command not found|No such file|exec format error|bind source path/;
   const quoted = [...read('docs/trouble.md').matchAll(/^\| `([^`]+)` /gm)].map(([, message = '']) => message);
   expect(quoted.length).toBeGreaterThan(8);

@@ -1,6 +1,6 @@
 /**
- * Runs the shell commands of the pages as a reader would, in a copy of the checkout. Ctrl-C ends each of them after
- * a few seconds, when a wrong command has been refused.
+ * Runs the shell commands in the docs as a reader would, in a copy of the checkout. Each command is
+ * interrupted with SIGINT after a few seconds, which is long enough for an invalid command to be rejected.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -23,16 +23,18 @@ import { describeWithRedis } from '../lab/grade/queue/testdata/with-redis.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
 
 const home = join(import.meta.dirname, '..');
-const beginSeconds = 8;
-const endSeconds = 180;
-const endedByCtrlC = 124;
-/** Verdicts of every kind. The other exit codes are errors of the lab or of the command. */
+const interruptAfterSeconds = 8;
+const killAfterSeconds = 180;
+const interruptedExitCode = 124;
+/** The exit codes that report a verdict. All other codes mean an error in the lab or in the command. */
 const verdicts = [0, 1, 2, 3];
 
-/** Commands that another test runs to their end, or that take more than this machine. */
+/**
+ * Commands that this test skips, keyed by the test file that covers them. Some need more than this machine.
+ */
 const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.long.test.ts': /^make released /,
-  'examples/own-api.long.test.ts': / --speaks |^go build /,
+  'examples/own-api.long.test.ts': / --adapter |^go build /,
   'lab/cli/slurm.long.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.long.test.ts': / --image /,
@@ -51,11 +53,11 @@ const fences = [...pages.flatMap(fencesIn), ...commandCellsIn('../README.md')]
     commands: commandsIn(fence).filter((command) => !isRunElsewhere(command)),
   }))
   .filter(({ commands }) => commands.length > 0);
-/** The commands of the README and the course are on pages in two languages. */
+/** Removes duplicates: the README and the course show the same commands in English and in Chinese. */
 const distinct = [
   ...new Map(fences.toReversed().map((fence) => [fence.commands.join('\n'), fence])).values(),
 ].toReversed();
-const isOfQueue = ({ commands }: (typeof fences)[number]) =>
+const usesQueue = ({ commands }: (typeof fences)[number]) =>
   commands.some((each) => each.includes('--queue'));
 
 function isRunElsewhere(command: string): boolean {
@@ -63,96 +65,104 @@ function isRunElsewhere(command: string): boolean {
 }
 
 const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
-/** A history from elsewhere, and a small test that somebody was given. */
+/** Input files that the docs assume: a history recorded by another tool, and a reproducer. */
 const history = [
   { process: 0, type: 'invoke', f: 'write', value: 1 },
   { process: 0, type: 'ok', f: 'write', value: 1 },
 ];
-const smallTest = {
+const reproducer = {
   ...{ format: 'raft-lab small test', version: 1, mistake: 'answers', seen: 'stale read on key x' },
   ...{ voters: 3, snapshotEntries: 8, steps: [{ do: 'write', key: 'x' }] },
 };
 
 let checkout: string;
-/** The folder of the reader's node and class. */
-let own: string;
+/** The reader's working folder, with their node and their students' submissions. */
+let readerFolder: string;
 
 beforeAll(async () => {
   checkout = mkdtempSync(join(tmpdir(), 'raft-lab-shell-'));
-  own = join(checkout, 'own');
+  readerFolder = join(checkout, 'own');
   const leftOut = ['node_modules', 'dist', 'store', '.cache', '.git'];
   const filter = (source: string) => !leftOut.includes(basename(source));
-  // With its times, by which make sees that everything is installed.
+  // Preserves timestamps, so that make considers everything installed.
   cpSync(home, checkout, { recursive: true, preserveTimestamps: true, filter });
   for (const folder of ['node_modules', '.cache']) symlinkSync(join(home, folder), join(checkout, folder));
-  for (const place of [checkout, own]) {
-    cpSync(join(home, 'examples/python'), join(place, 'submissions/ann'), { recursive: true });
-    cpSync(join(home, 'lab/grade/rubric/default'), place, { recursive: true });
-    renameSync(join(place, 'rubric.yaml'), join(place, 'my-rubric.yaml'));
+  for (const parent of [checkout, readerFolder]) {
+    cpSync(join(home, 'examples/python'), join(parent, 'submissions/ann'), { recursive: true });
+    cpSync(join(home, 'lab/grade/rubric/default'), parent, { recursive: true });
+    renameSync(join(parent, 'rubric.yaml'), join(parent, 'my-rubric.yaml'));
   }
-  program(join(own, 'node'), node);
+  writeScript(join(readerFolder, 'node'), node);
   writeFileSync(
     join(checkout, 'history.jsonl'),
     history.map((event) => `${JSON.stringify(event)}\n`).join(''),
   );
-  writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(smallTest));
-  await writeSolution(join(own, '6.5840'));
-  cpSync(join(home, 'examples/tinykv'), join(own, 'tinykv'), { recursive: true });
-  // Stands for a desktop: it only checks that the opened file exists.
-  program(join(own, 'xdg-open'), 'test -e "$1"');
+  writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
+  await writeSolution(join(readerFolder, '6.5840'));
+  cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
+  // A fake for the desktop's file opener, which only checks that the file exists.
+  writeScript(join(readerFolder, 'xdg-open'), 'test -e "$1"');
 });
-// One of the pages makes a folder of that name.
+// Recreates the script `my-node` before each test, because one page creates a folder with that name.
 beforeEach(() => {
-  for (const myNode of [join(checkout, 'my-node'), join(own, 'my-node')]) {
+  for (const myNode of [join(checkout, 'my-node'), join(readerFolder, 'my-node')]) {
     rmSync(myNode, { recursive: true, force: true });
-    program(myNode, node);
+    writeScript(myNode, node);
   }
 });
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
-function program(path: string, line: string): void {
+function writeScript(path: string, line: string): void {
   writeFileSync(path, `#!/bin/sh\n${line}\n`);
   chmodSync(path, 0o755);
 }
 
-/** Runs the commands one after another; `cd` holds for the later ones. */
-function follow(commands: readonly string[], settings: NodeJS.ProcessEnv = {}): void {
-  let cwd = commands.some((command) => /^(?:make|\.\/raft-lab) /.test(command)) ? checkout : own;
-  const words = { ...process.env, PATH: `${own}:${process.env.PATH}`, ...settings };
+/** Runs the commands in order. A `cd` applies to the commands after it. */
+function runCommands(commands: readonly string[], settings: NodeJS.ProcessEnv = {}): void {
+  let cwd = commands.some((command) => /^(?:make|\.\/raft-lab) /.test(command)) ? checkout : readerFolder;
+  const baseEnv = { ...process.env, PATH: `${readerFolder}:${process.env.PATH}`, ...settings };
   for (const command of commands) {
     if (command.startsWith('cd ')) {
       cwd = join(cwd, command.slice('cd '.length));
       continue;
     }
-    // For a reader who begins, the folder does not exist yet.
+    // `raft-lab new` expects that its folder does not exist yet.
     const [, made] = /raft-lab new \S+ (\S+)/.exec(command) ?? [];
     if (made !== undefined) rmSync(join(cwd, made), { recursive: true, force: true });
-    const args = ['--signal=INT', `--kill-after=${endSeconds}`, String(beginSeconds), 'bash', '-c', command];
-    const env = command.includes('~/') ? { ...words, HOME: own } : words;
+    const args = [
+      '--signal=INT',
+      `--kill-after=${killAfterSeconds}`,
+      String(interruptAfterSeconds),
+      'bash',
+      '-c',
+      command,
+    ];
+    const env = command.includes('~/') ? { ...baseEnv, HOME: readerFolder } : baseEnv;
     const { status, stdout, stderr } = spawnSync('timeout', args, { cwd, encoding: 'utf8', env });
-    const fine = [endedByCtrlC, ...(command.startsWith('make ') ? [0] : verdicts)];
-    if (!fine.includes(status ?? -1))
-      throw new Error(`${command}\nended with ${status} and said:\n${stdout}\n${stderr}`);
+    const acceptedExitCodes = [interruptedExitCode, ...(command.startsWith('make ') ? [0] : verdicts)];
+    if (!acceptedExitCodes.includes(status ?? -1))
+      throw new Error(`${command}\nexited with ${status} and printed:\n${stdout}\n${stderr}`);
   }
 }
 
-const limitMs = (commands: readonly string[]) => commands.length * (beginSeconds + endSeconds) * 1_000;
+const limitMs = (commands: readonly string[]) =>
+  commands.length * (interruptAfterSeconds + killAfterSeconds) * 1_000;
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 if (!hasPython)
   process.stderr.write("SKIPPED: the pages' commands were not run, since their nodes need python3.\n");
 
-(hasPython ? describe : describe.skip)('as their reader would', () => {
-  for (const { file, line, commands } of distinct.filter((fence) => !isOfQueue(fence)))
-    test(`${file}:${line}: ${commands[0]}`, () => follow(commands), limitMs(commands));
+(hasPython ? describe : describe.skip)('commands in the docs', () => {
+  for (const { file, line, commands } of distinct.filter((fence) => !usesQueue(fence)))
+    test(`${file}:${line}: ${commands[0]}`, () => runCommands(commands), limitMs(commands));
 });
 
 describeWithRedis('with a queue', () => {
-  for (const { file, line, commands } of distinct.filter(isOfQueue)) {
+  for (const { file, line, commands } of distinct.filter(usesQueue)) {
     const run = async () => {
       await using redis = await RedisServer.start();
       const ours = commands.filter((command) => !command.startsWith('export '));
-      follow(
+      runCommands(
         ours.map((command) => command.replace(/redis:\S+/, redis.url)),
         { RAFT_LAB_REDIS_PASSWORD: password },
       );
@@ -161,7 +171,7 @@ describeWithRedis('with a queue', () => {
   }
 });
 
-test('the commands left out here have tests of their own', () => {
+test('the test files that cover the skipped commands exist', () => {
   for (const file of Object.keys(runElsewhere))
     expect([file, existsSync(join(home, file))]).toEqual([file, true]);
 });

@@ -1,4 +1,4 @@
-/** The site as its readers have it: built once, put under some address, and opened in a real browser. */
+/** Builds the site once, serves it under an arbitrary URL prefix, and opens it in a real browser. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { barriersOn, describeInBrowser, launchBrowser } from '../lab/results/rep
 
 const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';
-/** Nobody answers there but the test. */
+/** The test intercepts all requests, so this host is never contacted. */
 const home = 'http://site.test/any/where/';
 
 describeInBrowser('the site', () => {
@@ -17,7 +17,7 @@ describeInBrowser('the site', () => {
   let browser: Browser;
   let page: Page;
   let pages: readonly string[] = [];
-  const complaints: string[] = [];
+  const problems: string[] = [];
 
   beforeAll(async () => {
     execFileSync('make', ['site', `SITE=${folder}`], { cwd: join(import.meta.dirname, '..'), stdio: 'pipe' });
@@ -26,8 +26,8 @@ describeInBrowser('the site', () => {
     );
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
-    page.on('pageerror', (error) => complaints.push(`${page.url()}: ${error.message}`));
-    page.on('console', (message) => complaints.push(`${page.url()}: ${message.text()}`));
+    page.on('pageerror', (error) => problems.push(`${page.url()}: ${error.message}`));
+    page.on('console', (message) => problems.push(`${page.url()}: ${message.text()}`));
     await page.route('**', async (route) => {
       const url = route
         .request()
@@ -36,7 +36,7 @@ describeInBrowser('the site', () => {
         .replace(/\/$/, '/index.html');
       const file = join(folder, url.replace(home, ''));
       if (url.startsWith(home) && existsSync(file)) return route.fulfill({ path: file });
-      complaints.push(`${page.url()} asks for ${url}`);
+      problems.push(`${page.url()} requests the missing file ${url}`);
       return route.fulfill({ status: 404 });
     });
   }, limitMs);
@@ -50,39 +50,39 @@ describeInBrowser('the site', () => {
     await page.waitForFunction("document.querySelector('#app')?.__vue_app__ !== null");
   };
 
-  test('every link leads to a page and to a place on it', () => {
+  test('every link points to an existing page and anchor', () => {
     const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');
     const broken = pages.flatMap((file) =>
       [...textOf(file).matchAll(/<a [^>]*href="([^"]+)"/g)].flatMap(([, href = '']) => {
         const { origin, pathname, hash } = new URL(href, `${home}${file}`);
         if (origin !== new URL(home).origin) return [];
         const target = pathname.replace(new URL(home).pathname, '').replace(/(^|\/)$/, '$1index.html');
-        const isThere = existsSync(join(folder, target));
-        // Behind the `#` of the playground stands a scene.
-        const hasPlace =
+        const exists = existsSync(join(folder, target));
+        // The playground's URL fragment names a scenario, not an anchor.
+        const hasAnchor =
           hash === '' ||
           target === playground ||
           textOf(target).includes(` id="${decodeURIComponent(hash.slice(1))}"`);
-        return isThere && hasPlace ? [] : [`${file}: ${href}`];
+        return exists && hasAnchor ? [] : [`${file}: ${href}`];
       }),
     );
     expect(broken).toEqual([]);
   });
 
   test(
-    'every page opens, and complains of nothing',
+    'every page loads without errors or console messages',
     async () => {
-      // The others show a file, and have no program.
-      const alive = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
-      expect(alive.length).toBeGreaterThan(50);
-      for (const file of alive) await open(`${home}${file}`);
-      expect(complaints).toEqual([]);
+      // Pages that only show a file's text have no scripts, so they are not opened.
+      const appPages = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
+      expect(appPages.length).toBeGreaterThan(50);
+      for (const file of appPages) await open(`${home}${file}`);
+      expect(problems).toEqual([]);
     },
     limitMs,
   );
 
   test(
-    'a word is found, and from where it stands the playground opens',
+    'search finds a page, and the playground opens from that page',
     async () => {
       await open(home);
       await page.keyboard.press('Control+k');
@@ -112,7 +112,7 @@ describeInBrowser('the site', () => {
     ['docs/reports.html', 390, 'light'],
     ['docs/openapi.yaml.html', 1_280, 'dark'],
   ] as const)(
-    'keeps nobody out: /%s, %i px, %s',
+    'has no accessibility violations: /%s, %i px, %s',
     async (path, width, colorScheme) => {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 800 });

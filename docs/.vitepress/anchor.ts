@@ -1,4 +1,4 @@
-/** The anchor that code hosts give to a heading, and the site too. */
+/** Returns the anchor of a heading. The site uses the same anchors as code hosts such as GitHub. */
 export const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()

@@ -1,19 +1,19 @@
 /**
- * The site works under any address. VitePress builds for one base only, so this builds for a placeholder, and
- * each page replaces it with the base of its own address.
+ * Makes the site work under any URL prefix. VitePress supports only one fixed base path, so the site is built
+ * with a placeholder base, which each page replaces with a base computed from its own URL.
  */
 import { dirname, relative } from 'node:path';
 import type { SiteConfig, UserConfig } from 'vitepress';
 
 export const base = '/site-base/';
 
-const inScripts: NonNullable<UserConfig['vite']>['plugins'] = [
+const scriptPlugins: NonNullable<UserConfig['vite']>['plugins'] = [
   {
     name: 'any-prefix',
     enforce: 'pre',
     transform(code, id, options) {
       if (options?.ssr === true) return null;
-      // The index of the search is one string with the addresses of all pages.
+      // The search index is a single string that contains the URLs of all pages.
       if (id.startsWith('/@localSearchIndex') && code.includes(base))
         return `${code}.replaceAll("${base}",siteBase)`;
       return code.replaceAll('import.meta.env.BASE_URL', 'siteBase');
@@ -22,7 +22,7 @@ const inScripts: NonNullable<UserConfig['vite']>['plugins'] = [
 ];
 
 export const anyPrefix: NonNullable<UserConfig['vite']> = {
-  plugins: inScripts,
+  plugins: scriptPlugins,
   experimental: {
     renderBuiltUrl(file, { hostType, ssr }) {
       if (ssr) return undefined;
@@ -31,8 +31,11 @@ export const anyPrefix: NonNullable<UserConfig['vite']> = {
   },
 };
 
-/** Addresses in the page become relative to it; its links are then made absolute, since they outlive the page. */
-export function withItsOwnBase(html: string, file: string, { outDir }: SiteConfig): string {
+/**
+ * Rewrites the page's URLs to be relative. An inline script makes the links absolute on load, because they
+ * stay in the DOM when client-side navigation changes the current URL.
+ */
+export function withRuntimeBase(html: string, file: string, { outDir }: SiteConfig): string {
   const up = `${relative(dirname(file), outDir) || '.'}/`;
   const script = [
     `siteBase=new URL("${up}",location).pathname`,

@@ -1,10 +1,8 @@
-/**
- * The site of the documentation, which `make site` builds from the Markdown files of the repository.
- */
+/** The documentation site, which `make site` builds from the repository's Markdown files. */
 import { defineConfig, type DefaultTheme } from 'vitepress';
 import { anchorOf } from './anchor.ts';
-import { anyPrefix, base, withItsOwnBase } from './any-prefix.ts';
-import { linksOfTheRepository, showFiles } from './links.ts';
+import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
+import { rewriteRepositoryLinks, writeFilePages } from './links.ts';
 import { sidebar } from './navigation.ts';
 
 const zh: DefaultTheme.Config = {
@@ -20,13 +18,16 @@ const zh: DefaultTheme.Config = {
   returnToTopLabel: '回到顶部',
 };
 
-/** Words, also of Chinese, which has no spaces between them. */
+/** Splits text into words for the search index. Handles Chinese, which has no spaces between words. */
 const wordsOf = (text: string): string[] =>
   Array.from(new Intl.Segmenter('zh', { granularity: 'word' }).segment(text))
     .filter(({ isWordLike }) => isWordLike)
     .map(({ segment }) => segment);
 
-/** The names of languages are too pale, and a key on the button that searches is no part of its name. */
+/**
+ * Raises the contrast of the language labels on code blocks. Hides the keyboard shortcut on the search
+ * button, because the shortcut is not part of the button's accessible name.
+ */
 const css =
   'html:root{--vp-code-lang-color:var(--vp-c-text-2)}.DocSearch-Button-Keys{display:none!important}';
 
@@ -35,7 +36,7 @@ const config = defineConfig({
   description: 'Tests Raft implementations the way Jepsen tests databases',
   base,
   head: [
-    // No icon, and no request for one.
+    // An empty icon prevents the browser from requesting a favicon.
     ['link', { rel: 'icon', href: 'data:,' }],
     ['style', {}, css],
   ],
@@ -48,10 +49,10 @@ const config = defineConfig({
     theme: { light: 'github-light-high-contrast', dark: 'github-dark' },
     languageAlias: { jsonlines: 'jsonl' },
     anchor: { slugify: anchorOf },
-    config: linksOfTheRepository,
+    config: rewriteRepositoryLinks,
   },
-  transformHtml: (html, file, { siteConfig }) => withItsOwnBase(html, file, siteConfig),
-  buildEnd: showFiles,
+  transformHtml: (html, file, { siteConfig }) => withRuntimeBase(html, file, siteConfig),
+  buildEnd: writeFilePages,
   locales: {
     root: { label: 'English', lang: 'en' },
     'docs/zh': { label: '中文', lang: 'zh', themeConfig: zh },

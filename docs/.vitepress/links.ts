@@ -1,6 +1,6 @@
 /**
- * The pages keep the links that they have in the repository. On the site, a link to a folder leads to its
- * README, and one to a file that is no page to the text of that file. A link that leads nowhere ends the build.
+ * Translates the repository's Markdown links for the site. A link to a folder opens its README, and a link to
+ * a file that is not Markdown opens a page with that file's text. A broken link fails the build.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -13,11 +13,13 @@ const root = resolve(import.meta.dirname, '../..');
 
 interface Link {
   readonly href: string;
-  /** Set if VitePress has no such page, so that the browser loads the file itself. */
+  /**
+   * Set if the target is not a VitePress page, so that the browser loads it without the client-side router.
+   */
   readonly target?: '_self';
 }
 
-/** Files and folders that are no pages, and that pages lead to. */
+/** The linked files and folders that are not Markdown pages. */
 const linkedPaths = new Set<string>();
 
 interface ParsedPage {
@@ -25,7 +27,7 @@ interface ParsedPage {
   readonly env: { readonly relativePath: string };
 }
 
-export function linksOfTheRepository(md: MarkdownRenderer): void {
+export function rewriteRepositoryLinks(md: MarkdownRenderer): void {
   md.core.ruler.push('links-of-the-repository', ({ tokens, env }: ParsedPage) => {
     for (const token of tokens.flatMap(({ children }) => children ?? [])) {
       const href = token.attrGet('href');
@@ -42,31 +44,32 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  // The built page has the same name as the page that describes it, so it lies in a folder.
+  // playground.md is also built to playground.html, so the playground itself is served from a subfolder.
   if (target === 'docs/playground.html')
     return { href: `${path.replace(/\.html$/, '/index.html')}${hash}`, target: '_self' };
   if (existsSync(join(root, target, 'README.md')))
     return { href: `${path.replace(/\/$/, '')}/index.md${hash}` };
   if (path.endsWith('.md')) return { href: href.replace('README.md', 'index.md') };
-  if (!existsSync(join(root, target))) throw new Error(`${page}: ${href} leads nowhere`);
+  if (!existsSync(join(root, target)))
+    throw new Error(`${page}: the target of the link ${href} does not exist`);
   linkedPaths.add(target);
   return { href: `${path.replace(/\/$/, '')}.html`, target: '_self' };
 }
 
 const css = 'body{padding:1rem 2rem}pre{white-space:pre-wrap;overflow-wrap:anywhere}';
 
-/** Writes the pages that show those files and folders. */
-export async function showFiles({ outDir }: SiteConfig): Promise<void> {
+/** Writes an HTML page for each linked file or folder in `linkedPaths`. */
+export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
   for (const path of linkedPaths) {
     const file = join(outDir, `${path}.html`);
     const isFolder = statSync(join(root, path)).isDirectory();
-    const text = isFolder ? namesIn(path) : escaped(readFileSync(join(root, path), 'utf8'));
+    const text = isFolder ? listFolder(path) : escaped(readFileSync(join(root, path), 'utf8'));
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, htmlPage(path, css, [`<main><h1>${path}</h1><pre>${text}</pre></main>`]));
   }
 }
 
-const namesIn = (folder: string): string =>
+const listFolder = (folder: string): string =>
   readdirSync(join(root, folder))
     .filter((name) => !/^(\..*|dist|node_modules)$/.test(name))
     .map((name) =>

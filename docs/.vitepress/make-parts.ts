@@ -1,6 +1,6 @@
 /**
- * Makes the parts of the site that are no pages of the repository: the playground, reports on known bugs, and
- * the list of these reports.
+ * Builds the generated parts of the site: the playground, the reports on known bugs, and the list of these
+ * reports.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -14,11 +14,11 @@ import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 import { buildStory } from '../../lab/results/story/tell-story.ts';
 
-/** Wrong nodes; the source of each names a project in which its mistake was found. */
+/** Mutants whose `source` names a real project that had the same bug. */
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];
 const seedsMax = 20;
 
-/** The site's configuration reads this folder; `files` becomes part of the site as it is. */
+/** The site's configuration reads this folder. Its subfolder `files` is copied into the site unchanged. */
 const folder = join(import.meta.dirname, '../../.cache/site');
 
 async function write(name: string, text: string): Promise<void> {
@@ -27,8 +27,11 @@ async function write(name: string, text: string): Promise<void> {
   await writeFile(file, text);
 }
 
-/** Writes the report on the first run that fails and names a rule, and returns its item of the list. */
-async function itemOf(name: string): Promise<string> {
+/**
+ * Writes the report of the first run that fails and identifies a violated Raft rule. Returns the report's
+ * Markdown list item.
+ */
+async function writeReport(name: string): Promise<string> {
   const mutant = mutantNamed(name);
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     const options = { ...simDefaults, seed, blackBox: true, traced: true };
@@ -51,12 +54,12 @@ async function itemOf(name: string): Promise<string> {
     const link = `[A node that ${mutant.does}](reports/${name}.html){target="_self"}`;
     return [`- ${link} (${mutant.source})`, story.headline.en, story.correctBehaviour.en].join('\\\n  ');
   }
-  throw new Error(`no run with ${name} failed and named a rule, in ${seedsMax}`);
+  throw new Error(`none of ${seedsMax} runs of the mutant ${name} reported a violated Raft rule`);
 }
 
 await write('files/docs/playground/index.html', await playgroundPage('../*.html'));
-// As in anybody's node: the reference's own assertions would end it first.
+// Disables the reference node's assertions, which would crash the mutant before the lab detects its bug.
 assertions.areOn = false;
 const items: string[] = [];
-for (const name of knownBugs) items.push(await itemOf(name));
+for (const name of knownBugs) items.push(await writeReport(name));
 await write('reports.md', `${items.join('\n')}\n`);

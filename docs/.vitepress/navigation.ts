@@ -1,4 +1,7 @@
-/** The pages for each group of readers. Titles are the pages' headings; Chinese has only the translated pages. */
+/**
+ * The sidebar, grouped by audience. Each title is the page's heading. The Chinese sidebar lists only
+ * translated pages.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
@@ -9,7 +12,7 @@ const root = resolve(import.meta.dirname, '../..');
 
 const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: readonly string[] })[] = [
   {
-    en: 'To begin',
+    en: 'Getting started',
     zh: '开始',
     pages: ['README.md', 'docs/{systems,trouble,variables}.md'],
   },
@@ -81,18 +84,18 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   },
 ];
 
-/** Translated pages have the names of the English ones, in `docs/zh`. */
+/** Returns the path of a page's translation, which has the same name under `docs/zh`. */
 const translated = (page: string): string => `docs/zh/${page.replace(/^docs\//, '')}`;
 
 export function sidebar(language: Language): DefaultTheme.SidebarItem[] {
-  const filed = groups.map(({ [language]: text, pages }) => ({
+  const sections = groups.map(({ [language]: text, pages }) => ({
     text,
     items: pages
       .map((page) => (language === 'en' ? page : translated(page)))
       .flatMap((pattern) => globSync(pattern, { cwd: root }).sort())
       .map((page) => ({ text: titleOf(page), link: `/${page.replace(/(README)?\.md$/, '')}` })),
   }));
-  return filed.filter(({ items }) => items.length > 0);
+  return sections.filter(({ items }) => items.length > 0);
 }
 
 function titleOf(page: string): string {

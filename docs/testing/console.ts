@@ -1,6 +1,6 @@
 /**
- * Runs the `console run` fences of the documentation: lines that begin with `$ curl`, each followed by the
- * output that it must print.
+ * Helpers for the `console run` fences in the docs. Such a fence has lines that start with `$ curl`, each
+ * followed by its expected output.
  */
 import { STATUS_CODES } from 'node:http';
 import type { EndpointResponse, EndpointRequest } from '../../lab/cluster/adapters/endpoint.ts';
@@ -19,7 +19,7 @@ export function stepsIn(fence: string): Step[] {
   });
 }
 
-/** `…` on the page stands for anything. */
+/** Returns a pattern for the documented output, in which `…` matches any text. */
 export function matches(shown: string): RegExp {
   const parts = shown.split('…').map((part) => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`);
@@ -30,7 +30,7 @@ interface Call extends Required<Pick<EndpointRequest, 'method' | 'headers' | 'bo
   readonly showsHead: boolean;
 }
 
-/** The few options of curl that the documentation uses: -s, -i, -X, -H and -d. */
+/** Parses a curl command. Supports only the options that the docs use: -s, -i, -X, -H and -d. */
 export function parseCurl(command: string): Call {
   const [program, ...words] = [...command.matchAll(/'([^']*)'|(\S+)/g)].map(
     ([, quoted, bare]) => quoted ?? bare,
@@ -46,12 +46,12 @@ export function parseCurl(command: string): Call {
       const [name = '', ...value] = (words.shift() ?? '').split(': ');
       headers[name] = value.join(': ');
     } else if (!word.startsWith('-')) url = word;
-    else if (word !== '-s') throw new Error(`curl option not understood here: ${word}`);
+    else if (word !== '-s') throw new Error(`unsupported curl option: ${word}`);
   }
   return { url: new URL(url), method: method as Call['method'], headers, body, showsHead };
 }
 
-/** An answer as curl prints it, with only the headers named in `shown`. */
+/** Formats a response as curl prints it, with only the headers listed in `shown`. */
 export function printed(
   { showsHead }: Call,
   { status, headers, body }: EndpointResponse,

@@ -1,4 +1,4 @@
-/** Just enough Markdown for the tests of the documentation: fences, headings and links. */
+/** A minimal Markdown parser for the docs tests: fences, headings and links. */
 import { readFileSync } from 'node:fs';
 import { anchorOf } from '../.vitepress/anchor.ts';
 
@@ -31,7 +31,7 @@ export function fencesIn(file: string): Fence[] {
   return fences;
 }
 
-/** The commands that stand in cells of a page's tables, each as a fence of its own. */
+/** Returns the commands in a page's table cells, each as a separate fence. */
 export function commandCellsIn(file: string): Fence[] {
   return readPage(file)
     .split('\n')
@@ -42,7 +42,7 @@ export function commandCellsIn(file: string): Fence[] {
     );
 }
 
-/** The commands of a fence in the language of a shell, a line each and without comments. */
+/** Returns the commands of a shell fence, with continuation lines joined and comments removed. */
 export function commandsIn({ text }: Fence): string[] {
   const lines = text.replaceAll('\\\n', ' ').split('\n');
   return lines.map((line) => line.replace(/\s+#.*/, '').trim());
@@ -56,14 +56,14 @@ export function anchorsIn(file: string): ReadonlySet<string> {
   return new Set([...headings].map(([, heading = '']) => anchorOf(heading)));
 }
 
-/** Files and folders of the repository that a page names in code, such as `lab/run/run.ts`. */
+/** Returns the repository paths that a page mentions in inline code, such as `lab/run/run.ts`. */
 export function pathsIn(file: string): string[] {
   const prose = withoutFences(readPage(file));
   const named = [...prose.matchAll(/`((?:checker|docs|lab|node|workloads)\/[\w./-]*)`/g)];
   return named.map(([, path = '']) => path);
 }
 
-/** The targets of the links of a page, code excluded. */
+/** Returns the targets of a page's links, ignoring code blocks and inline code. */
 export function linksIn(file: string): string[] {
   const prose = withoutFences(readPage(file)).replaceAll(/`[^`\n]*`/g, '');
   return [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target);

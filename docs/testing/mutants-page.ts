@@ -1,4 +1,4 @@
-/** The rows of `docs/mutants.md`, and their runs again. */
+/** Parses the rows of `docs/mutants.md`, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { outOfReach } from '../../lab/sim/campaign/out-of-reach.ts';
@@ -12,7 +12,7 @@ export interface Catch {
   readonly mutant: string;
   readonly property: string;
   readonly seed: number;
-  /** Of virtual time, until the mutant was caught. */
+  /** Virtual time until the mutant was detected. */
   readonly seconds: number;
 }
 
@@ -24,18 +24,18 @@ export const rows = [
 }));
 export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
 
-/** A mutant that only a few runs in a thousand notice may be on the page, and need not be found again. */
+/** The mutants that the tests must detect again. Excludes those that only a few runs in a thousand detect. */
 export const findable = rows.filter(({ mutant }) => outOfReach[mutant] === undefined);
 
 /**
- * A new random draw anywhere in the simulator changes the run of every seed. So this many seeds are tried,
- * beginning with the one on the page.
+ * How many seeds to try, starting with the seed on the page. One seed is not enough, because any added use of
+ * the random number generator changes the simulation for every seed.
  */
 export const seedsMax = 200;
 
 /**
- * The property that finds the mutant first. Undefined: `make sim-mutants` looks further, and writes the page
- * anew.
+ * Returns the first property that detects the mutant, or undefined if no seed detects it. In that case, run
+ * `make sim-mutants`, which tries more seeds and regenerates the page.
  */
 export async function finderOf({ mutant, seed }: Catch): Promise<string | undefined> {
   for (let next = seed; next < seed + seedsMax; next += 1) {

@@ -1,2 +1,2 @@
-/** The default theme in the reader's own fonts, as the lab's reports have it. */
+/** The default theme with system fonts, which the lab's reports also use. */
 export { default } from 'vitepress/theme-without-fonts';
