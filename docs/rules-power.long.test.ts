@@ -1,4 +1,4 @@
-/** The page about the power of the rules is true: each mutant on it fails its question again. */
+/** Verifies rules-power.md: each mutant listed as found still fails the test case in its row. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -13,19 +13,19 @@ const cells = page
   .map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', '')));
 const [found, missed] = [cells.filter(({ length }) => length > 5), cells.filter(({ length }) => length <= 5)];
 
-describe('the page of the rules', () => {
-  test('has every mutant once, and the reason for each that is not found', () => {
+describe('rules-power.md', () => {
+  test('lists every mutant once, and gives a reason for each undetected one', () => {
     const named = cells.map(([, mutant]) => mutant).toSorted();
     expect(named).toEqual(mutants.map(({ name }) => name).toSorted());
     expect(missed.filter((row) => row.includes('not known'))).toEqual([]);
   });
 
-  test.each(found.map(([, mutant = '', , , , question = '']) => ({ mutant, question })))(
-    '$mutant fails $question',
-    async ({ mutant, question }) => {
-      const cases = all.filter(({ name }) => name === question);
-      const answers = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
-      expect(answers.map(({ outcome }) => outcome)).toEqual(['failed']);
+  test.each(found.map(([, mutant = '', , , , testCase = '']) => ({ mutant, testCase })))(
+    '$mutant fails $testCase',
+    async ({ mutant, testCase }) => {
+      const cases = all.filter(({ name }) => name === testCase);
+      const results = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases });
+      expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
     },
   );
 });
