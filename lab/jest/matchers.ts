@@ -1,7 +1,7 @@
 /** The Jest matchers for histories, conformance tests and reproducers. */
 import { expect } from '@jest/globals';
 import { usage } from '../support/lab-error.ts';
-import { doubt, requiredProperty, type PropertyResult } from '../check/property.ts';
+import { inconclusive, requiredProperty, type PropertyResult } from '../check/property.ts';
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { ConformanceResults } from './run-conformance-tests.ts';
@@ -137,7 +137,7 @@ const recoversWithin = (withinMs: number) =>
     );
     if (healed !== undefined) return recoversFrom(facts, healed.time, healed.index, withinMs);
     return [
-      doubt(
+      inconclusive(
         'liveness',
         'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
       ),

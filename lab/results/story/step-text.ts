@@ -3,7 +3,7 @@ import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { PartitionResult } from 'porcupine-ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
 import type { TraceLine } from '../../formats/history/trace.ts';
-import { answerOf, nodeOf } from '../../check/describe-operation.ts';
+import { describeResult, nodeOf } from '../../check/describe-operation.ts';
 import { names, type Text } from './text.ts';
 
 export interface StepText {
@@ -189,7 +189,7 @@ function responseText(operation: Operation): StepText {
 function failureText(operation: Operation, node: NodeId): StepText {
   const { key, outcome } = operation;
   const value = valueText(valueToWrite(operation));
-  const error = answerOf(operation);
+  const error = describeResult(operation);
   if (outcome === 'fail')
     return bilingualStep(
       `${node} rejects ${value}`,
