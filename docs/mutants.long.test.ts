@@ -32,7 +32,7 @@ async function isViolated(rule: InvariantName, mutant: string): Promise<boolean>
   for (let seed = 1; seed <= seedsMax && !violated.has(rule); seed += 1) {
     await simulate({ ...simDefaults, seed, keepGoing: true }, mutantNamed(mutant), (cluster) =>
       cluster.onEvent((event) => {
-        if (event.kind === 'law-broken') violated.add(event.law);
+        if (event.kind === 'violation') violated.add(event.rule);
       }),
     );
   }

@@ -7,10 +7,10 @@ import { mutants } from '../support/mutants.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
-import { mineScenarios, type MinedPlan } from '../sim/campaign/mine.ts';
+import { minePlans, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
 import { mutantTable } from '../sim/campaign/mutant-table.ts';
-import { namedRules } from '../sim/campaign/named-rules.ts';
+import { measureDiagnosis } from '../sim/campaign/named-rules.ts';
 import { outOfReach } from '../sim/campaign/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
 import { rulesPower } from '../sim/campaign/rules-power.ts';
@@ -68,7 +68,7 @@ async function mutantBank(runs: ManyRuns, options: SimCommandOptions): Promise<n
   const { json, table } = options;
   const file = await resultFile<MutantBank>(options, 'sim-mutants.json', { mutants: [], reference: null });
   const bank = await runMutantBank(runs, file);
-  if (table !== undefined) await replaceFile(table, mutantTable(mutants, bank, await namedRules(runs)));
+  if (table !== undefined) await replaceFile(table, mutantTable(mutants, bank, await measureDiagnosis(runs)));
   const missed = bank.mutants.filter(({ caught }) => caught === null).map(({ mutant }) => mutant);
   process.stdout.write(json ? jsonOf(bank) : `${bankSummary(bank, missed)}\n`);
   const isSound = (bank.reference?.caught ?? null) === null;
@@ -114,7 +114,7 @@ async function mine(runs: ManyRuns, { mutant, seeds, out }: SimCommandOptions): 
   if (mutant === undefined) throw usage('--mine needs a mutant. Specify it with --mutant (docs/mutants.md).');
   const folder = join(out, 'mined');
   await openOutput(folder);
-  const minedPlans = await mineScenarios(runs);
+  const minedPlans = await minePlans(runs);
   for (const mined of minedPlans) {
     const file = join(folder, `${mutant}-${mined.plan.seed}.json`);
     await replaceFile(file, jsonOf(mined.plan));

@@ -1,4 +1,7 @@
-/** The events that a run counts. A campaign proves nothing about those that it never saw. */
+/**
+ * Coverage counters. A campaign proves nothing about a kind of event whose counter stays at zero. The names
+ * are keys of `raft-lab sim --json`.
+ */
 export const counterNames = [
   'operationsBegun',
   'operationsAnswered',

@@ -1,4 +1,4 @@
-/** Runs on a cluster that cannot inject disk faults, as without root, in virtual time. */
+/** Simulates runs on a cluster that cannot inject disk faults, as when the lab runs without root. */
 import { describe, expect, test } from '@jest/globals';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { pinsOf } from '../run/nemesis/pins.ts';
@@ -6,7 +6,7 @@ import { drawPlan } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
 import { timelineData } from '../results/report/timeline-data.ts';
-import { ManualDriver } from '../run/hand-conductor.ts';
+import { ManualDriver } from '../run/hand-driver.ts';
 import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
@@ -48,17 +48,17 @@ const atStage = (history: readonly HistoryEvent[], stage: string) =>
 const skippedFaults = (run: Parameters<typeof judge>[0]) =>
   judge(run).skipped.filter(({ name }) => name.startsWith('fault:'));
 
-test('a test can stall a disk where that is possible', async () => {
-  const conductor = new ManualDriver(base);
-  const finished = historyOf({ plan: base, conductor }, true);
-  await conductor.staged;
-  await conductor.work(base.workload);
-  await conductor.strike({ kind: 'stalled-disk', target: 'n1' }).finally(() => conductor.finish());
+test('a test can stall a disk if the cluster supports disk faults', async () => {
+  const driver = new ManualDriver(base);
+  const finished = historyOf({ plan: base, conductor: driver }, true);
+  await driver.staged;
+  await driver.work(base.workload);
+  await driver.strike({ kind: 'stalled-disk', target: 'n1' }).finally(() => driver.finish());
   expect(atStage(await finished, 'in-force')).toMatchObject([{ f: 'stalled-disk' }]);
 });
 
 describe('disk faults that cannot be injected', () => {
-  test('are recorded as skipped, and the kills in their place as kills', async () => {
+  test('are recorded as skipped, and the kills that replace them are recorded as kills', async () => {
     const history = await historyOf({});
     expect(atStage(history, 'skipped').map(({ value }) => value.step)).toEqual(['stall', 'cut', 'full']);
     expect(atStage(history, 'in-force').map(({ f }) => f)).toEqual(['kill', 'kill']);
@@ -67,7 +67,7 @@ describe('disk faults that cannot be injected', () => {
     expect(timelineData(facts, properties).faults.map(({ name }) => name)).toEqual(['kill', 'kill']);
   });
 
-  test('leave the run undecided, also if its plan has no coverage', async () => {
+  test('make the run inconclusive, even if its plan requires no coverage', async () => {
     const history = await historyOf({});
     expect(judge({ plan, history })).toMatchObject({
       verdict: 'undecided',
@@ -76,7 +76,7 @@ describe('disk faults that cannot be injected', () => {
     expect(judge({ plan: { ...plan, coverage: [] }, history })).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('are listed beside a pass if they are optional', async () => {
+  test('are listed as skipped in a passing run if they are optional', async () => {
     const history = await historyOf({ diskFaultsOptional: true });
     expect(judge({ plan, history })).toMatchObject({ verdict: 'pass' });
     expect(skippedFaults({ plan, history })).toEqual(
@@ -88,7 +88,7 @@ describe('disk faults that cannot be injected', () => {
     );
   });
 
-  test('keep their targets in a replay, and are injected where that is possible', async () => {
+  test('keep their targets in a replay, and are injected if that cluster supports them', async () => {
     const history = await historyOf({});
     const targets = atStage(history, 'skipped').map(({ f, value }) => [f, value.nodes]);
     const replayed = await historyOf({ pins: pinsOf(history) }, true);
@@ -97,7 +97,7 @@ describe('disk faults that cannot be injected', () => {
     expect(judge({ plan, history: replayed })).toMatchObject({ verdict: 'pass' });
   });
 
-  test('are not counted in a history that recorded them as in force, with the cause', async () => {
+  test('do not count as coverage in a history that records them as active, but with a reason', async () => {
     const history = (await historyOf({}, true)).map((event) =>
       event.process === 'nemesis' && event.value.stage === 'in-force'
         ? { ...event, value: { ...event.value, reason: noRoot } }
@@ -109,18 +109,18 @@ describe('disk faults that cannot be injected', () => {
     expect(skippedFaults({ plan, history }).map(({ name }) => name)).toEqual(diskFaults);
   });
 
-  test.each(schedule.map(({ fault }) => fault))('reject when a test asks for $kind', async (fault) => {
-    const conductor = new ManualDriver(base);
-    const finished = historyOf({ plan: base, conductor });
-    await conductor.staged;
+  test.each(schedule.map(({ fault }) => fault))('cause an error if a test injects $kind', async (fault) => {
+    const driver = new ManualDriver(base);
+    const finished = historyOf({ plan: base, conductor: driver });
+    await driver.staged;
     try {
-      await expect(conductor.strike({ ...fault, target: 'n1' })).rejects.toMatchObject({
+      await expect(driver.strike({ ...fault, target: 'n1' })).rejects.toMatchObject({
         code: 'environment',
-        message: expect.stringMatching(/root.*sudo/),
+        message: expect.stringMatching(new RegExp(`${noRoot}.*sudo`)),
       });
     } finally {
-      const working = conductor.work(base.workload);
-      conductor.finish();
+      const working = driver.work(base.workload);
+      driver.finish();
       await Promise.all([working, finished]);
     }
   });

@@ -1,50 +1,53 @@
-/** Drives a simulated cluster step by step, looks at it, and changes its rules. */
+/**
+ * Tests what the playground needs: advancing a simulated cluster in steps, and replacing its rules during a
+ * run.
+ */
 import { expect, test } from '@jest/globals';
 import type { InvariantName } from '../check/invariants/violation.ts';
 import { nsPerMs } from './world/virtual-time.ts';
 import { SimCluster } from './world/sim-cluster.ts';
-import { drawSimRun } from './sim-plan.ts';
+import { generateSimRun } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 
 const options = { seed: 7, nodes: 5, durationMs: 12_000, rate: 40 };
 const limitMs = 600_000;
 
 test(
-  'a run that stops at many instants is the same as one that runs through',
+  'a run that is paused many times is identical to an uninterrupted one',
   async () => {
-    const pieceNs = 333 * nsPerMs;
-    let pieces = 0;
+    const intervalNs = 333 * nsPerMs;
+    let pauses = 0;
     let isOver = false;
     const drive = async ({ clock }: SimCluster): Promise<void> => {
-      for (; !isOver; pieces += 1) {
-        await clock.runTo(pieces * pieceNs);
-        expect(clock.nowNs()).toBeLessThanOrEqual(pieces * pieceNs);
+      for (; !isOver; pauses += 1) {
+        await clock.runTo(pauses * intervalNs);
+        expect(clock.nowNs()).toBeLessThanOrEqual(pauses * intervalNs);
       }
     };
     let driving: Promise<void> | undefined;
-    const inPieces = await simulate(options, undefined, (cluster) => {
+    const paused = await simulate(options, undefined, (cluster) => {
       driving = drive(cluster);
     });
     isOver = true;
     await driving;
-    const through = await simulate(options);
-    expect(pieces).toBeGreaterThan(36);
-    expect(inPieces.digest).toBe(through.digest);
-    expect(inPieces.history).toEqual(through.history);
+    const uninterrupted = await simulate(options);
+    expect(pauses).toBeGreaterThan(36);
+    expect(paused.digest).toBe(uninterrupted.digest);
+    expect(paused.history).toEqual(uninterrupted.history);
   },
   limitMs,
 );
 
-test('a rule is switched off in the middle of a run: its law is broken, and the nodes go on', async () => {
-  const { plan, conditions } = drawSimRun(options);
-  const broken: { readonly law: InvariantName; readonly atNs: number }[] = [];
+test('disabling a rule during a run reports violations, and the nodes keep running', async () => {
+  const { plan, conditions } = generateSimRun(options);
+  const violations: { readonly rule: InvariantName; readonly atNs: number }[] = [];
   await using cluster = new SimCluster({ ...plan, conditions, keepGoing: true });
   cluster.onEvent((event, atNs) => {
-    if (event.kind === 'law-broken') broken.push({ law: event.law, atNs });
+    if (event.kind === 'violation') violations.push({ rule: event.rule, atNs });
   });
   const { clock, rules } = cluster;
   for (const node of plan.voters) void cluster.start(node);
-  /** Asks every node for a register, and lets a second go by. */
+  /** Sends a read to every node, and advances the clock by one second. */
   const readForASecond = async (): Promise<void> => {
     for (const node of plan.voters) {
       const request = { method: 'GET', path: '/registers/x', timeoutMs: 500 } as const;
@@ -57,14 +60,14 @@ test('a rule is switched off in the middle of a run: its law is broken, and the 
   };
   await clock.runTo(5_000 * nsPerMs);
   await readForASecond();
-  expect(broken).toEqual([]);
+  expect(violations).toEqual([]);
   rules.readsNeedRound = () => false;
   await readForASecond();
-  expect(broken[0]).toMatchObject({ law: 'reads-need-round' });
-  expect(broken[0]?.atNs).toBeGreaterThanOrEqual(6_000 * nsPerMs);
+  expect(violations[0]).toMatchObject({ rule: 'reads-need-round' });
+  expect(violations[0]?.atNs).toBeGreaterThanOrEqual(6_000 * nsPerMs);
   expect(cluster.violation).toBeUndefined();
   rules.readsNeedRound = () => true;
-  const seen = broken.length;
+  const seen = violations.length;
   await readForASecond();
-  expect(broken.length).toBe(seen);
+  expect(violations.length).toBe(seen);
 });

@@ -1,27 +1,27 @@
-/** Messages and entries in a few words, for drawings. */
+/** Short descriptions of messages and log entries, for diagrams. */
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { decodeCommand } from '@raft-lab/node/registers/command.ts';
 import type { Topic } from '../results/diagram/moment.ts';
 
-export interface InWords {
+export interface MessageLabel {
   readonly topic: Topic;
   readonly says: string;
 }
 
-export function messageInWords(message: Message): InWords {
+export function describeMessage(message: Message): MessageLabel {
   switch (message.kind) {
     case 'vote-request':
       return {
         topic: 'election',
-        says: `${message.pre ? 'would you vote for me' : 'vote for me'} in term ${message.term}; my log ends with entry ${message.last.index} of term ${message.last.term}`,
+        says: `${message.pre ? 'pre-vote' : 'vote'} request for term ${message.term}; last log entry ${message.last.index} of term ${message.last.term}`,
       };
     case 'vote':
       return message.granted
-        ? { topic: 'election', says: message.pre ? 'I would vote for you' : 'you have my vote' }
-        : { topic: 'refusal', says: `no vote; I am in term ${message.term}` };
+        ? { topic: 'election', says: message.pre ? 'pre-vote granted' : 'vote granted' }
+        : { topic: 'refusal', says: `vote rejected; current term ${message.term}` };
     case 'timeout-now':
-      return { topic: 'election', says: 'lead in my stead' };
+      return { topic: 'election', says: 'leadership transfer: start an election now' };
     case 'append': {
       const [first] = message.entries;
       const { previous, commit } = message;
@@ -29,48 +29,48 @@ export function messageInWords(message: Message): InWords {
         ? { topic: 'heartbeat', says: `committed up to ${commit}` }
         : {
             topic: 'entries',
-            says: `${entriesInWords(message.entries)}, after entry ${previous.index} of term ${previous.term}`,
+            says: `${describeEntries(message.entries)}, after entry ${previous.index} of term ${previous.term}`,
           };
     }
     case 'append-ack':
-      return { topic: 'answer', says: `I have your log up to entry ${message.matched}` };
+      return { topic: 'answer', says: `log matches up to entry ${message.matched}` };
     case 'append-reject':
-      return { topic: 'refusal', says: `I do not have the entry before those: entry ${message.rejected}` };
+      return { topic: 'refusal', says: `append rejected: no match for previous entry ${message.rejected}` };
     case 'heartbeat':
       return {
         topic: 'heartbeat',
-        says: `I lead in term ${message.term}; committed up to ${message.commit}`,
+        says: `heartbeat in term ${message.term}; committed up to ${message.commit}`,
       };
     case 'heartbeat-ack':
-      return { topic: 'heartbeat', says: `you lead in term ${message.term}` };
+      return { topic: 'heartbeat', says: `heartbeat acknowledged in term ${message.term}` };
     case 'snapshot-chunk':
-      return { topic: 'snapshot', says: `a snapshot of everything up to entry ${message.base.index}` };
+      return { topic: 'snapshot', says: `snapshot up to entry ${message.base.index}` };
     case 'snapshot-ack':
-      return { topic: 'answer', says: 'I have that part of the snapshot' };
+      return { topic: 'answer', says: 'snapshot chunk received' };
     case 'stale':
-      return { topic: 'refusal', says: `your term is over; I am in term ${message.term}` };
+      return { topic: 'refusal', says: `stale term; current term ${message.term}` };
     case 'forward':
-      return { topic: 'entries', says: 'a write for you, the leader' };
+      return { topic: 'entries', says: 'write forwarded to the leader' };
     case 'forward-refused':
-      return { topic: 'refusal', says: 'I do not take that write' };
+      return { topic: 'refusal', says: 'forwarded write rejected' };
     case 'read-index':
-      return { topic: 'answer', says: 'up to where must a read have seen?' };
+      return { topic: 'answer', says: 'read index request' };
     case 'read-index-answer':
-      return { topic: 'answer', says: `a read must have seen entry ${message.index}` };
+      return { topic: 'answer', says: `read index is ${message.index}` };
     case 'read-index-refused':
-      return { topic: 'refusal', says: 'I cannot say what a read must have seen' };
+      return { topic: 'refusal', says: 'read index request rejected' };
   }
 }
 
-function entriesInWords(entries: readonly Entry[]): string {
+function describeEntries(entries: readonly Entry[]): string {
   const [first] = entries;
   const last = entries.at(-1);
   return first === last
-    ? `entry ${first?.index} (${first === undefined ? '' : entryInWords(first)})`
+    ? `entry ${first?.index} (${first === undefined ? '' : describeEntry(first)})`
     : `entries ${first?.index} to ${last?.index}`;
 }
 
-export function entryInWords({ payload }: Entry): string {
+export function describeEntry({ payload }: Entry): string {
   switch (payload.kind) {
     case 'no-op':
       return 'no-op';

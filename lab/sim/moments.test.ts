@@ -1,10 +1,9 @@
-/** A past moment looks the same as when it was the present. */
 import { expect, test } from '@jest/globals';
 import type { Moment } from '../results/diagram/moment.ts';
 import { Moments } from './moments.ts';
 import { simulate } from './sim-run.ts';
 
-test('going back shows the former state, and the logs are those that the nodes tell of', async () => {
+test('a reconstructed past state equals the state seen at that time, and log lengths match the statuses', async () => {
   let moments = new Moments([]);
   const seen: Moment[] = [];
   const options = { seed: 7, nodes: 5, durationMs: 20_000, rate: 40 };
@@ -12,7 +11,7 @@ test('going back shows the former state, and the logs are those that the nodes t
     moments = new Moments(cluster.nodes);
     let events = 0;
     cluster.onEvent((event, atNs) => {
-      // The present before the first event of an instant is that of the instant before.
+      // Before the first event at a given time, the current state is still that of one nanosecond earlier.
       const last = seen.at(-1);
       events += 1;
       if (events % 397 === 0 && last?.atNs !== atNs - 1) seen.push(moments.at(atNs - 1));
@@ -20,7 +19,9 @@ test('going back shows the former state, and the logs are those that the nodes t
       if (event.kind !== 'status') return;
       const node = moments.at(atNs).nodes.find(({ id }) => id === event.node);
       if (node !== undefined && node.lastIndex !== event.status.lastLogIndex)
-        throw new Error(`${node.id} ends at ${node.lastIndex}, and says ${event.status.lastLogIndex}`);
+        throw new Error(
+          `${node.id}: last index ${node.lastIndex}, but ${event.status.lastLogIndex} in its status`,
+        );
     });
   });
   expect(seen.length).toBeGreaterThan(10);

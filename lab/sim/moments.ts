@@ -1,4 +1,7 @@
-/** Every moment of a simulated cluster, rebuilt from the events after the nearest stored one. */
+/**
+ * Reconstructs the state of a simulated cluster at any time, by replaying events from the nearest earlier
+ * checkpoint.
+ */
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import {
@@ -13,43 +16,46 @@ import {
   type Stretch,
 } from '../results/diagram/moment.ts';
 import { Standings } from '../results/diagram/standings.ts';
-import { entryInWords, messageInWords } from './in-words.ts';
+import { describeEntry, describeMessage } from './in-words.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
-/** Store the whole state again after this many events. */
-const storedEvery = 2_000;
-/** A message is not drawn in a stretch that begins this long after it was sent. */
-const longestPassageNs = 500e6;
-/** A step looks this far ahead for an interesting event. */
+/** Number of events between two checkpoints. */
+const checkpointInterval = 2_000;
+/** A time window omits messages that were sent more than this long before its start. */
+const flightNsMax = 500e6;
+/** How far `next` and `previous` search for a notable event. */
 const lookAheadNs = 1e9;
 
 interface NodeFrame extends NodeMoment {
-  /** When it last asked for votes. */
-  readonly askedNs?: number;
-  /** For each write that is on its way to the disk, the end of the log after it. */
+  /** When the node last requested votes. */
+  readonly voteRequestNs?: number;
+  /** The pending disk writes, each with the last log index after it. */
   readonly writes: readonly { readonly sequence: number; readonly last: number }[];
 }
 
-/** Nodes are replaced and never changed, so that a copy of the maps is a copy of all. */
+/**
+ * The cluster's state at one time. Node frames are immutable, so a shallow copy of the collections is a full
+ * copy.
+ */
 interface Frame {
   readonly nodes: Map<string, NodeFrame>;
-  /** Messages, by id. */
-  readonly underWay: Set<number>;
+  /** Ids of the messages in flight. */
+  readonly inFlightIds: Set<number>;
   cuts: readonly LinkCut[];
 }
 
-const copied = ({ nodes, underWay, cuts }: Frame): Frame => ({
+const copied = ({ nodes, inFlightIds, cuts }: Frame): Frame => ({
   nodes: new Map(nodes),
-  underWay: new Set(underWay),
+  inFlightIds: new Set(inFlightIds),
   cuts,
 });
 
 export class Moments {
   readonly #events: { readonly event: WorldEvent; readonly atNs: number }[] = [];
   readonly #present: Frame;
-  /** The frame before each event whose number is a multiple of `storedEvery`. */
-  readonly #stored: Frame[] = [];
-  /** In the order in which they left; an id counts from one. */
+  /** Checkpoints: the frame before each event whose number is a multiple of `checkpointInterval`. */
+  readonly #checkpoints: Frame[] = [];
+  /** All messages in the order of sending. The message with id `n` is at index `n - 1`. */
   readonly #passages: Passage[] = [];
   readonly #standings = new Standings();
   readonly #marks: Mark[] = [];
@@ -57,14 +63,14 @@ export class Moments {
   constructor(nodes: readonly string[]) {
     this.#present = {
       nodes: new Map(nodes.map((id) => [id, { ...unheard(id), writes: [] }])),
-      underWay: new Set(),
+      inFlightIds: new Set(),
       cuts: [],
     };
   }
 
   take(event: WorldEvent, atNs: number): void {
-    if (event.kind === 'told') return;
-    if (this.#events.length % storedEvery === 0) this.#stored.push(copied(this.#present));
+    if (event.kind === 'trace') return;
+    if (this.#events.length % checkpointInterval === 0) this.#checkpoints.push(copied(this.#present));
     this.#events.push({ event, atNs });
     this.#follow(event, atNs);
     advance(this.#present, event, atNs);
@@ -87,18 +93,18 @@ export class Moments {
   }
 
   at(atNs: number): Moment {
-    const count = firstAfter(this.#events, atNs, (one) => one.atNs);
+    const count = firstAfter(this.#events, atNs, (event) => event.atNs);
     const frame = count === this.#events.length ? this.#present : this.#frameBefore(count);
     return {
       atNs,
       nodes: [...frame.nodes.values()],
-      passages: [...frame.underWay].flatMap((id) => this.#passages[id - 1] ?? []),
+      passages: [...frame.inFlightIds].flatMap((id) => this.#passages[id - 1] ?? []),
       cuts: frame.cuts,
     };
   }
 
   between(fromNs: number, toNs: number): Stretch {
-    const first = firstAfter(this.#passages, fromNs - longestPassageNs, ({ sentNs }) => sentNs);
+    const first = firstAfter(this.#passages, fromNs - flightNsMax, ({ sentNs }) => sentNs);
     const last = firstAfter(this.#passages, toNs, ({ sentNs }) => sentNs);
     return {
       fromNs,
@@ -110,19 +116,22 @@ export class Moments {
     };
   }
 
-  /** The time of the next interesting event; undefined if there is none within a second. */
+  /** Returns the time of the next notable event, or undefined if there is none within a second. */
   next(atNs: number): number | undefined {
-    const later = this.#turns(atNs, atNs + lookAheadNs).filter((one) => one > atNs);
+    const later = this.#notableTimes(atNs, atNs + lookAheadNs).filter((timeNs) => timeNs > atNs);
     return later.length === 0 ? undefined : Math.min(...later);
   }
 
   previous(atNs: number): number | undefined {
-    const earlier = this.#turns(atNs - lookAheadNs, atNs).filter((one) => one < atNs);
+    const earlier = this.#notableTimes(atNs - lookAheadNs, atNs).filter((timeNs) => timeNs < atNs);
     return earlier.length === 0 ? undefined : Math.max(...earlier);
   }
 
-  /** When messages left and arrived, heartbeats apart, and when a node changed its role. */
-  #turns(fromNs: number, toNs: number): number[] {
+  /**
+   * Returns the times of the notable events: role changes, marks, and the sending and arrival of messages
+   * other than heartbeats.
+   */
+  #notableTimes(fromNs: number, toNs: number): number[] {
     const { passages, standings, marks } = this.between(fromNs, toNs);
     return [
       ...passages
@@ -135,26 +144,26 @@ export class Moments {
     ];
   }
 
-  /** The frame after `count` events. */
+  /** Returns the frame after the first `count` events. */
   #frameBefore(count: number): Frame {
-    const from = Math.floor(count / storedEvery);
-    const frame = copied(this.#stored[from] ?? this.#present);
-    for (const { event, atNs } of this.#events.slice(from * storedEvery, count)) advance(frame, event, atNs);
+    const from = Math.floor(count / checkpointInterval);
+    const frame = copied(this.#checkpoints[from] ?? this.#present);
+    for (const { event, atNs } of this.#events.slice(from * checkpointInterval, count)) advance(frame, event, atNs);
     return frame;
   }
 
   #follow(event: WorldEvent, atNs: number): void {
     if (event.kind === 'sent') {
       const { id, from, to, message } = event;
-      const fate = { sentNs: atNs, endNs: undefined, fate: 'under way' } as const;
-      this.#passages[id - 1] = { id, from, to, ...messageInWords(message), ...fate };
-    } else if (event.kind === 'due') this.#fares(event.id, { endNs: event.atNs });
+      const inFlight = { sentNs: atNs, endNs: undefined, fate: 'under way' } as const;
+      this.#passages[id - 1] = { id, from, to, ...describeMessage(message), ...inFlight };
+    } else if (event.kind === 'due') this.#updateTransmission(event.id, { endNs: event.atNs });
     else if (event.kind === 'arrived' || event.kind === 'lost')
-      this.#fares(event.id, { endNs: atNs, fate: event.kind });
-    else if (event.kind === 'law-broken') this.mark({ node: event.node, atNs, kind: 'rule' });
+      this.#updateTransmission(event.id, { endNs: atNs, fate: event.kind });
+    else if (event.kind === 'violation') this.mark({ node: event.node, atNs, kind: 'rule' });
   }
 
-  #fares(id: number, change: Partial<Passage>): void {
+  #updateTransmission(id: number, change: Partial<Passage>): void {
     const passage = this.#passages[id - 1];
     if (passage !== undefined) this.#passages[id - 1] = { ...passage, ...change };
   }
@@ -163,22 +172,22 @@ export class Moments {
 function advance(frame: Frame, event: WorldEvent, atNs: number): void {
   switch (event.kind) {
     case 'sent':
-      frame.underWay.add(event.id);
-      change(frame, event.from, (node) => campaigning(node, event.message, atNs));
+      frame.inFlightIds.add(event.id);
+      change(frame, event.from, (node) => onVoteRequest(node, event.message, atNs));
       return;
     case 'arrived':
-      frame.underWay.delete(event.id);
-      change(frame, event.to, (node) => elected(node, event.from, event.message));
+      frame.inFlightIds.delete(event.id);
+      change(frame, event.to, (node) => onVote(node, event.from, event.message));
       return;
     case 'lost':
-      frame.underWay.delete(event.id);
+      frame.inFlightIds.delete(event.id);
       return;
     case 'cut':
       frame.cuts = event.flows;
       return;
     case 'due':
-    case 'told':
-    case 'law-broken':
+    case 'trace':
+    case 'violation':
       return;
     default:
       change(frame, event.node, (node) => changeOf(node, event, atNs));
@@ -195,18 +204,21 @@ function change(
   if (changed !== undefined) frame.nodes.set(id, { ...node, ...changed });
 }
 
-/** A node that asks for votes or pre-votes is a candidate. The requests of one election leave together. */
-function campaigning(
-  { id, role, askedNs }: NodeFrame,
+/**
+ * Starts a new tally when a node requests votes or pre-votes. The requests of one election are sent at the
+ * same time.
+ */
+function onVoteRequest(
+  { id, role, voteRequestNs }: NodeFrame,
   message: Message,
   atNs: number,
 ): Partial<NodeFrame> | undefined {
-  if (message.kind !== 'vote-request' || !isCampaign(role) || askedNs === atNs) return undefined;
-  return { role: message.pre ? 'pre-candidate' : 'candidate', votes: [id], askedNs: atNs };
+  if (message.kind !== 'vote-request' || !isCampaign(role) || voteRequestNs === atNs) return undefined;
+  return { role: message.pre ? 'pre-candidate' : 'candidate', votes: [id], voteRequestNs: atNs };
 }
 
-/** A vote arrives: it counts in the term for which it was asked. */
-function elected(
+/** Adds a granted vote to the candidate's tally, if it belongs to the current election. */
+function onVote(
   { role, term, votes = [] }: NodeFrame,
   from: string,
   message: Message,
@@ -284,10 +296,10 @@ function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<Node
 }
 
 function logged(entry: Entry): LoggedEntry {
-  return { index: entry.index, term: entry.term, says: entryInWords(entry) };
+  return { index: entry.index, term: entry.term, says: describeEntry(entry) };
 }
 
-/** The number of items, sorted by time, up to a time. */
+/** Returns the index of the first item after `atNs`, by binary search. The items must be sorted by time. */
 function firstAfter<T>(sorted: readonly T[], atNs: number, timeOf: (item: T) => number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

@@ -1,11 +1,11 @@
-/** The lab asks a node for no more than its status promises. */
+/** The lab must not rely on a feature that a node does not list in its status. */
 import { expect, test } from '@jest/globals';
 import { mutantNamed } from '../support/mutants.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { simulate } from './sim-run.ts';
 import type { SimCluster } from './world/sim-cluster.ts';
 
-/** All nodes are killed at once, and then take long to elect a leader: requests wait and are given up. */
+/** Kills all nodes at once and slows the next election, so that client requests time out. */
 const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
   { id: `kill-${afterMs}`, afterMs, forMs: 500, fault: { kind: 'kill', target: 'all' } },
   {
@@ -16,26 +16,28 @@ const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
   },
 ]);
 
-/** The nodes do not list `idempotency`, and their statuses come late, as on a busy machine. */
+/**
+ * Removes `idempotency` from the nodes' features, and delays their statuses as an overloaded machine would.
+ */
 function plain(cluster: SimCluster): void {
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, entrance) => ({
     async send(request) {
-      const answer = await endpoint(node, entrance).send(request);
-      if (request.path !== '/status') return answer;
+      const response = await endpoint(node, entrance).send(request);
+      if (request.path !== '/status') return response;
       await cluster.clock.sleep(300);
-      return { ...answer, body: answer.body.replace('"idempotency",', '') };
+      return { ...response, body: response.body.replace('"idempotency",', '') };
     },
   });
 }
 
 test.each([2, 3, 4])(
-  'a node without idempotency, which applies a write as often as it is sent, passes after all nodes were down (seed %i)',
+  'a node without idempotency, which applies every retry again, passes after all nodes were killed (seed %i)',
   async (seed) => {
     const options = { seed, nodes: 3, durationMs: 13_000, rate: 100, blackBox: true, schedule };
     const { finding, history } = await simulate(options, mutantNamed('applies-twice'), plain);
     expect(finding).toBeUndefined();
-    // Without lost writes there would have been nothing to send again.
+    // Some writes must have an unknown outcome, or the lab would have had nothing to retry.
     expect(history.filter(({ type, f }) => type === 'info' && f === 'write')).not.toEqual([]);
   },
   240_000,

@@ -1,10 +1,11 @@
 import type { WorldEvent } from './world/world-event.ts';
 
-// Looked up once: tests run in a context of their own, and each look at a global costs more there than the
-// multiplication.
+// Look up `Math.imul` once. In Jest's VM context, accessing a global costs more than the multiplication.
 const { imul } = Math;
 
-/** A digest of all events of a run, in order: in practice equal only for equal runs. */
+/**
+ * A hash of a run's events in order. In practice, two runs have the same digest only if they are identical.
+ */
 export class RunDigest {
   #low = 0x811c9dc5;
   #high = 0x9e3779b9;
@@ -16,14 +17,14 @@ export class RunDigest {
     } else if (event.kind === 'applied') this.text(event.hash);
   }
 
-  /** Takes in whole numbers below 2^53. */
+  /** Mixes in an integer below 2^53. */
   #number(value: number): void {
     this.#mix(value | 0);
     this.#mix(Math.floor(value / 2 ** 32) | 0);
   }
 
   text(value: string): void {
-    // The same as mixing in one character after another, but faster: most of the input is text.
+    // Equivalent to calling `#mix` per character, but faster. This matters because most of the input is text.
     let low = this.#low;
     let high = this.#high;
     for (let i = 0; i < value.length; i += 1) {

@@ -1,4 +1,4 @@
-/** Wrong nodes are found from seeds, and the same seed finds them again. */
+/** The simulator finds mutants by searching seeds, and a failing seed reproduces the failure. */
 import { expect, test } from '@jest/globals';
 import { mutantNamed } from '../support/mutants.ts';
 import { simulate } from './sim-run.ts';
@@ -7,8 +7,8 @@ const short = { nodes: 5, durationMs: 12_000, rate: 40 };
 const limitMs = 600_000;
 
 /**
- * The first seeds in which each is found; a few more are tried, so that not every change of the core finds
- * another one.
+ * Number of seeds to try. It is higher than needed, so that the test survives changes to the core that shift
+ * the failing seed.
  */
 const seedsMax = 60;
 test.each([
@@ -18,7 +18,7 @@ test.each([
   'votes-before-disk',
   'early-ack',
 ])(
-  'finds %s, and finds it again in the same seed',
+  'finds %s, and reproduces the failure with the same seed',
   async (name) => {
     const mutant = mutantNamed(name);
     for (let seed = 1; seed <= seedsMax; seed += 1) {

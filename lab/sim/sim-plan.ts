@@ -1,24 +1,30 @@
-/** Draws from one seed the plan of a run in virtual time, and how bad its world is. */
+/** Generates the plan and the conditions of a simulated run from its seed. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
-import { drawConditions, realConditions, type Conditions } from './world/conditions.ts';
+import { generateConditions, realConditions, type Conditions } from './world/conditions.ts';
 
 export interface SimRunOptions {
   readonly seed: number;
   readonly nodes: number;
   readonly durationMs: number;
-  /** Operations a second that all clients together try to begin; in some runs more. */
+  /**
+   * Target rate of all clients together, in operations per second. Some runs multiply it by one of
+   * `rateFactors`.
+   */
   readonly rate: number;
-  /** Draws the plan of `raft-lab test` for a realistic world, and judges only answers and statuses. */
+  /**
+   * Uses the plan of `raft-lab test` and realistic conditions, and checks only what is observable from
+   * outside the nodes.
+   */
   readonly blackBox?: boolean | undefined;
-  /** Whether a node goes on that breaks a law. With `blackBox` the laws then decide nothing. */
+  /** Whether a node keeps running after it violates an invariant. Violations then do not fail the run. */
   readonly keepGoing?: boolean | undefined;
-  /** Whether the nodes print their traces, which are judged too (`docs/trace.md`). */
+  /** Whether the nodes print trace lines, which are then checked too (`docs/trace.md`). */
   readonly traced?: boolean | undefined;
-  /** Whether the run is also judged by the messages between the nodes. */
+  /** Whether the messages between the nodes are captured and checked. */
   readonly overheard?: boolean | undefined;
-  /** With `blackBox`: in place of the steps that would be drawn. */
+  /** Replaces the generated schedule. Used only with `blackBox`. */
   readonly schedule?: Plan['schedule'] | undefined;
 }
 
@@ -26,13 +32,19 @@ export const simDefaults = { nodes: 5, durationMs: 60_000, rate: 16 } as const;
 
 const clientsPerNode = 3;
 
-/** Some runs are busier, so that a leader that is cut off has more in its log than others know. */
+/**
+ * One run in five has a higher rate, so that a partitioned leader accumulates entries that the other nodes do
+ * not have.
+ */
 const rateFactors = [1, 1, 1, 1, 4] as const;
 
-/** Each kind of fault is part of a run with this probability, so that they are seen in all combinations. */
-const faultShare = 0.7;
+/**
+ * Probability that a run includes each kind of fault, so that a campaign covers all combinations (swarm
+ * testing).
+ */
+const faultChance = 0.7;
 
-export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }: SimRunOptions): {
+export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }: SimRunOptions): {
   readonly plan: Plan;
   readonly conditions: Conditions;
 } {
@@ -43,18 +55,18 @@ export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }
       plan: schedule === undefined ? plan : { ...plan, schedule, coverage: [] },
     };
   }
-  const conditions = drawConditions(seed);
+  const conditions = generateConditions(seed);
   const random = seededRandom(forkSeed(seed, 'faults'));
   const kinds = generatedKinds
     .filter((kind) => kind !== 'power-cut')
-    .filter(() => random.chance(faultShare))
-    // Either somebody changes the configuration behind the lab's back, or the lab does so itself.
+    .filter(() => random.chance(faultChance))
+    // Membership changes come either from the simulator's churn or from the plan, never from both.
     .filter((kind) => kind !== 'membership' || conditions.churnEveryMs === null);
   const plan = drawPlan({
     seed,
     nodes,
     durationMs,
-    // A killed node's machine may lose its power here as well, so the two come together.
+    // In the simulator a kill can also cut the power, so the two fault kinds are enabled together.
     kinds: kinds.includes('kill') ? [...kinds, 'power-cut'] : kinds,
     rate: rate * random.pick(rateFactors),
     concurrency: clientsPerNode * nodes,
@@ -67,7 +79,8 @@ export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }
       schedule: random.chance(1 / 2) ? plan.schedule : slowed(plan),
       snapshotEntries: conditions.snapshotEntries,
       othersChangeVoters: conditions.churnEveryMs !== null,
-      // A single run need not show everything: the campaign's counters tell whether all runs together did.
+      // A single run has no coverage requirements. The campaign's counters check the coverage of all runs
+      // together.
       coverage: [],
     },
   };
@@ -75,7 +88,10 @@ export function drawSimRun({ seed, nodes, durationMs, rate, blackBox, schedule }
 
 const slowedBy = 3;
 
-/** The beginning of the schedule, in slow motion: some rules show only if a fault lasts for seconds. */
+/**
+ * Stretches the schedule by `slowedBy`, and drops the steps that no longer fit. Some bugs need a fault that
+ * lasts for seconds.
+ */
 function slowed({ schedule, durationMs }: Plan): Plan['schedule'] {
   return schedule
     .map((step) => ({ ...step, afterMs: step.afterMs * slowedBy, forMs: step.forMs * slowedBy }))

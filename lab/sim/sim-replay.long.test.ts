@@ -1,20 +1,21 @@
 /**
- * The same plan on two clusters that elect differently: only with the recorded targets do its faults concern
- * the same nodes.
+ * Runs one plan on two clusters that elect different leaders. Its faults hit the same nodes only if the
+ * recorded targets are replayed.
  */
 import { expect, test } from '@jest/globals';
 import { SimCluster } from './world/sim-cluster.ts';
-import { drawSimRun } from './sim-plan.ts';
+import { generateSimRun } from './sim-plan.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { drawPlan } from '../formats/plan/draw-plan.ts';
 import { run } from '../run/run.ts';
 
 const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };
-const { conditions } = drawSimRun(options);
-// Only faults that the lab brings about by itself, since a cluster may refuse requests.
+const { conditions } = generateSimRun(options);
+// Use only faults that the lab injects directly, since a cluster can reject requests such as membership
+// changes.
 const plan = drawPlan({ ...options, kinds: ['partition', 'latency', 'kill', 'pause'] });
 
-/** The nodes that each step struck, on a cluster whose network and timers have this seed. */
+/** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */
 async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {
   await using cluster = new SimCluster({ ...plan, seed, conditions });
   const { history } = await run({
@@ -36,7 +37,7 @@ async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {
   return pinsOf(history);
 }
 
-test('recorded targets are the targets of a replay', async () => {
+test('a replay injects its faults into the recorded targets', async () => {
   const recorded = await targetsIn(1);
   expect(recorded.size).toBeGreaterThan(3);
   expect(await targetsIn(2)).not.toEqual(recorded);

@@ -1,4 +1,6 @@
-/** The simulator in a browser: its modules need nothing of Node, and a seed gives the same run there. */
+/**
+ * The simulator runs in a browser: it imports no Node built-ins, and a seed gives the same run as in Node.
+ */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
@@ -7,7 +9,8 @@ import { describeInBrowser, launchBrowser } from '../results/report/testdata/bro
 import { simulate, type SimOutcome } from './sim-run.ts';
 
 /**
- * Bundles the simulator into one script, which a page sees as `sim`. Fails if it imports a module of Node's.
+ * Bundles the simulator into a script that defines the global `sim`. Throws if the simulator imports a Node
+ * built-in.
  */
 async function bundled(): Promise<string> {
   const { outputFiles } = await build({
@@ -24,7 +27,7 @@ async function bundled(): Promise<string> {
   return outputFiles.map(({ text }) => text).join('\n');
 }
 
-test('needs no module of Node', async () => {
+test('imports no Node built-ins', async () => {
   expect(await bundled()).toContain('simulate');
 });
 

@@ -1,6 +1,6 @@
 /**
- * Runs in virtual time, from seeds: the reference passes, the same seed is the same run, and wrong nodes are
- * found.
+ * Tests that simulated runs are deterministic, that the reference node passes, and that a campaign reports a
+ * mutant.
  */
 import { describe, expect, test } from '@jest/globals';
 import { runCampaign } from './campaign/campaign.ts';
@@ -11,7 +11,7 @@ const limitMs = 600_000;
 
 describe('a run in virtual time', () => {
   test(
-    'is the same for the same seed, to the last event, and another for another',
+    'is identical for the same seed, and differs for another seed',
     async () => {
       const once = await simulate({ seed: 7, ...short });
       const again = await simulate({ seed: 7, ...short });
@@ -24,7 +24,7 @@ describe('a run in virtual time', () => {
   );
 
   test(
-    'passes, with clients served and leaders lost',
+    'passes for the reference node, with successful operations and elections',
     async () => {
       for (const seed of [1, 2, 3, 4]) {
         const outcome = await simulate({ seed, ...short });
@@ -50,12 +50,12 @@ describe('a campaign', () => {
   const replay = (seed: number) => `again ${seed}`;
 
   test(
-    'adds up its runs, and is undecided while something was never seen',
+    'sums the counters of its runs, and is inconclusive if any stays at zero',
     async () => {
       const result = await runCampaign({ ...options, mutant: undefined }, replay);
       expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
       expect(result.counters.operationsAnswered).toBeGreaterThan(300);
-      // Three short runs have not seen everything, and say so.
+      // Three short runs cannot cover every kind of event.
       expect(result.neverSeen).not.toEqual([]);
       expect(result.exitCode).toBe(3);
     },
@@ -63,7 +63,7 @@ describe('a campaign', () => {
   );
 
   test(
-    'fails if a run fails, and says how to run it again',
+    'fails if a run fails, and gives the replay command',
     async () => {
       const result = await runCampaign({ ...options, mutant: 'commits-what-anyone-holds' }, replay);
       expect(result.exitCode).toBe(1);

@@ -1,4 +1,7 @@
-/** One run in virtual time, from a seed to a verdict, with the runner and the properties of every cluster. */
+/**
+ * Runs one seed in the simulator and returns its verdict. It uses the same runner and properties as a real
+ * cluster.
+ */
 import { LabError } from '../support/lab-error.ts';
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
 import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
@@ -12,13 +15,15 @@ import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 import { Overheard } from './overheard.ts';
 import { RunDigest } from './run-digest.ts';
-import { drawSimRun, type SimRunOptions } from './sim-plan.ts';
+import { generateSimRun, type SimRunOptions } from './sim-plan.ts';
 
-/** The property or law that failed first, or was not decided. */
+/** The first property or invariant that failed or was inconclusive. */
 export interface FirstFinding {
   readonly property: string;
   readonly message: string;
-  /** The virtual time when the law was broken; the end of the run, if its history proves the violation. */
+  /**
+   * The virtual time of an invariant violation, or the end of the run if the finding comes from the history.
+   */
   readonly atSeconds: number;
 }
 
@@ -26,13 +31,13 @@ export interface SimOutcome {
   readonly seed: number;
   readonly verdict: OverallVerdict;
   readonly exitCode: ExitCode;
-  /** The law that was broken, and after it the history's findings. */
+  /** The results of all checks. An invariant violation comes before the findings from the history. */
   readonly judgement: Judgement;
   /** Undefined if everything passed. */
   readonly finding: FirstFinding | undefined;
   readonly counts: Counts;
   readonly virtualSeconds: number;
-  /** Equal in every run of the same seed. */
+  /** A hash of the run's events. It is the same for every run of a seed. */
   readonly digest: string;
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
@@ -40,13 +45,16 @@ export interface SimOutcome {
 
 const nsPerSecond = 1e9;
 
-/** @param onCluster may drive or watch the cluster from its beginning, and end the run early */
+/**
+ * @param onCluster called before the run starts. It can observe or drive the cluster, and end the run with
+ * `stop`.
+ */
 export async function simulate(
   options: SimRunOptions,
   mutant?: Mutant,
   onCluster?: (cluster: SimCluster, stop: () => void) => void,
 ): Promise<SimOutcome> {
-  const { plan, conditions } = drawSimRun(options);
+  const { plan, conditions } = generateSimRun(options);
   const { seed } = plan;
   await using cluster = new SimCluster({
     ...plan,
@@ -61,10 +69,10 @@ export async function simulate(
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
   const traces = new Map<NodeId, TraceEvent[]>();
   cluster.onEvent((event, timeNs) => {
-    if (event.kind !== 'told') return;
+    if (event.kind !== 'trace') return;
     const trace = traces.get(event.node) ?? [];
     traces.set(event.node, trace);
-    // The same lines as those of a process, without the text between.
+    // These are the same lines that a real process prints, but they skip serialization and parsing.
     for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   });
   const overheard = new Overheard();
@@ -87,7 +95,8 @@ export async function simulate(
     virtualClock: cluster.clock,
   });
   const { violation } = cluster;
-  // A broken law decides the run. The lab may then have failed only because a node was gone.
+  // An invariant violation takes precedence, since the runner may have failed only because the violating node
+  // crashed.
   if (failure !== undefined && violation === undefined) throw failure;
   const judgement = judge({ plan, history, traces, messages: overheard.passed, brokenLaw: violation });
   const { verdict, exitCode } = judgement;
@@ -113,7 +122,7 @@ export async function simulate(
   };
 }
 
-/** Fills the counters that follow from the history; the simulated world counts the others. */
+/** Updates the counters that derive from the history. The simulated cluster updates the others. */
 function count(event: HistoryEvent, counts: Counts): void {
   if (isClientEvent(event)) {
     if (event.type === 'invoke') counts.operationsBegun += 1;
@@ -134,7 +143,10 @@ function findingOf(
 ): FirstFinding | undefined {
   if (verdict === 'pass') return undefined;
   if (verdict === 'error')
-    throw new LabError('environment', 'A run in virtual time has no environment that could fail.');
+    throw new LabError(
+      'environment',
+      'A simulated run reported an environment error. This is a bug in the lab.',
+    );
   const { name, evidence } = properties.find((property) => property.verdict === verdict) ?? unknown;
   return { property: name, message: evidence[0]?.summary ?? 'no evidence was given', atSeconds };
 }

@@ -1,4 +1,4 @@
-/** How single steps change a whole run, in virtual time. */
+/** Tests the effect of individual plan steps on a simulated run. */
 import { expect, test } from '@jest/globals';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
@@ -13,34 +13,34 @@ async function runWith(...faults: readonly Fault[]) {
     fault,
   }));
   const run = await simulate({ seed: 1, nodes: 3, durationMs: 3_000, rate: 200, blackBox: true, schedule });
-  const inForce = run.history.filter(
+  const injected = run.history.filter(
     (event) => event.process === 'nemesis' && event.value.stage === 'in-force',
   );
-  const [fromNs, toNs] = [inForce.at(-1)?.time ?? NaN, (inForce.at(-1)?.time ?? NaN) + 900e6];
+  const [fromNs, toNs] = [injected.at(-1)?.time ?? NaN, (injected.at(-1)?.time ?? NaN) + 900e6];
   const during = run.history.filter(({ time }) => time >= fromNs && time <= toNs);
   return {
     ...run,
     during,
-    struck: inForce.map((event) => (event.process === 'nemesis' ? event.value.nodes : [])),
+    targets: injected.map((event) => (event.process === 'nemesis' ? event.value.nodes : [])),
   };
 }
 
-const asked = (events: readonly HistoryEvent[], node?: string) =>
+const invocations = (events: readonly HistoryEvent[], node?: string) =>
   events.filter(
     (event) => isClientEvent(event) && event.type === 'invoke' && (node ?? event.node) === event.node,
   );
 
-test('rest keeps the workload away from its target, and a burst comes all the same', async () => {
-  const { during, struck, verdict } = await runWith(
+test('a `rest` step keeps the workload away from its target, but a burst still reaches it', async () => {
+  const { during, targets, verdict } = await runWith(
     { kind: 'rest', target: 'followers:1' },
     { kind: 'burst', target: 'like:s1', of: 'read', count: 7 },
   );
   expect(verdict).toBe('pass');
-  expect(asked(during).length).toBeGreaterThan(50);
-  expect(asked(during, struck[0]?.[0])).toHaveLength(7);
+  expect(invocations(during).length).toBeGreaterThan(50);
+  expect(invocations(during, targets[0]?.[0])).toHaveLength(7);
 });
 
-test('a burst asks every target several times at once', async () => {
+test('a burst sends several simultaneous requests to every target', async () => {
   const { history } = await runWith({ kind: 'burst', target: 'all', of: 'write', count: 7 });
   const written = history.filter(
     (event) =>
@@ -50,12 +50,12 @@ test('a burst asks every target several times at once', async () => {
   expect(new Set(written.map(({ time }) => time)).size).toBe(1);
 });
 
-test('a quiet cluster is one that nobody asks', async () => {
+test('a `rest` step on all nodes stops all client requests', async () => {
   const { during } = await runWith({ kind: 'rest', target: 'all' });
-  expect(asked(during)).toEqual([]);
+  expect(invocations(during)).toEqual([]);
 });
 
-test('late answers come from those that are named, and from no other', async () => {
+test('inbound latency applies only to the links from the nodes in `others`', async () => {
   const { history } = await runWith({
     kind: 'latency',
     target: 'n1',

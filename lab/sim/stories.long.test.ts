@@ -13,7 +13,7 @@ import { markSigns, type StoryStep, type Story } from '../results/story/story.ts
 import { storyLines } from '../results/story/story-lines.ts';
 import { buildStory } from '../results/story/tell-story.ts';
 import { recorded } from '../results/story/testdata/recorded.ts';
-import { simDefaults } from './sim-plan.ts';
+import { simDefaults, type SimRunOptions } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 
 const testdata = join(import.meta.dirname, '../results/story/testdata');
@@ -25,9 +25,9 @@ afterAll(() => void (assertions.areOn = true));
 async function simulated(
   name: string,
   seed: number,
-  evidenceSource: 'traced' | 'overheard' | undefined,
+  evidence: Partial<SimRunOptions> = {},
 ): Promise<Judgement> {
-  const options = { ...simDefaults, seed, blackBox: true, ...(evidenceSource && { [evidenceSource]: true }) };
+  const options = { ...simDefaults, seed, blackBox: true, ...evidence };
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
@@ -64,18 +64,18 @@ function chineseOf(story: Story): string[] {
 }
 
 test.each([
-  ['votes-for-any-log', () => simulated('votes-for-any-log', 1, 'traced')],
-  ['stale-reads', () => simulated('stale-reads', 3, 'traced')],
-  ['never-truncates', () => simulated('never-truncates', 1, 'traced')],
-  ['never-flushes', () => simulated('never-flushes', 1, 'traced')],
+  ['votes-for-any-log', () => simulated('votes-for-any-log', 1, { traced: true })],
+  ['stale-reads', () => simulated('stale-reads', 3, { traced: true })],
+  ['never-truncates', () => simulated('never-truncates', 1, { traced: true })],
+  ['never-flushes', () => simulated('never-flushes', 1, { traced: true })],
   ['real-early-ack', () => recorded('real-early-ack')],
   ['real-votes-twice', () => recorded('real-votes-twice')],
-  ['elected-by-half', () => simulated('elected-by-half', 1, 'overheard')],
-  ['early-ack', () => simulated('early-ack', 1, 'overheard')],
-  ['commits-what-anyone-holds', () => simulated('commits-what-anyone-holds', 1, undefined)],
-  ['applies-early', () => simulated('applies-early', 1, undefined)],
+  ['elected-by-half', () => simulated('elected-by-half', 1, { overheard: true })],
+  ['early-ack', () => simulated('early-ack', 1, { overheard: true })],
+  ['commits-what-anyone-holds', () => simulated('commits-what-anyone-holds', 1)],
+  ['applies-early', () => simulated('applies-early', 1)],
   ['real-forgets-all', () => recorded('real-forgets-all')],
-  ['forgets-last-entry', () => simulated('forgets-last-entry', 1, undefined)],
+  ['forgets-last-entry', () => simulated('forgets-last-entry', 1)],
 ] as const)('%s', async (name, run) => {
   const story = buildStory(await run());
   if (story === undefined) throw new Error('expected a run that fails');

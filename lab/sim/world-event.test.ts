@@ -1,5 +1,6 @@
 /**
- * The events of a simulated world are complete: they tell the fate of each message, and how each node stands.
+ * Tests that the simulator's events are complete: they account for every message, and track the state of
+ * every node.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
@@ -18,36 +19,36 @@ interface Seen {
 }
 
 class Listener {
-  /** Messages on their way, with the time at which they are due. */
-  readonly underWay = new Map<number, number>();
+  /** The arrival time of each message in flight, by id. */
+  readonly inFlight = new Map<number, number>();
   readonly lost: Record<LossReason, number> = { network: 0, link: 0, receiver: 0 };
   readonly nodes = new Map<NodeId, Seen>();
   readonly leaders = new Set<string>();
-  /** Events that contradict those before them. */
-  readonly wrong: WorldEvent[] = [];
+  /** Events that contradict earlier events. */
+  readonly contradictions: WorldEvent[] = [];
   nowNs = 0;
   arrived = 0;
   applied = 0;
-  /** The most flows that were cut at once. */
+  /** The highest number of flows that were cut at the same time. */
   cuts = 0;
 
   take(event: WorldEvent, atNs: number): void {
     this.nowNs = atNs;
     switch (event.kind) {
       case 'sent':
-        this.#expect(!this.underWay.has(event.id), event);
-        this.underWay.set(event.id, Infinity);
+        this.#expect(!this.inFlight.has(event.id), event);
+        this.inFlight.set(event.id, Infinity);
         return;
       case 'due':
-        this.underWay.set(event.id, event.atNs);
+        this.inFlight.set(event.id, event.atNs);
         return;
       case 'arrived':
-        this.#expect(this.underWay.get(event.id) === atNs, event);
-        this.underWay.delete(event.id);
+        this.#expect(this.inFlight.get(event.id) === atNs, event);
+        this.inFlight.delete(event.id);
         this.arrived += 1;
         return;
       case 'lost':
-        this.#expect(this.underWay.delete(event.id), event);
+        this.#expect(this.inFlight.delete(event.id), event);
         this.lost[event.reason] += 1;
         return;
       case 'state':
@@ -78,21 +79,21 @@ class Listener {
       case 'cut':
         this.cuts = Math.max(this.cuts, event.flows.length);
         return;
-      // Nobody asked for the nodes' traces.
-      case 'told':
-      case 'law-broken':
+      // Tracing is off and the nodes are correct, so neither event may occur.
+      case 'trace':
+      case 'violation':
         this.#expect(false, event);
     }
   }
 
-  /** A failure here must not break the simulation off. */
+  /** Records a failed expectation instead of throwing, which would abort the simulation. */
   #expect(holds: boolean, event: WorldEvent): void {
-    if (!holds) this.wrong.push(event);
+    if (!holds) this.contradictions.push(event);
   }
 
   #node(id: NodeId): Seen {
-    const known = this.nodes.get(id);
-    if (known !== undefined) return known;
+    const existing = this.nodes.get(id);
+    if (existing !== undefined) return existing;
     const log = new ShadowLog({ base: { index: 0, term: 0 }, entries: [] });
     const node: Seen = { state: 'down', log, status: null, written: 0, flushed: 0 };
     this.nodes.set(id, node);
@@ -100,16 +101,16 @@ class Listener {
   }
 }
 
-test('every message arrives or is lost, and the logs are those that the nodes tell of', async () => {
+test('every message arrives or is lost, and the logs rebuilt from events match the statuses', async () => {
   const listener = new Listener();
-  // A seed with lost messages, cut links and nodes that are killed.
+  // This seed has dropped messages, cut links and killed nodes.
   const options = { seed: 7, nodes: 5, durationMs: 20_000, rate: 40 };
   const { counts, verdict } = await simulate(options, undefined, (cluster) =>
     cluster.onEvent((event, atNs) => listener.take(event, atNs)),
   );
   expect(verdict).toBe('pass');
-  expect(listener.wrong).toEqual([]);
-  expect([...listener.underWay.values()].filter((dueNs) => dueNs < listener.nowNs)).toEqual([]);
+  expect(listener.contradictions).toEqual([]);
+  expect([...listener.inFlight.values()].filter((dueNs) => dueNs < listener.nowNs)).toEqual([]);
   expect(listener.arrived).toBeGreaterThan(1_000);
   expect(listener.applied).toBeGreaterThan(100);
   expect(listener.lost.network).toBe(counts.messagesLost);

@@ -1,7 +1,7 @@
-/** The wrong nodes as code, by their names. `lab/support/mutants.json` says what each does. */
+/** The implementations of the mutants, by name. `lab/support/mutants.json` describes each. */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { mutants } from '@raft-lab/node/mutants/mutants.ts';
 
-export const wrongNodes: ReadonlyMap<string, Mutant> = new Map(
+export const mutantImplementations: ReadonlyMap<string, Mutant> = new Map(
   mutants.map((mutant) => [mutant.name, mutant]),
 );

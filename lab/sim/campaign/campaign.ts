@@ -1,26 +1,26 @@
-/** Many runs in virtual time, and their common result. */
+/** Runs a campaign: many simulator seeds, with one combined result. */
 import type { ExitCode } from '../../check/verdict.ts';
 import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
-import { inSeeds, Workers, type ManyRuns } from './workers.ts';
+import { withConsecutiveSeeds, Workers, type ManyRuns } from './workers.ts';
 
 /** The content of `store/sim-latest.json`. */
 export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
 
-/** The number of failures that are kept in full. */
+/** Maximum number of failed runs, and of inconclusive runs, that the result lists. */
 const failuresMax = 100;
-/** The least number of operations that clients begin in a minute of faults. */
+/** Minimum number of operations that clients must invoke per minute of faults for a pass to count. */
 const operationsMinPerMinute = 500;
 const msPerMinute = 60_000;
 const progressEveryMs = 2_000;
 
-/** @param replay the one command that runs a seed again */
+/** @param replay returns the command that replays a seed */
 export async function runCampaign(runs: ManyRuns, replay: (seed: number) => string) {
   const { firstSeed, seeds, durationMs, mutant, say } = runs;
-  const beganMs = performance.now();
-  const progress = { runs: 0, failed: 0, saidMs: beganMs };
+  const startMs = performance.now();
+  const progress = { runs: 0, failed: 0, loggedMs: startMs };
   await using workers = new Workers(runs, seeds);
-  const tasks = inSeeds({ seed: firstSeed, mutant }, seeds);
+  const tasks = withConsecutiveSeeds({ seed: firstSeed, mutant }, seeds);
   const summaries = await workers.run(tasks, ({ seed, verdict, finding }) => {
     progress.runs += 1;
     if (verdict !== 'pass') {
@@ -28,12 +28,12 @@ export async function runCampaign(runs: ManyRuns, replay: (seed: number) => stri
       say(`${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}\n  ${replay(seed)}`);
     }
     const nowMs = performance.now();
-    if (nowMs - progress.saidMs < progressEveryMs) return;
-    progress.saidMs = nowMs;
-    const aMinute = Math.round((progress.runs / (nowMs - beganMs)) * msPerMinute);
-    say(`${progress.runs} of ${seeds} runs, ${aMinute} a minute, ${progress.failed} not passed`);
+    if (nowMs - progress.loggedMs < progressEveryMs) return;
+    progress.loggedMs = nowMs;
+    const perMinute = Math.round((progress.runs / (nowMs - startMs)) * msPerMinute);
+    say(`${progress.runs} of ${seeds} runs, ${perMinute} per minute, ${progress.failed} not passed`);
   });
-  const wallSeconds = (performance.now() - beganMs) / 1_000;
+  const wallSeconds = (performance.now() - startMs) / 1_000;
   const counters = zeroCounts();
   for (const { counts } of summaries) addCounts(counters, counts);
   const ordered = summaries.toSorted((a, b) => a.seed - b.seed);
@@ -46,9 +46,9 @@ export async function runCampaign(runs: ManyRuns, replay: (seed: number) => stri
   const idleRuns = summaries.filter(
     ({ verdict, counts }) => verdict === 'pass' && counts.operationsBegun < operationsMin,
   ).length;
-  const isWhole = summaries.length === seeds && neverSeen.length === 0 && idleRuns === 0;
-  /** Each with the one command that shows it again. */
-  const inShort = (some: readonly SeedSummary[]) =>
+  const isComplete = summaries.length === seeds && neverSeen.length === 0 && idleRuns === 0;
+  /** Lists runs with their first finding and their replay command. */
+  const summarize = (some: readonly SeedSummary[]) =>
     some.slice(0, failuresMax).map(({ seed, finding, digest }) => ({
       seed,
       property: finding?.property ?? 'unknown',
@@ -62,26 +62,26 @@ export async function runCampaign(runs: ManyRuns, replay: (seed: number) => stri
     undecided: undecided.length,
     wallSeconds: Math.round(wallSeconds * 10) / 10,
     virtualSeconds: Math.round(summaries.reduce((sum, { virtualSeconds }) => sum + virtualSeconds, 0)),
-    /** The fewest operations that clients began in one run, and the fewest that were answered. */
+    /** The lowest number of operations that were invoked in any run, and the lowest that got a response. */
     fewestOperations: fewest('operationsBegun'),
     fewestAnswered: fewest('operationsAnswered'),
-    /** Runs that passed although clients did too little to prove much: any leaves the campaign undecided. */
+    /** Number of runs that passed with too few operations. A single one makes the campaign inconclusive. */
     idleRuns,
     counters,
-    /** Counters that stayed at zero. Something was not tested then, and the campaign is undecided. */
+    /** Coverage counters that stayed at zero. A single one makes the campaign inconclusive. */
     neverSeen,
-    failures: inShort(failed),
-    undecidedRuns: inShort(undecided),
-    exitCode: exitCodeOf(summaries, isWhole),
+    failures: summarize(failed),
+    undecidedRuns: summarize(undecided),
+    exitCode: exitCodeOf(summaries, isComplete),
   };
 }
 
 /**
- * As for a single run: a violation before a failed recovery, and that before doubt; a campaign that lacks
- * something is in doubt, too.
+ * Returns the most severe exit code of the runs. The order is: safety violation, error of the lab, failed
+ * recovery, inconclusive run. If all runs passed, an incomplete campaign is inconclusive.
  */
-function exitCodeOf(summaries: readonly SeedSummary[], isWhole: boolean): ExitCode {
+function exitCodeOf(summaries: readonly SeedSummary[], isComplete: boolean): ExitCode {
   for (const code of [1, 4, 2, 3] as const)
     if (summaries.some(({ exitCode }) => exitCode === code)) return code;
-  return isWhole ? 0 : 3;
+  return isComplete ? 0 : 3;
 }

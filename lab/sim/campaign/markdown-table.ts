@@ -1,10 +1,10 @@
-/** Writes the pages of measurements in `docs/`. */
+/** Markdown helpers for the generated measurement pages in `docs/`. */
 type Row = readonly (string | number | undefined)[];
 
-/** A heading, a paragraph or a table, as its line or lines. */
+/** A heading, paragraph or table, given as one line or a list of lines. */
 export type Block = string | readonly string[];
 
-/** A table in Markdown, aligned as the repository's formatter wants it. */
+/** Returns the lines of a Markdown table, with the columns aligned as Prettier aligns them. */
 export function markdownTable(head: Row, rows: readonly Row[]): string[] {
   const cells = [head, ...rows].map((row) => row.map((cell) => String(cell ?? '').replaceAll('|', '\\|')));
   const widths = head.map((_, column) => Math.max(3, ...cells.map((row) => (row[column] ?? '').length)));

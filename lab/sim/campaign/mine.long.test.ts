@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { contradictions } from '../../formats/plan/read-plan.ts';
-import { mineScenarios } from './mine.ts';
+import { minePlans } from './mine.ts';
 
-test('a scene has the faults that are needed, and no other', async () => {
-  const [scene] = await mineScenarios({
+test('a mined plan contains only the faults that are needed to expose the mutant', async () => {
+  const [mined] = await minePlans({
     mutant: 'forgets-log',
     firstSeed: 1,
     seeds: 1,
@@ -14,9 +14,9 @@ test('a scene has the faults that are needed, and no other', async () => {
     signal: new AbortController().signal,
     say: () => undefined,
   });
-  const kinds = scene?.plan.schedule.map(({ fault }) => fault.kind) ?? [];
+  const kinds = mined?.plan.schedule.map(({ fault }) => fault.kind) ?? [];
   expect(kinds.length).toBeGreaterThan(0);
   expect(kinds.filter((kind) => kind !== 'kill' && kind !== 'power-cut')).toEqual([]);
-  expect(scene && contradictions(scene.plan)).toEqual([]);
-  expect(scene?.finding.property).toBe('linearizable');
+  expect(mined && contradictions(mined.plan)).toEqual([]);
+  expect(mined?.finding.property).toBe('linearizable');
 });

@@ -1,35 +1,39 @@
 /**
- * Mines scenes: which faults must follow on a broken rule until a client or a status shows it? In a run that
- * goes on, the laws tell the moments at which a mutant breaks its rule. The same run up to that moment is
- * made again and again, each time with other faults after it. If clients or a status notice, every step is
- * left out that is not needed for it.
+ * Searches for fault plans that make a mutant's bug visible to a black-box test.
+ *
+ * A first run records the times at which the mutant violates an invariant. The run is then repeated many
+ * times up to such a time, each time followed by different random faults. If the violation shows in the
+ * client history or a node status, the schedule is shrunk to the steps that are needed.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { cards } from '../../formats/plan/cards.ts';
 import { drawPlan, movedTo, scheduleOf } from '../../formats/plan/draw-plan.ts';
 import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
-import { drawSimRun } from '../sim-plan.ts';
+import { generateSimRun } from '../sim-plan.ts';
 import type { FirstFinding } from '../sim-run.ts';
-import { hasFailed, inSeeds, Workers, type ManyRuns, type RunOrder } from './workers.ts';
+import { hasFailed, withConsecutiveSeeds, Workers, type ManyRuns, type RunRequest } from './workers.ts';
 
 export interface MinedPlan {
   readonly plan: Plan;
   readonly finding: FirstFinding;
-  /** The scene was played again in other seeds: their number, and the number that showed it. */
+  /** The plan was rerun with other seeds: how many were tried, and how many of them failed too. */
   readonly again: { readonly seeds: number; readonly shown: number };
 }
 
-/** Moments of one run that are tried, and the number of tries after each. */
+/** Maximum number of violation times that are explored per seed. */
 const momentsMax = 3;
+/** Number of random fault schedules that are tried after each violation. */
 const triesPerMoment = 40;
+/** Minimum distance between two explored violation times. */
 const apartMs = 500;
-/** The delay after the moment until other faults begin, and the time that the run goes on after them. */
+/** Maximum delay between the violation and the added faults. */
 const followsWithinMs = 400;
+/** How long a run continues after its last fault has ended. */
 const afterwardsMs = 4_000;
-const seedsAgain = 10;
+const rerunSeeds = 10;
 
-/** The scenes that were found, one for each seed at most. */
-export async function mineScenarios(runs: ManyRuns): Promise<readonly MinedPlan[]> {
+/** Returns the plans that were found, at most one per seed. */
+export async function minePlans(runs: ManyRuns): Promise<readonly MinedPlan[]> {
   const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = runs;
   await using workers = new Workers(runs);
   const world = { mutant, blackBox: true };
@@ -40,43 +44,43 @@ export async function mineScenarios(runs: ManyRuns): Promise<readonly MinedPlan[
       return { ...world, seed, schedule, keepGoing: true };
     }),
   );
-  const scenes: MinedPlan[] = [];
-  for (const { task: drawn, seed, brokenAtMs } of watched) {
-    const moments = spread(brokenAtMs);
+  const minedPlans: MinedPlan[] = [];
+  for (const { task: original, seed, violationsAtMs } of watched) {
+    const moments = spread(violationsAtMs);
     if (moments.length === 0) continue;
-    say(`seed ${seed}: a rule is broken after ${words(moments)}`);
-    const taskOf = (schedule: readonly Step[]): RunOrder => ({
+    say(`seed ${seed}: an invariant is violated at ${formatTimes(moments)}`);
+    const taskOf = (schedule: readonly Step[]): RunRequest => ({
       ...world,
       seed,
       schedule: [...schedule],
       durationMs: endOf(schedule) + afterwardsMs,
     });
-    const isShown = async (schedule: readonly Step[]): Promise<boolean> =>
+    const stillFails = async (schedule: readonly Step[]): Promise<boolean> =>
       (await workers.run([taskOf(schedule)])).some(hasFailed);
     const tries = moments.flatMap((atMs) =>
       Array.from({ length: triesPerMoment }, (_, i) =>
-        taskOf(followedBy(drawn.schedule ?? [], atMs, seededRandom(forkSeed(seed, `${atMs} ${i}`)))),
+        taskOf(followedBy(original.schedule ?? [], atMs, seededRandom(forkSeed(seed, `${atMs} ${i}`)))),
       ),
     );
     const noticed = (await workers.run(tries, hasFailed)).find(hasFailed);
     if (noticed === undefined) continue;
-    const task = taskOf(await fewest(noticed.task.schedule ?? [], isShown));
+    const task = taskOf(await shrinkSchedule(noticed.task.schedule ?? [], stillFails));
     const [shown] = await workers.run([task]);
-    const again = await workers.run(inSeeds({ ...task, seed: seed + 1 }, seedsAgain));
+    const again = await workers.run(withConsecutiveSeeds({ ...task, seed: seed + 1 }, rerunSeeds));
     if (shown?.finding === undefined) continue;
-    scenes.push({
-      plan: drawSimRun(shown.task).plan,
+    minedPlans.push({
+      plan: generateSimRun(shown.task).plan,
       finding: shown.finding,
       again: { seeds: again.length, shown: again.filter(hasFailed).length },
     });
   }
-  return scenes;
+  return minedPlans;
 }
 
-const words = (moments: readonly number[]): string =>
+const formatTimes = (moments: readonly number[]): string =>
   moments.map((ms) => `${(ms / 1_000).toFixed(1)} s`).join(', ');
 
-/** A few of the moments, the first ones that are some time apart. */
+/** Returns the earliest times that are at least `apartMs` apart, up to `momentsMax` of them. */
 function spread(moments: readonly number[]): readonly number[] {
   const chosen: number[] = [];
   for (const atMs of moments) {
@@ -88,36 +92,36 @@ function spread(moments: readonly number[]): readonly number[] {
 const endOf = (schedule: readonly Step[]): number =>
   Math.max(0, ...schedule.map(({ afterMs, forMs }) => afterMs + forMs));
 
-/** The schedule as it was until then, and one or two cards after it. */
+/** Returns the steps that start before `atMs`, followed by one or two random fault templates. */
 function followedBy(schedule: readonly Step[], atMs: number, random: Random): Step[] {
-  const followers = random.sample(
+  const templates = random.sample(
     cards.filter(({ lane }) => lane === 'hard'),
     random.int(1, 2),
   );
-  const moves = followers.map((card) =>
-    movedTo(Math.ceil(atMs) + random.int(0, followsWithinMs), card.deal(random)),
+  const moves = templates.map((template) =>
+    movedTo(Math.ceil(atMs) + random.int(0, followsWithinMs), template.deal(random)),
   );
   return [...schedule.filter(({ afterMs }) => afterMs < atMs), ...scheduleOf(moves, 'f')];
 }
 
-/** Leaves out steps, many at a time and then one by one, as long as the rest still shows it. */
-async function fewest(
+/** Shrinks a schedule: removes chunks of steps, then single steps, as long as the run still fails. */
+async function shrinkSchedule(
   schedule: readonly Step[],
-  isShown: (schedule: readonly Step[]) => Promise<boolean>,
+  stillFails: (schedule: readonly Step[]) => Promise<boolean>,
 ): Promise<readonly Step[]> {
   let kept = schedule;
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let from = 0; from < kept.length;) {
       const rest = kept.filter((_, i) => i < from || i >= from + size);
-      if (isWhole(rest) && (await isShown(rest))) kept = rest;
+      if (isComplete(rest) && (await stillFails(rest))) kept = rest;
       else from += size;
     }
   }
   return kept;
 }
 
-/** Whether every step that a target names is there. */
-function isWhole(schedule: readonly Step[]): boolean {
+/** Returns whether the schedule contains every step that a fault's target refers to. */
+function isComplete(schedule: readonly Step[]): boolean {
   const ids = new Set(schedule.map(({ id }) => id));
   const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));
   return named.every((id) => id === undefined || ids.has(id));

@@ -1,35 +1,37 @@
 /**
- * Every mutant against one seed after another, until a run fails: whether the simulator catches it, and how
- * soon.
+ * Runs each mutant with consecutive seeds until a run fails, to measure whether and how soon the simulator
+ * catches it.
  */
 import type { FirstFinding } from '../sim-run.ts';
 import { outOfReach } from './out-of-reach.ts';
-import { hasFailed, inSeeds, mutantsOf, sayOf, Workers, type ManyRuns, type ResultFile } from './workers.ts';
+import { hasFailed, withConsecutiveSeeds, mutantsOf, sayOf, Workers, type ManyRuns, type ResultFile } from './workers.ts';
 
-/** The runs of one node until the first that failed. */
+/** The result of searching for the first failing seed of a mutant or of the reference node. */
 interface Search {
   /** Null if no run failed. */
   readonly caught: (FirstFinding & { readonly seed: number }) | null;
-  /** Runs that were made. */
+  /** Number of completed runs. */
   readonly runs: number;
 }
 
 /** The content of `store/sim-mutants.json`. */
 export interface MutantBank {
   readonly mutants: readonly (Search & { readonly mutant: string })[];
-  /** The core without a broken rule, in as many seeds as the latest catch needed: no run of it may fail. */
+  /** The control: the reference node, run up to the highest seed that any mutant needed. No run may fail. */
   readonly reference: Search | null;
 }
 
-/** The number of runs that show that a mutant out of reach still is. */
-const vainSeeds = 200;
+/**
+ * Maximum number of seeds for a mutant that is listed in `outOfReach`, and so is not expected to be caught.
+ */
+const outOfReachSeedsMax = 200;
 
 export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>): Promise<MutantBank> {
   await using workers = new Workers(runs);
   let bank = file.earlier;
   for (const { name } of mutantsOf(runs)) {
     if (runs.signal.aborted) return bank;
-    const seedsMax = outOfReach[name] === undefined ? runs.seeds : Math.min(runs.seeds, vainSeeds);
+    const seedsMax = outOfReach[name] === undefined ? runs.seeds : Math.min(runs.seeds, outOfReachSeedsMax);
     const earlier = bank.mutants.find(({ mutant }) => mutant === name);
     if (earlier !== undefined && (earlier.caught !== null || earlier.runs >= seedsMax)) continue;
     const search = await firstFailure(workers, seedsMax, name);
@@ -39,7 +41,7 @@ export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>
       name,
       caught ? `seed ${caught.seed}, ${caught.property}` : `not caught in ${search.runs} runs`,
     );
-    const others = bank.mutants.filter((one) => one !== earlier);
+    const others = bank.mutants.filter((result) => result !== earlier);
     bank = { ...bank, mutants: [...others, { mutant: name, ...search }] };
     await file.keep(bank);
   }
@@ -51,9 +53,9 @@ export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>
   return bank;
 }
 
-/** The lowest seed that fails: no seed is begun after a lower one failed. */
+/** Finds the lowest failing seed. No new seed is started after a run has failed. */
 async function firstFailure(workers: Workers, seeds: number, mutant: string | undefined): Promise<Search> {
-  const runs = await workers.run(inSeeds({ seed: 1, mutant }, seeds), hasFailed);
+  const runs = await workers.run(withConsecutiveSeeds({ seed: 1, mutant }, seeds), hasFailed);
   const [first] = runs.filter(hasFailed).sort((a, b) => a.seed - b.seed);
   return {
     caught: first?.finding === undefined ? null : { seed: first.seed, ...first.finding },

@@ -1,13 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { mutantTable } from './mutant-table.ts';
 
 const page = join(import.meta.dirname, '../../../docs/mutants.md');
 
-test('a row for each that is caught, and the reason for each that is not', () => {
+test('lists the seed of each caught mutant, and the reason for each missed one', () => {
   const mutant = (name: string): NamedMutant => ({
     name,
     theme: 'reads',
@@ -26,26 +27,22 @@ test('a row for each that is caught, and the reason for each that is not', () =>
     },
     [],
   );
-  expect(text).toContain('1 of 3 are caught. Without a broken rule, none of seeds 1 to 12 fails.');
-  expect(text).toContain(
-    '| `one`  | does one     | a \\| b | log-matching | [12](playground.html#mutant=one&seed=12) | 1.3     |',
-  );
-  expect(text).toMatch(/\| `two` +\| does two +\| 2000 +\| not known/);
-  expect(text).toMatch(/\| `three` +\| does three +\| 0 +\| not run/);
+  expectGolden(text, new URL('testdata/mutants.golden.txt', import.meta.url));
 });
 
-test('says so where the sound core is caught', () => {
-  const caught = { seed: 3, property: 'alive', message: 'n1 ended', atSeconds: 1 };
+test('reports the seed and the message if the reference node fails', () => {
+  const caught = { seed: 3, property: 'alive', message: 'n1 crashed', atSeconds: 1 };
   const text = mutantTable([], { mutants: [], reference: { caught, runs: 3 } }, []);
-  expect(text).toContain('Without a broken rule, seed 3 fails, and it must not: n1 ended.');
+  expect(text).toContain(caught.message);
+  expectGolden(text, new URL('testdata/reference-fails.golden.txt', import.meta.url));
 });
 
-test('only mutants that exist are said to be out of reach', () => {
+test('every mutant in `outOfReach` exists', () => {
   const names = mutants.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.keys(outOfReach)));
 });
 
-test('the page in docs/ speaks of every mutant, once', async () => {
+test('docs/mutants.md lists every mutant once', async () => {
   const text = await readFile(page, 'utf8');
   const rows = [...text.matchAll(/^\| `([a-z-]+)` /gm)].map(([, name]) => name);
   expect(rows.toSorted()).toEqual(mutants.map(({ name }) => name).toSorted());

@@ -1,12 +1,12 @@
-/** The page of mutants: which are caught, and how soon. */
+/** Generates docs/mutants.md, which shows the mutants that the simulator catches, and how soon. */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import type { MutantBank } from './mutant-bank.ts';
 import { outOfReach } from './out-of-reach.ts';
 
 /**
- * @param mutants in the order in which they are to be listed
- * @param appendix ends the page
+ * @param mutants in the order of the table
+ * @param appendix blocks for the end of the page
  */
 export function mutantTable(
   mutants: readonly NamedMutant[],
@@ -20,27 +20,30 @@ export function mutantTable(
     if (failure) {
       const link = `[${failure.seed}](playground.html#mutant=${name}&seed=${failure.seed})`;
       caught.push([`\`${name}\``, does, source, failure.property, link, failure.atSeconds.toFixed(1)]);
-    } else
-      missed.push([`\`${name}\``, does, runs, runs === 0 ? 'not run' : (outOfReach[name] ?? 'not known')]);
+    } else missed.push([`\`${name}\``, does, runs, runs === 0 ? 'not run' : (outOfReach[name] ?? 'unknown')]);
   }
   const { reference } = bank;
-  const notCaught = markdownTable(
-    ['mutant', 'what it does', 'seeds tried', 'why, as far as is known'],
-    missed,
-  );
+  const notCaught = markdownTable(['mutant', 'what it does', 'seeds tried', 'likely reason'], missed);
   return markdownPage(
     '# Mutants in the simulator',
     [
-      'Each mutant is the reference node with one rule broken, run in virtual time in one seed after another until a run fails. `make sim-mutants`',
-      'runs them all and writes this page; `./raft-lab sim --mutant <name> --seed <seed>` shows a row again, with its report, and the seed leads to the same moment in the',
-      '[playground](playground.md), once `make playground` has built it. The last column says how',
-      'many seconds of virtual time had gone by when the law of the cluster was broken, or how long the run was whose history proves it. A later change of',
-      'what a run draws at random moves seeds and seconds; each mutant that is not known as a rare find is still caught within 200 seeds from its own on, or',
-      'the tests fail.',
+      'Each mutant is the reference node with one deliberate bug. The simulator runs it with consecutive seeds until a run fails.',
+      '`make sim-mutants` runs all mutants and writes this page. `./raft-lab sim --mutant <name> --seed <seed>` replays a row and writes its report.',
+      'Each seed links to the same run in the [playground](playground.md), which `make playground` builds.',
+      '',
+      'The last column is the virtual time at which an invariant was violated, or the length of the run if the bug was found in its history.',
+      'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',
+      'within 200 seeds of the listed one, unless it is known to be caught rarely.',
     ],
-    `${caught.length} of ${mutants.length} are caught.${reference === null ? '' : ` Without a broken rule, ${reference.caught === null ? `none of seeds 1 to ${reference.runs} fails` : `seed ${reference.caught.seed} fails, and it must not: ${reference.caught.message}`}.`}`,
+    `${caught.length} of ${mutants.length} mutants are caught.${reference === null ? '' : ` ${describeControl(reference)}`}`,
     markdownTable(['mutant', 'what it does', 'source', 'caught by', 'seed', 'seconds'], caught),
     ...(missed.length === 0 ? [] : ['## Not caught', notCaught]),
     ...appendix,
   );
+}
+
+function describeControl({ caught, runs }: NonNullable<MutantBank['reference']>): string {
+  return caught === null
+    ? `The reference node fails in none of seeds 1 to ${runs}.`
+    : `The reference node must never fail, but it fails with seed ${caught.seed}: ${caught.message}.`;
 }

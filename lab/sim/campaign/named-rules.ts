@@ -1,6 +1,6 @@
 /**
- * Which rule the lab names for each mutant, when it fails a run of the default plans as a black box: from the
- * node's own lines, and without them.
+ * Measures whether the lab diagnoses the correct Raft rule when a mutant fails a default black-box run, with
+ * and without the nodes' trace lines.
  */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -10,14 +10,17 @@ import { unseenBy } from './out-of-reach.ts';
 import type { SeedSummary } from './seed-summary.ts';
 import { hasFailed, sayOf, Workers, type ManyRuns } from './workers.ts';
 
-/** Seeds that no rule was written with; a mutant that fails in none of them is left out of the figures. */
+/**
+ * These seeds were not used while developing the diagnosis. A mutant that fails in none of them is not
+ * counted.
+ */
 const firstSeed = 10_001;
 const seeds = 6;
 
-const marks = { right: '✓', wrong: '✗', none: '–' };
+const marks = { correct: '✓', incorrect: '✗', none: '–' };
 
-/** Runs every mutant that clients can notice until it fails. Returns a section for the page of mutants. */
-export async function namedRules(runs: ManyRuns): Promise<readonly Block[]> {
+/** Runs every externally observable mutant until it fails. Returns a section for docs/mutants.md. */
+export async function measureDiagnosis(runs: ManyRuns): Promise<readonly Block[]> {
   const failures = new Map<string, SeedSummary>();
   await using workers = new Workers(runs);
   for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
@@ -28,13 +31,16 @@ export async function namedRules(runs: ManyRuns): Promise<readonly Block[]> {
       const { mutant = '' } = run.task;
       if (!hasFailed(run)) return;
       failures.set(mutant, run);
-      sayOf(runs, mutant, run.cause?.says ?? 'no rule is named');
+      sayOf(runs, mutant, run.cause?.says ?? 'no diagnosis');
     });
   }
   return sectionOf(failures);
 }
 
-/** The measure are the mutants whose author did not know how rules are named. */
+/**
+ * Returns the section. The held-out mutants, whose authors did not know how the diagnosis works, are counted
+ * separately.
+ */
 function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[] {
   const rows = mutants.flatMap((mutant) => {
     const run = failures.get(mutant.name);
@@ -43,21 +49,22 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
   });
   const unsafe = rows.filter(({ run }) => run.exitCode === 1);
   const groups = [
-    ['written without knowing how rules are named', unsafe.filter(({ mutant }) => mutant.theme === 'unseen')],
+    ['held out', unsafe.filter(({ mutant }) => mutant.theme === 'unseen')],
     ['all others', unsafe.filter(({ mutant }) => mutant.theme !== 'unseen')],
   ] as const;
-  const otherMarks = ['wrong', 'nothing said'];
+  const otherMarks = ['incorrect', 'no diagnosis'];
   return [
-    '## Which rule is named',
+    '## Accuracy of the diagnosis',
     [
-      'Each mutant ran as a black box under the plans that `raft-lab test` draws, until a run failed. The lab then says which rule is probably broken: by the',
-      'lines that the node prints ([trace](trace.md)), and without them by what was seen from outside. A rule is named rightly if the source of the mutant, or a law that the simulator saw',
-      'broken in that run, is the same part of the paper. Counted are those that broke a promise of safety. The first row is the measure, since the authors of those mutants did not know',
-      'how rules are named. Most hints without the lines say that states or entries differ (Raft §5.4), and not why;',
-      'they count as right, since that is a rule, too.',
+      'Each mutant ran as a black box under the random plans of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
+      'once with the [trace lines](trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the same section of the paper as the mutant,',
+      'or as an invariant that the simulator saw violated in that run. The summary counts only runs with a safety violation.',
+      '',
+      'The held-out mutants are the fair measure, because their authors did not know how the diagnosis works. Without trace lines, most diagnoses report only',
+      'that states or entries differ (Raft §5.4), and not why. They count as correct, because that rule is violated too.',
     ],
     markdownTable(
-      ['mutants', 'failed', 'with the lines: right', ...otherMarks, 'without: right', ...otherMarks],
+      ['mutants', 'failed', 'with traces: correct', ...otherMarks, 'without traces: correct', ...otherMarks],
       groups.map(([name, group]) => [
         name,
         group.length,
@@ -66,22 +73,22 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
       ]),
     ),
     markdownTable(
-      ['mutant', 'seed', 'with the lines', '', 'without them', ''],
+      ['mutant', 'seed', 'rule with traces', '', 'rule without traces', ''],
       rows.map(({ mutant, run: { seed, cause, hint }, withLines, without }) => [
         mutant.name,
         seed,
-        cause?.says,
+        cause && describeRule(cause.rule),
         withLines,
-        hint?.says,
+        hint && describeRule(hint.rule),
         without,
       ]),
     ),
   ];
 }
 
-function markOf(cause: Judgement['cause'], { source }: NamedMutant, { laws }: SeedSummary): string {
+function markOf(cause: Judgement['cause'], { source }: NamedMutant, { violatedRules }: SeedSummary): string {
   if (cause === undefined) return marks.none;
-  const place = raftRules[cause.rule].source;
-  const isBroken = laws.some((law) => law !== 'core' && raftRules[law].source === place);
-  return source.includes(place) || isBroken ? marks.right : marks.wrong;
+  const section = raftRules[cause.rule].source;
+  const isViolated = violatedRules.some((rule) => rule !== 'core' && raftRules[rule].source === section);
+  return source.includes(section) || isViolated ? marks.correct : marks.incorrect;
 }

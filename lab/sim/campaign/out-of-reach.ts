@@ -1,39 +1,41 @@
 /**
- * The reason why a mutant is not caught in virtual time, by its name: its mistake makes no difference there,
- * or hardly ever. A mutant that is neither caught nor named here fails the bank. Each of these is seen at
- * work in a scene of the core's own (`node/core/rules.test.ts`).
+ * Mutants that the simulator never or rarely catches, with the reason. `sim --mutants` fails if it misses a
+ * mutant that is not listed here. Each listed mutant is covered by a scripted test in
+ * `node/core/rules.test.ts`.
  */
 export const outOfReach: Readonly<Record<string, string>> = {
   'validates-nothing':
-    'while one change is made at a time, whatever is proposed may follow on what is in force when it is committed',
+    'with one membership change at a time, every proposed configuration is still a valid successor of the active one when it commits',
   'commits-across-terms':
-    'a leader has to lose an entry with its power, lead again, and be asked for a read by the one follower that kept the entry and has heard of no new term: a few runs in a thousand see it',
+    'a leader must lose an entry in a power cut, be elected again, and get a read request from the only follower that has the entry and has not seen the new term; this happens in a few runs per thousand',
 };
 
 /**
- * Mutants that nobody can notice from outside, by name, with the reason: their mistake breaks no promise of
- * the contract, or only in a world that real nodes do not live in. The laws of the simulator see them.
+ * Mutants that a black-box test cannot observe, with the reason. Their bugs violate no guarantee of the node
+ * contract, or do so only under conditions that do not occur in runs of real nodes. The simulator's
+ * invariants detect them.
  */
 export const unseenBy: Readonly<Record<string, string>> = {
-  'is-disturbed': 'an election that was not needed costs some milliseconds, and the contract forbids none',
+  'is-disturbed': 'an unnecessary election costs a few milliseconds, and the contract does not forbid it',
   'leads-alone':
-    'a leader that no quorum answers commits nothing and answers no read, whatever it takes itself for',
+    'a leader without a quorum can neither commit nor serve reads, even if it does not step down',
   'learns-nothing-from-votes':
-    'what is committed is learned from the next leader all the same, one message later',
-  'campaigns-while-installing': 'it asks for votes that its log does not earn, and installs what it was sent',
+    'the node still learns the commit index from the next leader, one message later',
+  'campaigns-while-installing': 'its log is too old to win votes, and it still installs the snapshot',
   'heeds-removed':
-    'the log of a removed node ends before its removal, so that no majority votes for it; an election that fails costs some milliseconds',
-  'hands-over-to-removed': 'the removed node asks for votes and gets none, so that only the transfer fails',
+    'the log of a removed node ends before its removal, so no majority votes for it; a failed election costs a few milliseconds',
+  'hands-over-to-removed': 'the removed node gets no votes, so only the leadership transfer fails',
   'commits-beyond-what-it-knows':
-    'an append brings the leader’s log to its end, so that nothing of another leader is left behind it',
-  'votes-as-voter-only': 'a voter that does not know yet that it is one learns it from the next message',
-  'says-no-farewell': 'a removed node that is told nothing calls elections, which the others ignore',
-  'hands-over-to-laggards': 'the successor asks for votes and gets none, so that only the transfer fails',
+    'each append reaches the end of the leader’s log, so no entry of another leader remains after it',
+  'votes-as-voter-only': 'a node that does not yet know that it is a voter learns it from the next message',
+  'says-no-farewell':
+    'a node that is not notified of its removal starts elections, which the other nodes ignore',
+  'hands-over-to-laggards': 'the lagging target gets no votes, so only the leadership transfer fails',
   'validates-nothing':
-    'while one change is made at a time, whatever is proposed may follow on what is in force when it is committed',
+    'with one membership change at a time, every proposed configuration is still a valid successor of the active one when it commits',
   'commits-earlier-terms':
-    'an entry of the leader’s own term is on its way together with the earlier ones, and commits them in the same moment',
-  'takes-chunks-in-any-order': 'the snapshot of a few registers is a single chunk',
+    'an entry of the leader’s own term is replicated together with the earlier entries, and commits them at the same time',
+  'takes-chunks-in-any-order': 'a snapshot of a few registers fits into a single chunk',
   'installs-snapshots-of-others':
-    'a node that is about to be added takes a snapshot early that it needs anyway',
+    'a node that is about to be added only installs a snapshot early that it needs anyway',
 };

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { expectGolden } from '../../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { measuredPower } from '../../check/notes/worth.ts';
 import { unseenBy } from './out-of-reach.ts';
@@ -12,7 +13,12 @@ const mutant = (name: string): NamedMutant => ({
 });
 const finding = { property: 'linearizable', message: 'a stale read', atSeconds: 12.4 };
 const runs = (name: string | null, ...findings: PowerRun['finding'][]): PowerRun[] =>
-  findings.map((its, seed) => ({ mutant: name, seed, finding: its, isTold: name === 'one' && its === null }));
+  findings.map((found, seed) => ({
+    mutant: name,
+    seed,
+    finding: found,
+    isTold: name === 'one' && found === null,
+  }));
 const powers: readonly Power[] = [
   { mutant: 'one', runs: runs('one', finding, null, { ...finding, atSeconds: 30.2 }) },
   { mutant: 'leads-alone', runs: runs('leads-alone', null, null, null) },
@@ -20,31 +26,43 @@ const powers: readonly Power[] = [
 ];
 const page = (all = powers): string => powerTable([mutant('one'), mutant('leads-alone')], all, 1_001);
 
-test('tells the shares of one run and of three, over all mutants and over those that can be noticed', () => {
-  expect(page()).toMatch(/\| all +\| 2 +\| 33 % +\| 50 % +\|/);
-  expect(page()).toMatch(/\| that clients or a status can notice +\| 1 +\| 67 % +\| 100 % +\|/);
-  expect(page()).toMatch(/\| the same, or by \[their lines]\(trace.md\) +\| 1 +\| 100 % +\| 100 % +\|/);
-  expect(page()).toMatch(/\| `one` +\| does one +\| 2 of 3 +\| 1 +\| 30 +\| linearizable +\|/);
-  expect(page()).toContain('The reference node ran 2 times beside them, and failed never.');
+/** Returns the cells after the label in each row of the summary table: mutants, share in one run, share in three. */
+function summaryOf(text: string): string[][] {
+  const rows = text.split('\n').filter((line) => line.includes(' % '));
+  return rows.map((row) =>
+    row
+      .split('|')
+      .slice(2, -1)
+      .map((cell) => cell.trim()),
+  );
+}
+
+test('computes the share caught in one run and in three: of all mutants, of observable ones, and with traces', () => {
+  expect(summaryOf(page())).toEqual([
+    ['2', '33 %', '50 %'],
+    ['1', '67 %', '100 %'],
+    ['1', '100 %', '100 %'],
+  ]);
+  expectGolden(page(), new URL('testdata/power.golden.txt', import.meta.url));
 });
 
-test('a failure of the reference is a false alarm, and a mutant that was caught is no unseen one', () => {
+test('reports a failure of the reference node as a false alarm, and counts a caught mutant as observable', () => {
   const caught = powers.map((power) => ({
     ...power,
     runs: power.runs.map((run) => (run.seed === 0 ? { ...run, finding } : run)),
   }));
-  expect(page(caught)).toContain('failed 1 times: a false alarm.');
-  expect(page(caught)).toMatch(/\| that clients or a status can notice +\| 2 /);
+  expect(summaryOf(page(caught)).map(([count]) => count)).toEqual(['2', '2', '2']);
+  expectGolden(page(caught), new URL('testdata/false-alarm.golden.txt', import.meta.url));
 });
 
-test('the figures are data that the lab reads', () => {
+test('writes the seconds until each catch as JSON', () => {
   expect(JSON.parse(powerFigures(powers))).toEqual({
     one: [13, null, 31],
     'leads-alone': [null, null, null],
   });
 });
 
-test('only mutants that exist are said to be unseen, or were measured', () => {
+test('every mutant in `unseenBy` and in the measured figures exists', () => {
   const names = mutants.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.keys(unseenBy)));
   expect(names).toEqual(expect.arrayContaining(measuredPower.map(([name]) => name)));

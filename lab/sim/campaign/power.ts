@@ -1,6 +1,6 @@
 /**
- * The power of a default run: which mutants it catches when each is a black box, judged by clients' answers
- * and statuses. The reference runs beside them, and must never be caught.
+ * Measures the detection power of a default run: which mutants it catches as black boxes. The reference node
+ * runs as a control, and must never fail.
  */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { chanceWithin } from '../../check/notes/chance.ts';
@@ -9,38 +9,42 @@ import { markdownPage, markdownTable } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
 import {
   hasFailed,
-  inSeeds,
+  withConsecutiveSeeds,
   mutantsOf,
   sayOf,
   Workers,
   type ManyRuns,
   type ResultFile,
-  type RunOrder,
+  type RunRequest,
 } from './workers.ts';
 
-/** For each run of a mutant, the reference runs this many times. */
+/** Number of runs of the reference node per seed of a mutant. */
 const referenceRunsPerSeed = 20;
-/** The number of runs that a careful reader makes. */
-const runsInEarnest = 3;
+/**
+ * Number of runs that a careful user is assumed to make. The table shows the chance that any of them fails.
+ */
+const repeatedRuns = 3;
 
-/** One run of a mutant, or of the reference if that is null. */
+/** One run of a mutant, or of the reference node if `mutant` is null. Stored in `sim-power.json`. */
 export interface PowerRun {
   readonly mutant: string | null;
   readonly seed: number;
   /** Null if the run did not fail. */
   readonly finding: FirstFinding | null;
-  /** Whether it did not fail, and the nodes' own lines told of a broken rule. */
+  /** Whether the run did not fail although the nodes' trace lines showed a violated rule. */
   readonly isTold: boolean;
 }
 
-/** All runs of one node. */
+/** All runs of one mutant, or of the reference node if `mutant` is null. */
 export interface Power {
   readonly mutant: string | null;
-  /** By seed, in order. */
+  /** In ascending order of seed. */
   readonly runs: readonly PowerRun[];
 }
 
-/** Returns the nodes of which all runs were made. */
+/**
+ * Runs the seeds that the result file is still missing. Returns only the mutants whose runs are all complete.
+ */
 export async function measurePower(
   runs: ManyRuns,
   file: ResultFile<readonly PowerRun[]>,
@@ -55,10 +59,10 @@ export async function measurePower(
       traced: true,
       overheard: true,
     };
-    return [...inSeeds(task, mutant === null ? seeds * referenceRunsPerSeed : seeds)];
+    return [...withConsecutiveSeeds(task, mutant === null ? seeds * referenceRunsPerSeed : seeds)];
   };
   const results = [...file.earlier];
-  const resultOf = ({ seed, mutant }: RunOrder) =>
+  const resultOf = ({ seed, mutant }: RunRequest) =>
     results.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
   const left = nodes.flatMap(tasksOf).filter((task) => resultOf(task) === undefined);
   await using workers = new Workers(runs, left.length);
@@ -67,71 +71,75 @@ export async function measurePower(
     const finding = hasFailed(run) ? (run.finding ?? null) : null;
     const isTold = !hasFailed(run) && run.cause !== undefined;
     results.push({ mutant, seed, finding, isTold });
-    const how = finding?.property ?? (isTold ? 'not caught, and told by its lines' : 'not caught');
-    sayOf(runs, mutant ?? 'the reference', `seed ${seed}: ${how}`);
+    const how = finding?.property ?? (isTold ? 'not caught, but visible in the traces' : 'not caught');
+    sayOf(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
     await file.keep(results);
   });
   return nodes.flatMap((mutant) => {
-    const its = tasksOf(mutant).map(resultOf);
-    return its.every((run) => run !== undefined) ? { mutant, runs: its } : [];
+    const completed = tasksOf(mutant).map(resultOf);
+    return completed.every((run) => run !== undefined) ? { mutant, runs: completed } : [];
   });
 }
 
-/** @param mutants in the order in which they are to be listed */
+/**
+ * Returns the text of docs/power.md.
+ * @param mutants in the order of the table
+ */
 export function powerTable(
   mutants: readonly NamedMutant[],
   powers: readonly Power[],
   firstSeed: number,
 ): string {
   const rows = mutants.flatMap((mutant) => {
-    const power = powers.find((one) => one.mutant === mutant.name);
+    const power = powers.find((candidate) => candidate.mutant === mutant.name);
     if (power === undefined) return [];
     const findings = findingsOf(power);
-    const remarks = power.runs.filter(({ isTold }) => isTold).length;
-    return { mutant, findings, runs: power.runs.length, caught: findings.length, remarks };
+    const tracesOnly = power.runs.filter(({ isTold }) => isTold).length;
+    return { mutant, findings, runs: power.runs.length, caught: findings.length, tracesOnly };
   });
   const visible = rows.filter(({ mutant, caught }) => caught > 0 || unseenBy[mutant.name] === undefined);
   const seeds = rows[0]?.runs ?? 0;
   const reference = powers.find((power) => power.mutant === null) ?? { runs: [] };
   const alarms = findingsOf(reference).length;
   return markdownPage(
-    '# The power of a default run',
+    '# Detection power of a default run',
     [
-      'What does a pass say? The mutants are black boxes here: each runs under the plans that `raft-lab test` draws by default, for a minute, in a',
-      'world as calm as that of real nodes, without the laws of the simulator and without the assertions that the reference node has. Only its answers to clients,',
-      `its status and its messages to other nodes can give it away. \`make power\` runs them and writes this page; these are seeds ${firstSeed} to ${firstSeed + seeds - 1}, which no plan was made with.`,
+      'This page shows how many known bugs a default run finds, and so how much a pass means. Each mutant runs in the simulator for one minute under the default plans of `raft-lab test`.',
+      'It runs as a black box: the simulated network and disks are as reliable as those of real nodes, and the invariants of the simulator and the assertions of the reference node are off.',
+      'Only its responses to clients, its status and its messages to other nodes can reveal the bug.',
+      `\`make power\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
     ],
     markdownTable(
-      ['', 'mutants', 'caught by one run', `by one of ${Math.min(runsInEarnest, seeds)}`],
+      ['', 'mutants', 'caught by one run', `caught within ${Math.min(repeatedRuns, seeds)} runs`],
       [
         ['all', ...sharesOf(rows)],
-        ['that clients or a status can notice', ...sharesOf(visible)],
+        ['externally observable', ...sharesOf(visible)],
         [
-          'the same, or by [their lines](trace.md)',
-          ...sharesOf(visible.map((row) => ({ ...row, caught: row.caught + row.remarks }))),
+          'externally observable, counting [trace lines](trace.md)',
+          ...sharesOf(visible.map((row) => ({ ...row, caught: row.caught + row.tracesOnly }))),
         ],
       ],
     ),
     [
-      `The reference node ran ${reference.runs.length} times beside them, and failed ${alarms === 0 ? 'never' : `${alarms} times: a false alarm`}.`,
-      'If a run passes and the lines of the nodes show a broken rule, the lab says so beside the pass.',
+      `As a control, the reference node ran ${reference.runs.length} times. False alarms: ${alarms}.`,
+      'If a run passes but the trace lines show a violated rule, the lab adds a note to the result.',
     ],
     markdownTable(
-      ['mutant', 'what it does', 'caught', 'told', 'seconds', 'by'],
-      visible.map(({ mutant, findings, runs, caught, remarks }) => [
+      ['mutant', 'what it does', 'caught', 'traces only', 'seconds', 'caught by'],
+      visible.map(({ mutant, findings, runs, caught, tracesOnly }) => [
         `\`${mutant.name}\``,
         mutant.does,
         `${caught} of ${runs}`,
-        remarks > 0 ? remarks : '',
+        tracesOnly > 0 ? tracesOnly : '',
         medianSeconds(findings),
         [...new Set(findings.map(({ property }) => property))].join(', '),
       ]),
     ),
     [
-      'The seconds are the median time from the start of the nodes until the run ended with its violation. A mistake that only a status shows is judged after the run.',
-      '“Told” are further runs that passed, in which its lines told of a broken rule.',
+      '“Seconds” is the median time from the start of the nodes until the run ended with a violation. Statuses are checked only after the run.',
+      '“Traces only” counts further runs that passed although the trace lines showed a violated rule.',
     ],
-    '## Not noticed by anybody outside',
+    '## Not externally observable',
     markdownTable(
       ['mutant', 'what it does', 'why'],
       rows
@@ -146,7 +154,7 @@ function sharesOf(rows: readonly { readonly caught: number; readonly runs: numbe
     const sum = rows.reduce((all, { caught, runs }) => all + chanceWithin(among, caught, runs), 0);
     return `${Math.round((100 * sum) / Math.max(1, rows.length))} %`;
   };
-  return [`${rows.length}`, mean(1), mean(runsInEarnest)];
+  return [`${rows.length}`, mean(1), mean(repeatedRuns)];
 }
 
 export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding[] {
@@ -159,8 +167,8 @@ function medianSeconds(findings: readonly FirstFinding[]): string {
 }
 
 /**
- * The figures that a pass is told with: for each mutant and seed, the seconds until a default run caught it,
- * or null if it did not.
+ * Returns the JSON from which the lab estimates how much a pass means. For each mutant and seed, it has the
+ * seconds until a default run caught the mutant, or null if the run missed it.
  */
 export function powerFigures(powers: readonly Power[]): string {
   const lines = powers.flatMap(({ mutant, runs }) => {

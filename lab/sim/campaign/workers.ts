@@ -1,4 +1,4 @@
-/** Runs seeds in worker threads, one at a time in each. */
+/** A pool of worker threads, each of which runs one seed at a time. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
@@ -7,31 +7,31 @@ import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
-/** A thread's heap: a run in which all messages are heard can need half a gigabyte. */
+/** Heap limit per thread. A run that captures all messages can need half a gigabyte. */
 const heapMbMax = 2_048;
 const sourceCondition = '--conditions=raft-lab:source';
 
-/** The options that all campaigns share: the size of each run, their seeds, and how they are made. */
+/** The options that all kinds of campaign share. */
 export interface ManyRuns extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly mutant: string | undefined;
-  /** Threads. */
+  /** Number of worker threads. */
   readonly workers: number;
-  /** No run begins after it was given. */
+  /** No new run starts after this signal is aborted. */
   readonly signal: AbortSignal;
-  /** Takes a line of progress. */
+  /** Prints a progress line. */
   readonly say: (line: string) => void;
 }
 
 /** The file that lets a long campaign be resumed. */
 export interface ResultFile<Results> {
-  /** Results of an earlier call: their runs are not made again. */
+  /** Results of an earlier, interrupted campaign. Their runs are not repeated. */
   readonly earlier: Results;
   readonly keep: (results: Results) => Promise<void>;
 }
 
-/** The mutant that was named, or all. */
+/** Returns the mutant that the options select, or all mutants if they select none. */
 export function mutantsOf({ mutant }: ManyRuns): readonly NamedMutant[] {
   return mutant === undefined ? mutants : [mutantNamed(mutant)];
 }
@@ -40,10 +40,9 @@ export function sayOf({ say }: ManyRuns, mutant: string, result: string): void {
   say(`${mutant.padEnd(32)} ${result}`);
 }
 
-/** A run that is to be made; by default it has the size that all have. */
-export type RunOrder = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
+/** A request for one run. The number of nodes, the duration and the rate default to those of the campaign. */
+export type RunRequest = Pick<SeedTask, 'seed' | 'mutant'> & Partial<SeedTask>;
 
-/** A run that was made. */
 interface FinishedRun extends SeedSummary {
   readonly task: SeedTask;
 }
@@ -52,11 +51,11 @@ export class Workers implements AsyncDisposable {
   readonly #runs: ManyRuns;
   readonly #workers: readonly Worker[];
 
-  /** @param tasksMax more threads than tasks would only take time to start. */
+  /** @param tasksMax the number of tasks, so that no more threads than tasks are started */
   constructor(runs: ManyRuns, tasksMax = Infinity) {
     this.#runs = runs;
     const file = moduleBeside(import.meta.url, 'main');
-    // If this runs from source, its threads do too, whichever program loaded it.
+    // When the lab runs from source, its threads need the same export condition, however the lab was loaded.
     const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
     this.#workers = Array.from(
       { length: Math.min(runs.workers, tasksMax) },
@@ -65,11 +64,11 @@ export class Workers implements AsyncDisposable {
   }
 
   /**
-   * Returns the runs in the order in which they ended.
-   * @param see is called with each of them. No run begins after it has returned true.
-   * @throws LabError when a run could not be carried out, with the seed.
+   * Runs the tasks, and returns the runs in order of completion.
+   * @param onRun called after each run. Once it returns true, no new run starts.
+   * @throws LabError with the seed, if a run throws an exception.
    */
-  async run(tasks: Iterable<RunOrder>, see?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
+  async run(tasks: Iterable<RunRequest>, onRun?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
     const { nodes, durationMs, rate, signal } = this.#runs;
     const left = Iterator.from(tasks);
     const finished: FinishedRun[] = [];
@@ -80,7 +79,7 @@ export class Workers implements AsyncDisposable {
           if (signal.aborted || isEnough) return;
           const run = await oneRun(worker, { nodes, durationMs, rate, ...task });
           finished.push(run);
-          if ((await see?.(run)) === true) isEnough = true;
+          if ((await onRun?.(run)) === true) isEnough = true;
         }
       }),
     );
@@ -92,8 +91,8 @@ export class Workers implements AsyncDisposable {
   }
 }
 
-/** The same task in `seeds` seeds, from its own on. */
-export function* inSeeds(task: RunOrder, seeds: number): Generator<RunOrder> {
+/** Yields the task with `seeds` consecutive seeds, starting at `task.seed`. */
+export function* withConsecutiveSeeds(task: RunRequest, seeds: number): Generator<RunRequest> {
   for (let at = 0; at < seeds; at += 1) yield { ...task, seed: task.seed + at };
 }
 
@@ -106,6 +105,6 @@ async function oneRun(worker: Worker, task: SeedTask): Promise<FinishedRun> {
     return { ...summary, task };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new LabError('environment', `The run of seed ${task.seed} could not be made: ${reason}`, { cause });
+    throw new LabError('environment', `The simulator could not run seed ${task.seed}: ${reason}`, { cause });
   }
 }

@@ -1,6 +1,6 @@
 /** The Raft rules of the reference node that can be disabled while the cluster is running. */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import { wrongNodes } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../wrong-nodes.ts';
 
 /**
  * Grouped by theme. Mutants that replace other parts of the node are excluded, because they can be chosen
@@ -9,7 +9,7 @@ import { wrongNodes } from '../wrong-nodes.ts';
 export const breakableRules: readonly (readonly [theme: string, rules: readonly NamedMutant[]])[] = [
   ...Map.groupBy(
     mutants.filter(({ name }) => {
-      const { rules, parts } = wrongNodes.get(name) ?? {};
+      const { rules, parts } = mutantImplementations.get(name) ?? {};
       return rules !== undefined && parts === undefined;
     }),
     ({ theme }) => theme,

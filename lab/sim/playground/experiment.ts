@@ -8,7 +8,7 @@ import type { LinkRule } from '../../cluster/network/links.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { wrongNodes } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../wrong-nodes.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { Clients } from '../../run/clients.ts';
@@ -46,7 +46,7 @@ const heartbeatMs = 100;
 const conditions: Conditions = {
   ...realConditions,
   network: { ...realConditions.network, delayMs: [8, 4] },
-  killedWriting: 0,
+  killDuringWrite: 0,
   startMs: [20, 60],
 };
 const blackHole = { kind: 'black-hole' } as const;
@@ -92,9 +92,9 @@ export class Experiment {
     this.#cluster.onEvent((event, atNs) => {
       this.moments.take(event, atNs);
       this.#digest.event(event, atNs);
-      if (event.kind !== 'law-broken' || event.law === 'core') return;
-      const { says, source } = raftRules[event.law];
-      this.alerts.rule ??= { atNs, message: `${event.message} ${says}`, source, ruleName: event.law };
+      if (event.kind !== 'violation' || event.rule === 'core') return;
+      const { says, source } = raftRules[event.rule];
+      this.alerts.rule ??= { atNs, message: `${event.message} ${says}`, source, ruleName: event.rule };
     });
     const recorder = new Recorder(() => this.#cluster.clock.nowNs(), {
       append: (line) => this.#digest.text(line),
@@ -213,7 +213,7 @@ export class Experiment {
         if (act.do === 'break') this.disabledRules.add(act.rule);
         else this.disabledRules.delete(act.rule);
         const disabledRules = [...this.disabledRules].map(
-          (name) => wrongNodes.get(mutantNamed(name).name)?.rules,
+          (name) => mutantImplementations.get(mutantNamed(name).name)?.rules,
         );
         Object.assign(this.#cluster.rules, this.#rules, ...disabledRules);
       }

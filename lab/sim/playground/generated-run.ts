@@ -18,7 +18,7 @@ export async function generatedRun(seed: number, mutant?: string) {
       moments = new Moments(cluster.nodes);
       cluster.onEvent((event, atNs) => {
         moments.take(event, atNs);
-        if (event.kind === 'law-broken') stop();
+        if (event.kind === 'violation') stop();
       });
     },
   );

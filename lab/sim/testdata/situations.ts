@@ -1,4 +1,7 @@
-/** Wrong nodes that are right in every situation but one, and a right node that looks like one of them. */
+/**
+ * Mutants that misbehave in only one situation, keyed by the test case that detects them, and one correct
+ * node that resembles a mutant.
+ */
 import type { Effects, Input, RequestId } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';
 import type { Outgoing } from '@raft-lab/node/core/messages.ts';
@@ -11,7 +14,7 @@ import { OpenRaft } from './bug-reports/open-raft.ts';
 const leaseMs = 250;
 const longestStepMs = 20;
 
-/** Reads by a lease, and measures it by a clock that stands still while the node does. */
+/** Serves lease reads, but times the lease with a clock that stops while the node is paused. */
 class Sleeps extends Raft {
   #beforeMs = 0;
   #awakeMs = 0;
@@ -27,8 +30,8 @@ class Sleeps extends Raft {
   }
 }
 
-/** Takes the answers of learners to its heartbeats for those of voters. */
-class AsksLearners extends Raft {
+/** Counts heartbeat responses from learners as responses from voters. */
+class CountsLearnerHeartbeats extends Raft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
     const { id, role, voters, learners } = this.status;
@@ -38,7 +41,7 @@ class AsksLearners extends Raft {
   }
 }
 
-/** Forgets a read that comes while another one waits. */
+/** Drops a read that arrives while another read is pending. */
 class ReadsOneAtATime extends Raft {
   #open: RequestId | undefined;
 
@@ -58,8 +61,8 @@ class ReadsOneAtATime extends Raft {
   }
 }
 
-/** Takes itself for the only voter if it is told of none. */
-class BeginsByItself extends Raft {
+/** Makes itself the only voter if it starts with an empty configuration. */
+class BootstrapsItself extends Raft {
   constructor(options: RaftOptions) {
     const { id, recovered } = options;
     const { configuration } = recovered;
@@ -68,7 +71,7 @@ class BeginsByItself extends Raft {
   }
 }
 
-/** Waits anew for a leader whenever somebody asks for its vote, also if it gives none. */
+/** Resets its election timer on every vote request, even one that it rejects. */
 class WaitsForCandidates extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
@@ -76,8 +79,8 @@ class WaitsForCandidates extends OpenRaft {
   }
 }
 
-/** Begins with no vote whenever it becomes a follower, as if each time were a new term. */
-class VotesAfresh extends OpenRaft {
+/** Clears its vote whenever it becomes a follower, even within the same term. */
+class ClearsVoteAsFollower extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { role, term } = this.state;
     super.step(input, nowMs);
@@ -86,8 +89,8 @@ class VotesAfresh extends OpenRaft {
   }
 }
 
-/** Looks up the term of its last entry among its entries only, and not in the snapshot that they follow on. */
-class LooksAtEntriesOnly extends OpenRaft {
+/** Sends 0 as its last log term when the log is fully compacted, instead of the term of its snapshot. */
+class IgnoresSnapshotTerm extends OpenRaft {
   override takeEffects(): Effects {
     return withMessages(super.takeEffects(), ({ to, message }) => ({
       to,
@@ -129,19 +132,25 @@ class SendsOneEntry extends SendsWithHeartbeats {
   }
 }
 
-/** Has one time-out for all its elections. */
-class DrawsOnce extends Raft {
+/** Picks a random election timeout once, and reuses it for all elections. */
+class ReusesElectionTimeout extends Raft {
   constructor(options: RaftOptions) {
-    const drawn = options.random();
-    super({ ...options, random: () => drawn });
+    const value = options.random();
+    super({ ...options, random: () => value });
   }
 }
 
-/** Longer than each election time-out, and just short of a tick, so that all waits are equally long. */
-const answerMs = 690;
+/**
+ * Timeout of a vote request. It exceeds every election timeout, and ends just before a tick so that all waits
+ * are equally long.
+ */
+const voteTimeoutMs = 690;
 
-/** A right node with one request for a vote under way to each peer: the next waits for the answer, for a while. */
-class AsksOneAtATime extends Raft {
+/**
+ * A correct node with at most one vote request in flight per peer. The next request waits for the response or
+ * a timeout.
+ */
+class OneVoteRequestAtATime extends Raft {
   #nowMs = 0;
   readonly #next = new Map<NodeId, Outgoing>();
   readonly #freeAtMs = new Map<NodeId, number>();
@@ -159,28 +168,28 @@ class AsksOneAtATime extends Raft {
       this.#next.set(outgoing.to, outgoing);
       return null;
     });
-    // The node's own vote is on its disk before it asks.
+    // Wait until the node's own vote is on disk before requesting votes.
     if (effects.append !== null) return effects;
     const due = [...this.#next.values()].filter(({ to }) => (this.#freeAtMs.get(to) ?? 0) <= this.#nowMs);
     for (const { to } of due) {
       this.#next.delete(to);
-      this.#freeAtMs.set(to, this.#nowMs + answerMs);
+      this.#freeAtMs.set(to, this.#nowMs + voteTimeoutMs);
     }
     return { ...effects, send: [...effects.send, ...due] };
   }
 }
 
-export const asksOneAtATime: Mutant = { name: 'asks-one-at-a-time', parts: withCore(AsksOneAtATime) };
+export const asksOneAtATime: Mutant = { name: 'asks-one-at-a-time', parts: withCore(OneVoteRequestAtATime) };
 
 export const situations: Mutations = {
-  'time-outs-drawn-anew': { parts: withCore(DrawsOnce) },
+  'time-outs-drawn-anew': { parts: withCore(ReusesElectionTimeout) },
   'hopeless-candidate-keeps-nobody-quiet': { parts: withCore(WaitsForCandidates) },
   'sleeper-reads-nothing-old': { parts: withCore(Sleeps) },
-  'learners-confirm-nothing': { parts: withCore(AsksLearners) },
+  'learners-confirm-nothing': { parts: withCore(CountsLearnerHeartbeats) },
   'later-reads-wait-for-themselves': { parts: withCore(ReadsOneAtATime) },
-  'own-vote-remembered-under-a-leader': { parts: withCore(VotesAfresh) },
-  'snapshot-told-in-elections': { parts: withCore(LooksAtEntriesOnly) },
+  'own-vote-remembered-under-a-leader': { parts: withCore(ClearsVoteAsFollower) },
+  'snapshot-told-in-elections': { parts: withCore(IgnoresSnapshotTerm) },
   'writes-need-no-heartbeat': { parts: withCore(SendsWithHeartbeats) },
   'laggard-caught-up-at-once': { parts: withCore(SendsOneEntry) },
-  'waits-to-be-added': { parts: withCore(BeginsByItself) },
+  'waits-to-be-added': { parts: withCore(BootstrapsItself) },
 };

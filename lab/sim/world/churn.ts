@@ -1,85 +1,89 @@
 /**
- * Changes the cluster all the time: its configuration, its leader, and when snapshots are taken. When the
- * world becomes calm, all nodes are made voters again, so that the rest of the run has the cluster of the
- * plan.
+ * Keeps requesting random membership changes, leadership transfers and snapshots. When the faults stop, it
+ * restores the initial voters, so that the rest of the run has the cluster that the plan describes.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { drawDelayMs } from './conditions.ts';
+import { randomDelayMs } from './conditions.ts';
 import type { SimNode } from './sim-node.ts';
 import type { SpareMachine } from './spare-machine.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { World } from './world.ts';
 
-/** How often the way back to the first configuration is tried. */
+/** Interval between attempts to restore the initial configuration. */
 const restoreEveryMs = 50;
-/** Shares of the requests; the rest are snapshots. */
-const changeShare = 0.6;
-const transferShare = 0.3;
 /**
- * The least number of voters in a configuration with the spare machine: it may lose its disk at any time, and
- * the others have to be a quorum without it.
+ * Probabilities that a request is a membership change or a transfer. The remaining requests are snapshots.
+ */
+const changeChance = 0.6;
+const transferChance = 0.3;
+/**
+ * Minimum number of voters in a configuration that includes the spare machine. The spare can lose its disk at
+ * any time, so the other voters must form a quorum without it.
  */
 const votersMinWithSpare = 3;
-/** The leader is asked, or in this share of cases anyone. */
-const strayShare = 0.15;
+/**
+ * Probability that a request goes to a random node instead of the leader, and also of an extra transfer
+ * request.
+ */
+const strayChance = 0.15;
 
 export class Churn {
   readonly #world: World;
   readonly #random: Random;
   readonly #nodes: readonly SimNode[];
   readonly #spare: SpareMachine | null;
-  #calm = false;
+  #faultsStopped = false;
   #restored = false;
 
-  /** @param nodes those of the plan. */
+  /** @param nodes the nodes of the plan, without the spare machine */
   constructor(world: World, nodes: readonly SimNode[], spare: SpareMachine | null, everyMs: number) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'churn'));
     this.#nodes = nodes;
     this.#spare = spare;
-    this.#disturbLater(everyMs);
+    this.#scheduleRequest(everyMs);
   }
 
-  /** Whether the first configuration was in force again, at a leader, after it became calm. */
+  /** Whether a leader has had the initial configuration again since `stopFaults`. */
   get isRestored(): boolean {
     return this.#restored;
   }
 
-  /** From here on it only restores the first configuration. */
-  calm(): void {
-    if (this.#calm) return;
-    this.#calm = true;
-    this.#spare?.calm();
+  /** Stops the random requests, and starts restoring the initial configuration. */
+  stopFaults(): void {
+    if (this.#faultsStopped) return;
+    this.#faultsStopped = true;
+    this.#spare?.stopFaults();
     this.#restore();
   }
 
-  #disturbLater(everyMs: number): void {
-    this.#world.time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
-      if (this.#calm) return;
-      this.#disturb();
-      this.#disturbLater(everyMs);
+  #scheduleRequest(everyMs: number): void {
+    this.#world.time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+      if (this.#faultsStopped) return;
+      this.#sendRandomRequest();
+      this.#scheduleRequest(everyMs);
     });
   }
 
-  #disturb(): void {
+  #sendRandomRequest(): void {
     const leader = this.#leader();
     const node =
-      leader === undefined || this.#random.chance(strayShare) ? this.#random.pick(this.#present()) : leader;
+      leader === undefined || this.#random.chance(strayChance) ? this.#random.pick(this.#currentNodes()) : leader;
     if (node.running === null) return;
     const { cluster } = node.running.node;
-    if (this.#random.chance(changeShare)) this.#change(node);
-    else if (this.#random.chance(transferShare / (1 - changeShare))) {
+    if (this.#random.chance(changeChance)) this.#change(node);
+    else if (this.#random.chance(transferChance / (1 - changeChance))) {
       void cluster.transfer(this.#random.pick(this.#world.voters));
     } else node.running.node.askForSnapshot();
-    // A transfer while the change is still under way.
-    if (this.#random.chance(strayShare)) void cluster.transfer(this.#random.pick(this.#world.voters));
+    // Sometimes request a transfer while the previous request is still in progress.
+    if (this.#random.chance(strayChance)) void cluster.transfer(this.#random.pick(this.#world.voters));
   }
 
   #change({ running }: SimNode): void {
-    const names = this.#present().map(({ id }) => id);
-    const drawn = this.#random.sample(names, this.#random.int(1, names.length));
+    const names = this.#currentNodes().map(({ id }) => id);
+    const sampled = this.#random.sample(names, this.#random.int(1, names.length));
     const voters =
-      drawn.length < votersMinWithSpare ? drawn.filter((name) => name !== this.#spare?.node?.id) : drawn;
+      sampled.length < votersMinWithSpare ? sampled.filter((name) => name !== this.#spare?.node?.id) : sampled;
     const rest = names.filter((name) => !voters.includes(name));
     const learners = this.#random.sample(rest, this.#random.int(0, rest.length));
     void running?.node.cluster.change({ voters, learners }, running.node.status.configIndex);
@@ -92,24 +96,24 @@ export class Churn {
       const { voters, outgoing, learners, configIndex } = running.monitor.status;
       const restored =
         outgoing.length === 0 && learners.length === 0 && firstVoters.every((node) => voters.includes(node));
-      // A change that was asked for before may still come into force, so this goes on to the end.
+      // An earlier change request can still take effect later, so keep checking until the run ends.
       if (restored && voters.length === firstVoters.length) this.#restored = true;
       else void running.node.cluster.change({ voters: firstVoters, learners: [] }, configIndex);
     }
     time.after(restoreEveryMs * nsPerMs, () => this.#restore());
   }
 
-  /** The plan's nodes, and the spare machine under its present name. */
-  #present(): readonly SimNode[] {
+  /** Returns the nodes of the plan, and the spare machine under its current name. */
+  #currentNodes(): readonly SimNode[] {
     const spare = this.#spare?.node;
     return spare === undefined ? this.#nodes : [...this.#nodes, spare];
   }
 
-  /** The leader of the latest term. */
+  /** Returns the leader with the highest term. */
   #leader(): SimNode | undefined {
     let found: SimNode | undefined;
     let latest = 0;
-    for (const node of this.#present()) {
+    for (const node of this.#currentNodes()) {
       const status = node.running?.monitor.status;
       if (status?.role !== 'leader' || status.term <= latest) continue;
       found = node;

@@ -1,13 +1,13 @@
 /**
- * A client is answered through a promise. The clock stands still then, until the client has acted on it, so
- * that the order of events is the same in every run.
+ * Clients get their responses through promises. To keep the order of events deterministic, the virtual clock
+ * must not advance until the client has handled the response.
  */
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**
- * The same parts, which tell the clock when they answer somebody.
- * @param incarnation by which the node knows its own clients' commands
+ * Wraps a node's components so that they make the clock yield whenever they complete a client request.
+ * @param incarnation identifies the commands that this node's own clients submitted
  */
 export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
   return {

@@ -1,67 +1,73 @@
-/** How bad the world of a run is: every rate and every delay, drawn from its seed. */
+/**
+ * The fault rates and delays of the simulated network, disks and clocks. Each run derives them from its seed.
+ */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 
 export interface Conditions {
   readonly network: {
     readonly delayMs: readonly [min: number, typical: number];
-    /** Shares of messages between nodes. */
+    /** Probabilities that a message between nodes is dropped, duplicated or reordered. */
     readonly lost: number;
-    readonly repeated: number;
-    readonly overtaken: number;
-    /** A repeated or overtaken message is late by up to this. */
-    readonly lateMsMax: number;
-    /** How often a link stands still, and for how long at most. */
+    readonly duplicated: number;
+    readonly reordered: number;
+    /** Maximum extra delay of a duplicated or reordered message. */
+    readonly extraDelayMsMax: number;
+    /** How often a link is clogged (it holds back all messages), and for how long at most. */
     readonly clogsPerMinute: number;
     readonly clogMsMax: number;
-    /** Messages to a former life of a node reach the next one. */
-    readonly reachesNextLife: boolean;
-    /** Entries in one append; the rest is lost on the way. */
+    /** Whether a message that was sent before the receiver restarted is delivered to its new incarnation. */
+    readonly reachesNextIncarnation: boolean;
+    /** Maximum number of entries per append. The network drops the remaining entries. */
     readonly appendEntriesMax: number;
   };
   readonly disk: {
-    /** So often only the process ends when a node is killed; otherwise its machine loses power. */
+    /** Probability that killing a node stops only its process. Otherwise the machine loses power too. */
     readonly keepsPower: number;
     readonly flushMs: readonly [min: number, typical: number];
-    /** Share of flushes that take up to `slowMsMax`. */
+    /** Probability that a flush is slow, and takes up to `slowMsMax`. */
     readonly slow: number;
     readonly slowMsMax: number;
-    /** The longest time that a snapshot takes in addition. */
+    /** Maximum extra duration of a write to a snapshot file. */
     readonly snapshotMsMax: number;
-    /** A log file is followed by a new one when it has grown to this. */
+    /** The size at which the node starts a new log file. */
     readonly logFileBytesMax: number;
   };
-  /** So often a node that is killed is first let come to its next write, and ends in the midst of it. */
-  readonly killedWriting: number;
-  /** A node's ticks are longer or shorter by up to this share. */
+  /**
+   * Probability that a kill is delayed until the node's next disk write, so that it can interrupt that write.
+   */
+  readonly killDuringWrite: number;
+  /** Maximum clock drift, as a fraction of the tick length. */
   readonly drift: number;
-  /** Time until a node that was started serves. */
+  /** Range of the startup time of a node. */
   readonly startMs: readonly [min: number, max: number];
   /**
-   * Changes of the configuration, of the leader, and snapshots on request, are asked for about this often;
-   * null: never.
+   * Mean interval between random requests for a membership change, transfer or snapshot. Null disables them.
    */
   readonly churnEveryMs: number | null;
   readonly snapshotEntries: number;
-  /** Bytes of a snapshot in one message. */
+  /** Size of a snapshot chunk. */
   readonly chunkBytes: number;
   /**
-   * A machine beside the plan's nodes takes part in changes, and loses its disk about this often; null: there
-   * is none.
+   * Mean interval between disk wipes of the spare machine, an extra node that takes part in membership
+   * changes. Null means that there is no spare machine.
    */
   readonly wipeEveryMs: number | null;
 }
 
-/** A world like that of real nodes on one machine: links and disks work, at their speed. */
+/**
+ * Conditions like those of real nodes on one machine: a reliable network and reliable disks with typical
+ * latencies.
+ */
 export const realConditions: Conditions = {
   network: {
     delayMs: [0.2, 0.3],
     lost: 0,
-    repeated: 0,
-    overtaken: 0,
-    lateMsMax: 0,
+    duplicated: 0,
+    reordered: 0,
+    extraDelayMsMax: 0,
     clogsPerMinute: 0,
     clogMsMax: 0,
-    reachesNextLife: false,
+    reachesNextIncarnation: false,
     appendEntriesMax: Infinity,
   },
   disk: {
@@ -72,7 +78,7 @@ export const realConditions: Conditions = {
     snapshotMsMax: 5,
     logFileBytesMax: 2 ** 24,
   },
-  killedWriting: 1 / 2,
+  killDuringWrite: 1 / 2,
   drift: 0,
   startMs: [300, 500],
   churnEveryMs: null,
@@ -81,33 +87,37 @@ export const realConditions: Conditions = {
   wipeEveryMs: null,
 };
 
+/** Maximum number of appends that a new node should need to receive the entries after the last snapshot. */
 const appendsToLearnLog = 150;
 
-export function drawConditions(seed: number): Conditions {
+export function generateConditions(seed: number): Conditions {
   const random = seededRandom(forkSeed(seed, 'conditions'));
-  /** Nothing at all in a third of the runs, so that faults are also seen alone. */
-  const rate = (max: number): number => (random.chance(1 / 3) ? 0 : share(random) * max);
+  /**
+   * Returns a random rate up to `max`. It is zero in a third of the runs, so that faults are also tested in
+   * isolation.
+   */
+  const rate = (max: number): number => (random.chance(1 / 3) ? 0 : randomFraction(random) * max);
   const conditions = {
     network: {
-      delayMs: [0.05, 0.2 + share(random) * 4],
+      delayMs: [0.05, 0.2 + randomFraction(random) * 4],
       lost: rate(0.05),
-      repeated: rate(0.05),
-      overtaken: rate(0.2),
-      lateMsMax: random.pick([5, 50, 500, 3_000]),
+      duplicated: rate(0.05),
+      reordered: rate(0.2),
+      extraDelayMsMax: random.pick([5, 50, 500, 3_000]),
       clogsPerMinute: rate(60),
       clogMsMax: random.pick([50, 300, 1_000]),
-      reachesNextLife: random.chance(0.5),
+      reachesNextIncarnation: random.chance(0.5),
       appendEntriesMax: random.pick([1, 2, 8, Infinity, Infinity]),
     },
     disk: {
       keepsPower: 3 / 4,
-      flushMs: [0.1, 0.1 + share(random) * 5],
+      flushMs: [0.1, 0.1 + randomFraction(random) * 5],
       slow: rate(0.02),
       slowMsMax: random.pick([20, 100, 400]),
       snapshotMsMax: random.pick([0, 30, 300, 1_500]),
       logFileBytesMax: random.pick([4_000, 64_000, 2 ** 24]),
     },
-    killedWriting: 1 / 2,
+    killDuringWrite: 1 / 2,
     drift: rate(0.1),
     startMs: [20, 20 + random.int(0, 300)],
     churnEveryMs: random.chance(0.5) ? random.int(300, 4_000) : null,
@@ -116,8 +126,8 @@ export function drawConditions(seed: number): Conditions {
   const wipeEveryMs = random.chance(0.4) ? random.int(4_000, 20_000) : null;
   const chunkBytes = random.pick([100, 1_000, 2 ** 17]);
   const { network, snapshotEntries, churnEveryMs } = conditions;
-  // A newcomer, which has at most this number of entries to learn, is to have them within seconds on a quiet
-  // network.
+  // A new node needs up to `snapshotEntries` entries. Keep appends large enough for it to catch up within
+  // seconds on a healthy network.
   const appendEntriesMax = Math.max(network.appendEntriesMax, Math.ceil(snapshotEntries / appendsToLearnLog));
   return {
     ...conditions,
@@ -127,12 +137,12 @@ export function drawConditions(seed: number): Conditions {
   };
 }
 
-/** Uniform in [0, 1). */
-export function share(random: Random): number {
+/** Returns a uniformly distributed number in [0, 1). */
+export function randomFraction(random: Random): number {
   return random.int(0, 2 ** 30 - 1) / 2 ** 30;
 }
 
-/** Mostly near `min`, with a tail: exponential, `typical` on average above `min`. */
-export function drawDelayMs(random: Random, [min, typical]: readonly [number, number]): number {
-  return min - Math.log(1 - share(random)) * typical;
+/** Returns `min` plus an exponentially distributed delay with mean `typical`. */
+export function randomDelayMs(random: Random, [min, typical]: readonly [number, number]): number {
+  return min - Math.log(1 - randomFraction(random)) * typical;
 }

@@ -1,6 +1,6 @@
 /**
- * The part of a node's log that would survive if everything stopped now: the laws ask for it at every
- * message.
+ * The part of a node's log that would survive a power cut right now. The invariants query it for every
+ * message that the node sends, so it is read incrementally.
  */
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import { readRecords, type LogRecord } from '@raft-lab/node/storage/records.ts';
@@ -11,17 +11,17 @@ import { SimDirectory, SimFile } from './sim-files.ts';
 export class DurableLog {
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
   #base: Position = { index: 0, term: 0 };
-  /** The entries that were not discarded yet; a snapshot may stand for the first of them. */
+  /** The entries that have not been compacted yet. The first of them may also be covered by a snapshot. */
   #entries = new TermLog({ index: 0, term: 0 });
   readonly #root: SimDirectory;
-  /** The file that was read last, and the place up to which it was read. */
+  /** The name of the log file that was read last, and the offset up to which it was read. */
   #name = '';
   #readTo = 0;
 
   /** @param root the node's data directory. */
   constructor(root: SimDirectory) {
     this.#root = root;
-    this.readOn();
+    this.readNewRecords();
   }
 
   get hardState(): HardState {
@@ -32,16 +32,16 @@ export class DurableLog {
     return Math.max(this.#base.index, this.#entries.lastIndex);
   }
 
-  /** Whether an entry would survive, as itself or in a snapshot. */
+  /** Returns whether the entry is durable, either in the log or in a snapshot. */
   holds({ index, term }: Position): boolean {
     return index <= this.#base.index || this.#entries.termAt(index) === term;
   }
 
-  /** Follows the flushes since the last call. */
-  readOn(): void {
+  /** Reads the records that were flushed since the last call. */
+  readNewRecords(): void {
     const directory = this.#root.flushedNames.get('log');
     if (!(directory instanceof SimDirectory)) return;
-    // The files are in the order in which they were made.
+    // The files are listed in order of creation.
     for (const [name, file] of directory.flushedNames) {
       if (!(file instanceof SimFile) || !name.endsWith('.log') || name < this.#name) continue;
       if (name !== this.#name) this.#readTo = 0;
@@ -57,7 +57,7 @@ export class DurableLog {
       this.#readTo += length;
       for (const record of records) this.#follow(record);
     } catch (error) {
-      // A wrong node may have damaged it: then nothing that follows can be read.
+      // A mutant may have corrupted the file. Nothing after the corrupt record is readable.
       if (!(error instanceof StorageError)) throw error;
     }
   }

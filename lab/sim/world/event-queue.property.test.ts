@@ -2,11 +2,11 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { EventQueue } from './event-queue.ts';
 
-test('gives what is due, in the order of times, and of scheduling where times are equal', () => {
-  // Undefined stands for taking an event between two additions.
+test('returns due events in time order, and simultaneous events in insertion order', () => {
+  // A number adds an event at that time, and undefined takes an event.
   const steps = fc.array(fc.option(fc.integer({ min: 0, max: 20 }), { nil: undefined, freq: 3 }));
   fc.assert(
-    fc.property(steps, (drawn) => {
+    fc.property(steps, (operations) => {
       const queue = new EventQueue();
       const expected: { readonly atNs: number; readonly sequence: number }[] = [];
       const takeBoth = (): void => {
@@ -15,7 +15,7 @@ test('gives what is due, in the order of times, and of scheduling where times ar
         if (first !== undefined) expect(queue.take(first.atNs - 1)).toBeUndefined();
         expect(queue.take(first?.atNs ?? Infinity)).toEqual(expected.shift());
       };
-      for (const atNs of drawn) {
+      for (const atNs of operations) {
         if (atNs === undefined) takeBoth();
         else expected.push(queue.add(atNs, () => undefined));
       }

@@ -1,11 +1,8 @@
-/**
- * Events that are to happen, ordered by time; events of equal times, in the order of scheduling: a binary
- * heap.
- */
+/** A binary min-heap of scheduled events, ordered by time and then by insertion order. */
 export interface ScheduledEvent {
   readonly atNs: number;
   readonly sequence: number;
-  /** Null once it has happened or was called off. */
+  /** Null once the event has run or was cancelled. */
   run: (() => void) | null;
 }
 
@@ -17,21 +14,21 @@ export class EventQueue {
     const event: ScheduledEvent = { atNs, sequence: this.#sequence, run };
     this.#sequence += 1;
     this.#heap.push(event);
-    this.#rise(event);
+    this.#siftUp(event);
     return event;
   }
 
-  /** Takes the earliest event; undefined if there is none until `untilNs`. */
+  /** Removes and returns the earliest event, or returns undefined if none is due by `untilNs`. */
   take(untilNs: number): ScheduledEvent | undefined {
     const first = this.#heap[0];
     if (first === undefined || first.atNs > untilNs) return undefined;
     const last = this.#heap.pop();
-    if (last !== undefined && this.#heap.length > 0) this.#sink(last);
+    if (last !== undefined && this.#heap.length > 0) this.#siftDown(last);
     return first;
   }
 
-  /** Lets an event at the end of the heap rise to its place. */
-  #rise(event: ScheduledEvent): void {
+  /** Moves the last event of the heap up until the heap order holds. */
+  #siftUp(event: ScheduledEvent): void {
     const heap = this.#heap;
     let at = heap.length - 1;
     while (at > 0) {
@@ -44,8 +41,8 @@ export class EventQueue {
     heap[at] = event;
   }
 
-  /** Puts an event in the place of the first one, and lets it sink to its own. */
-  #sink(event: ScheduledEvent): void {
+  /** Replaces the root with `event`, and moves it down until the heap order holds. */
+  #siftDown(event: ScheduledEvent): void {
     const heap = this.#heap;
     let at = 0;
     for (;;) {

@@ -1,6 +1,6 @@
 /**
- * The log that ships, on a simulated disk that crashes again and again: all acknowledged writes are there,
- * and nothing that was never written.
+ * Runs the reference node's file log on a simulated disk that crashes repeatedly. Recovery must find every
+ * acknowledged write, and nothing that was never written.
  */
 import { expect, test } from '@jest/globals';
 import { seededRandom, type Random } from '@raft-lab/workloads';
@@ -9,21 +9,21 @@ import type { LogWrite } from '@raft-lab/node/core/effects.ts';
 import type { Entry, HardState, Position } from '@raft-lab/node/core/entry.ts';
 import { openFileLog } from '@raft-lab/node/storage/file-log.ts';
 import type { OpenedStorage } from '@raft-lab/node/storage/storage.ts';
-import { DiskInTest } from './testdata/disk-in-test.ts';
+import { DiskFixture } from './testdata/disk-in-test.ts';
 
 const configuration = votersOnly(['n1']);
 const crashes = 10;
 const writesMax = 12;
 
-/** The log when all writes up to some have been done. */
+/** The expected content of the log after some prefix of the writes. */
 interface State {
   readonly base: Position;
   readonly entries: readonly Entry[];
   readonly hardState: HardState;
 }
 
-/** Short, so that a difference can be read. */
-function told({ base, entries, hardState }: State): string {
+/** Formats a state compactly, so that a failed comparison is readable. */
+function formatState({ base, entries, hardState }: State): string {
   const bytes = ({ payload }: Entry): string =>
     payload.kind === 'command' ? `${payload.command.length}*${payload.command[0] ?? ''}` : payload.kind;
   return [
@@ -33,7 +33,7 @@ function told({ base, entries, hardState }: State): string {
   ].join(' ');
 }
 
-function open(disk: DiskInTest, fileBytesMax: number): Promise<OpenedStorage> {
+function open(disk: DiskFixture, fileBytesMax: number): Promise<OpenedStorage> {
   return openFileLog({
     disk: disk.start(),
     directory: '',
@@ -47,8 +47,8 @@ function open(disk: DiskInTest, fileBytesMax: number): Promise<OpenedStorage> {
   });
 }
 
-/** @param saved the place of the latest snapshot, which no write cuts off. */
-function drawWrite(random: Random, { base, entries, hardState }: State, saved: Position): LogWrite {
+/** @param saved the position of the latest snapshot. The write never truncates entries up to it. */
+function randomWrite(random: Random, { base, entries, hardState }: State, saved: Position): LogWrite {
   const lastIndex = entries.at(-1)?.index ?? base.index;
   const from = random.chance(1 / 4)
     ? random.int(Math.min(saved.index, lastIndex) + 1, lastIndex + 1)
@@ -65,7 +65,7 @@ function drawWrite(random: Random, { base, entries, hardState }: State, saved: P
   };
 }
 
-function following({ base, entries, hardState }: State, write: LogWrite): State {
+function applyWrite({ base, entries, hardState }: State, write: LogWrite): State {
   const position = write.base?.position ?? base;
   const kept = entries.filter(
     ({ index }) => index > position.index && index < (write.truncateFrom ?? Infinity),
@@ -73,33 +73,40 @@ function following({ base, entries, hardState }: State, write: LogWrite): State 
   return { base: position, entries: [...kept, ...write.entries], hardState: write.hardState ?? hardState };
 }
 
-test.each(Array.from({ length: 100 }, (_, at) => at + 1))('world %i', async (seed) => {
-  const random = seededRandom(seed);
-  const disk = new DiskInTest(seed);
-  const fileBytesMax = random.pick([4_000, 64_000, 2 ** 24]);
-  let { log, recovered } = await open(disk, fileBytesMax);
-  for (let left = crashes; left > 0; left -= 1) {
-    let state: State = recovered;
-    let saved = state.base;
-    const states = [told(state)];
-    let done = 0;
-    for (let writes = random.int(1, writesMax); writes > 0; writes -= 1) {
-      const write = drawWrite(random, state, saved);
-      state = following(state, write);
-      states.push(told(state));
-      log.append(write, () => (done += 1));
-      if (random.chance(1 / 3)) await disk.time.sleep(random.int(0, 6));
-      const last = state.entries[random.int(0, 2 * state.entries.length)];
-      if (last === undefined || last.index <= saved.index) continue;
-      const base = { index: last.index, term: last.term };
-      const saving = log.saveSnapshot({ base, configuration, data: Buffer.alloc(random.int(0, 3_000), 's') });
-      if (writes === 1) continue;
-      await saving;
-      saved = base;
+test.each(Array.from({ length: 100 }, (_, at) => at + 1))(
+  'recovers all acknowledged writes after each crash (seed %i)',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const disk = new DiskFixture(seed);
+    const fileBytesMax = random.pick([4_000, 64_000, 2 ** 24]);
+    let { log, recovered } = await open(disk, fileBytesMax);
+    for (let left = crashes; left > 0; left -= 1) {
+      let state: State = recovered;
+      let saved = state.base;
+      const states = [formatState(state)];
+      let done = 0;
+      for (let writes = random.int(1, writesMax); writes > 0; writes -= 1) {
+        const write = randomWrite(random, state, saved);
+        state = applyWrite(state, write);
+        states.push(formatState(state));
+        log.append(write, () => (done += 1));
+        if (random.chance(1 / 3)) await disk.time.sleep(random.int(0, 6));
+        const last = state.entries[random.int(0, 2 * state.entries.length)];
+        if (last === undefined || last.index <= saved.index) continue;
+        const base = { index: last.index, term: last.term };
+        const saving = log.saveSnapshot({
+          base,
+          configuration,
+          data: Buffer.alloc(random.int(0, 3_000), 's'),
+        });
+        if (writes === 1) continue;
+        await saving;
+        saved = base;
+      }
+      disk.crash();
+      ({ log, recovered } = await open(disk, fileBytesMax));
+      expect(states.slice(done)).toContain(formatState(recovered));
+      expect(recovered.snapshot?.base ?? { index: 0, term: 0 }).toEqual(recovered.base);
     }
-    disk.crash();
-    ({ log, recovered } = await open(disk, fileBytesMax));
-    expect(states.slice(done)).toContain(told(recovered));
-    expect(recovered.snapshot?.base ?? { index: 0, term: 0 }).toEqual(recovered.base);
-  }
-});
+  },
+);

@@ -1,6 +1,6 @@
 /**
- * Watches the core and the registers of one incarnation of a node, and looks at the invariants after every step.
- * The node itself is the one that ships, and knows nothing of this.
+ * Observes the core and the registers of one incarnation of a node. It checks the invariants after every
+ * step, emits events and updates the counters. The node itself runs unmodified.
  */
 import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
@@ -23,19 +23,19 @@ export class NodeMonitor {
   readonly #node: NodeId;
   readonly #world: World;
   readonly #recovered: RecoveredState;
-  /** Changes of the configuration that were asked for and not answered yet. */
+  /** Request ids of the pending membership changes. */
   readonly #changes = new Set<number>();
   #status: RaftStatus | null = null;
-  /** The last status that listeners were told of. */
-  #publicStatus: RaftStatus | null = null;
-  /** The node that was asked to lead in this one's stead. */
+  /** The last status that was emitted to listeners. */
+  #emittedStatus: RaftStatus | null = null;
+  /** The target of this node's pending leadership transfer. */
   #successor: NodeId | null = null;
-  /** The index of the snapshot that the registers are to be restored from. */
+  /** The index of the snapshot that the registers are about to be restored from. */
   #restoring = 0;
 
-  /** @param recovered its disk's content at the start. */
+  /** @param recovered the state that the node read from its disk at startup */
   constructor(node: NodeId, recovered: RecoveredState, world: World) {
-    world.tell({ kind: 'recovered', node, recovered });
+    world.emit({ kind: 'recovered', node, recovered });
     world.invariants.onStart(node, recovered.hardState);
     this.log = new ShadowLog(recovered);
     this.#node = node;
@@ -43,17 +43,17 @@ export class NodeMonitor {
     this.#recovered = recovered;
   }
 
-  /** How the node stood after its last step; null before the first. */
+  /** The node's status after its last step. Null until its core is created. */
   get status(): RaftStatus | null {
     return this.#status;
   }
 
-  /** Whether a change of the configuration is under way here. */
+  /** Whether this node has a membership change in progress. */
   get isChanging(): boolean {
     return this.#changes.size > 0 || (this.#status?.outgoing.length ?? 0) > 0;
   }
 
-  /** The same parts, watched. */
+  /** Wraps the node's core and registers so that this monitor sees every step. */
   watch(composition: Composition): Composition {
     let registers: StateMachine | null = null;
     return {
@@ -67,20 +67,20 @@ export class NodeMonitor {
     };
   }
 
-  /** A message is about to leave. */
-  says(outgoing: Outgoing): void {
+  /** Checks a message that the node is about to send. */
+  onSend(outgoing: Outgoing): void {
     this.#world.invariants.onSend(this.#node, outgoing);
   }
 
-  /** A core draws a number for nothing but its election time-out. */
+  /** Wraps `random` to emit a `timer` event. The core uses random numbers only for its election timeout. */
   #watchTimer({ timing, random }: Pick<RaftOptions, 'timing' | 'random'>): () => number {
-    const { tell, tickMs } = this.#world;
+    const { emit, tickMs } = this.#world;
     const tickNs = tickMs * nsPerMs;
     return () => {
-      const drawn = random();
-      const timeoutNs = electionTicks(timing, drawn) * tickNs;
-      tell({ kind: 'timer', node: this.#node, timeoutNs, timeoutNsMax: timing.electionTicksMax * tickNs });
-      return drawn;
+      const value = random();
+      const timeoutNs = electionTicks(timing, value) * tickNs;
+      emit({ kind: 'timer', node: this.#node, timeoutNs, timeoutNsMax: timing.electionTicksMax * tickNs });
+      return value;
     };
   }
 
@@ -109,16 +109,16 @@ export class NodeMonitor {
         return core.snapshotPoint;
       },
       step: (input, nowMs) => {
-        this.#takes(input);
+        this.#onInput(input);
         checker.onInput(input);
         core.step(input, nowMs);
       },
       takeEffects: () => {
         const effects = core.takeEffects();
         const { status } = core;
-        this.#follows(effects);
+        this.#onEffects(effects);
         checker.onEffects(effects, status, core.latestSnapshotIndex);
-        this.#stands(status);
+        this.#onStatus(status);
         invariants.beforeApplying(appliedIndex());
         return effects;
       },
@@ -136,7 +136,7 @@ export class NodeMonitor {
       read: (key) => registers.read(key),
       snapshot: () => registers.snapshot(),
       apply: (entry) => {
-        this.#applies(entry, registers.appliedIndex);
+        this.#beforeApply(entry, registers.appliedIndex);
         const applied = registers.apply(entry);
         const key = applied?.command.operation.key;
         if (key !== undefined) this.#world.keys.add(key);
@@ -157,11 +157,11 @@ export class NodeMonitor {
     };
   }
 
-  #takes(input: Input): void {
-    const { counts, tell } = this.#world;
-    if (input.kind === 'message') this.#hears(input.message);
+  #onInput(input: Input): void {
+    const { counts, emit } = this.#world;
+    if (input.kind === 'message') this.#countMessage(input.message);
     else if (input.kind === 'persisted')
-      tell({ kind: 'flushed', node: this.#node, sequence: input.sequence });
+      emit({ kind: 'flushed', node: this.#node, sequence: input.sequence });
     else if (input.kind === 'snapshot-taken') counts.snapshotsTaken += 1;
     else if (input.kind === 'change') this.#changes.add(input.request);
     else if (input.kind === 'transfer' && this.#status?.role === 'leader') {
@@ -171,7 +171,7 @@ export class NodeMonitor {
     }
   }
 
-  #hears(message: Message): void {
+  #countMessage(message: Message): void {
     const { counts } = this.#world;
     if ((termOf(message) ?? Infinity) < (this.#status?.term ?? 0)) counts.staleMessagesIgnored += 1;
     if (message.kind === 'vote' && message.pre && !message.granted) counts.preVotesRefused += 1;
@@ -179,10 +179,10 @@ export class NodeMonitor {
     if (message.kind === 'forward-refused') counts.forwardsRefused += 1;
   }
 
-  #follows({ append, install, restore, reads, changes }: Effects): void {
-    const { invariants, counts, isChanging, tell } = this.#world;
+  #onEffects({ append, install, restore, reads, changes }: Effects): void {
+    const { invariants, counts, isChanging, emit } = this.#world;
     if (append !== null) {
-      tell({ kind: 'wrote', node: this.#node, write: append });
+      emit({ kind: 'wrote', node: this.#node, write: append });
       if (this.log.take(append) > 0) counts.truncations += 1;
       const [first] = append.entries;
       if (first !== undefined) {
@@ -195,22 +195,22 @@ export class NodeMonitor {
     }
     if (restore !== null) this.#restoring = restore.base.index;
     counts.readsAnswered += reads.length;
-    for (const change of changes) this.#changed(change);
+    for (const change of changes) this.#onChangeResult(change);
   }
 
-  #changed({ request, outcome }: ChangeAnswer): void {
+  #onChangeResult({ request, outcome }: ChangeAnswer): void {
     const { counts } = this.#world;
     this.#changes.delete(request);
     if (outcome === 'done') counts.changesDone += 1;
     if (outcome === 'given-up') counts.changesGivenUp += 1;
   }
 
-  /** How the node stands after a step. */
-  #stands(status: RaftStatus): void {
-    const { invariants, counts, tell } = this.#world;
-    if (differs(status, this.#publicStatus)) {
-      tell({ kind: 'status', node: this.#node, status });
-      this.#publicStatus = status;
+  /** Records and checks the node's status after a step. */
+  #onStatus(status: RaftStatus): void {
+    const { invariants, counts, emit } = this.#world;
+    if (differs(status, this.#emittedStatus)) {
+      emit({ kind: 'status', node: this.#node, status });
+      this.#emittedStatus = status;
     }
     const { role, term, leader } = status;
     if (role === 'leader') invariants.onLeader(this.#node, term, this.log, status);
@@ -222,7 +222,7 @@ export class NodeMonitor {
     this.#status = status;
   }
 
-  #applies(entry: Entry, appliedIndex: number): void {
+  #beforeApply(entry: Entry, appliedIndex: number): void {
     const { invariants, leaders, report } = this.#world;
     const { index } = entry;
     const commitIndex = this.#status?.commitIndex ?? 0;
@@ -240,16 +240,16 @@ export class NodeMonitor {
 
   #applied(registers: StateMachine, keys: readonly string[]): void {
     const { appliedIndex: index, appliedHash: hash } = registers;
-    const { invariants, tell } = this.#world;
+    const { invariants, emit } = this.#world;
     invariants.onApplied(this.#node, index, hash);
     const values = keys.map((key) => [key, registers.read(key)] as const);
-    tell({ kind: 'applied', node: this.#node, index, hash, values });
+    emit({ kind: 'applied', node: this.#node, index, hash, values });
   }
 }
 
 function differs(status: RaftStatus, before: RaftStatus | null): boolean {
   if (before === null) return true;
-  // Asked after every step, so without a list of the fields.
+  // This runs after every step, so avoid allocating a list of the fields.
   for (const field in status) {
     if (status[field as keyof RaftStatus] !== before[field as keyof RaftStatus]) return true;
   }

@@ -1,45 +1,48 @@
-/** Messages between nodes: lost, repeated, late, and overtaking each other, as the run's conditions say. */
+/**
+ * The simulated network between nodes. It drops, duplicates, delays and reorders messages according to the
+ * run's conditions.
+ */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { drawDelayMs, share } from './conditions.ts';
-import type { Parcel, Departure } from './sim-flow.ts';
+import { randomDelayMs, randomFraction } from './conditions.ts';
+import type { Packet, SendResult } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { LossReason } from './world-event.ts';
 
-/** A node as the network sees it: called when messages arrive. */
+/** The interface through which the network delivers messages to a node. */
 export interface Receiver {
-  /** Counts the node's starts; 0 before the first. */
+  /** Number of times that the node was started. */
   readonly starts: number;
   readonly isUp: boolean;
   receive(from: NodeId, message: Message): void;
   peerRestarted(peer: NodeId): void;
 }
 
-/** All nodes but one, in whose place the lab speaks. */
-interface PeerPlayer {
-  /** The one node sends a message. Returns false if nobody takes it. */
+/** The fake peers of a single node under test. */
+interface FakePeers {
+  /** Accepts a message from the node under test. Returns false if the fake peers have been disposed. */
   take(to: NodeId, message: Message): boolean;
   hangUpAll(): void;
 }
 
-/** About the size of a message without its entries and its snapshot's bytes. */
+/** Approximate size of a message, excluding entries and snapshot data. */
 const messageBytes = 48;
 
 export class PeerNetwork {
-  readonly #world: Surroundings;
+  readonly #world: SimContext;
   readonly #random: Random;
   readonly #links: SimLinks;
   readonly #receivers: ReadonlyMap<NodeId, Receiver>;
   readonly #bytesSent = new Map<NodeId, number>();
-  #played: PeerPlayer | undefined;
+  #fakePeers: FakePeers | undefined;
   #ids = 0;
-  #calm = false;
+  #faultsStopped = false;
 
-  constructor(world: Surroundings, links: SimLinks, receivers: ReadonlyMap<NodeId, Receiver>) {
+  constructor(world: SimContext, links: SimLinks, receivers: ReadonlyMap<NodeId, Receiver>) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'network'));
     this.#links = links;
@@ -51,53 +54,53 @@ export class PeerNetwork {
     return this.#bytesSent;
   }
 
-  /** All nodes but one are played from now on, as long as they are not started. */
-  play(peers: PeerPlayer): void {
-    this.#played = peers;
+  /** Routes messages for nodes that are not running to the fake peers. */
+  setFakePeers(peers: FakePeers): void {
+    this.#fakePeers = peers;
   }
 
-  /** From here on nothing is lost, repeated or overtaken but by the links' faults. */
-  calm(): void {
-    this.#calm = true;
+  /** Stops dropping, duplicating and reordering messages. Link faults that the plan injects still apply. */
+  stopFaults(): void {
+    this.#faultsStopped = true;
   }
 
-  /** Returns false if the sender knows at once that nobody is there. */
+  /** Returns false if the send fails immediately, as on a refused connection. */
   send(from: NodeId, { to, message }: Outgoing): boolean {
     const receiver = this.#receivers.get(to);
-    if (receiver?.isUp !== true) return this.#played?.take(to, message) ?? false;
-    const cut = this.#cutShort(message);
+    if (receiver?.isUp !== true) return this.#fakePeers?.take(to, message) ?? false;
+    const cut = this.#limitEntries(message);
     const bytes = bytesOf(cut);
-    const { conditions, counts, tell } = this.#world;
-    const { lost, repeated, overtaken, lateMsMax } = conditions.network;
-    const faulty = !this.#calm;
-    const overtakes = faulty && this.#random.chance(overtaken);
-    const delayMs = drawDelayMs(this.#random, conditions.network.delayMs);
+    const { conditions, counts, emit } = this.#world;
+    const { lost, duplicated, reordered, extraDelayMsMax } = conditions.network;
+    const faulty = !this.#faultsStopped;
+    const overtakes = faulty && this.#random.chance(reordered);
+    const delayMs = randomDelayMs(this.#random, conditions.network.delayMs);
     this.#bytesSent.set(from, (this.#bytesSent.get(from) ?? 0) + bytes);
     if (faulty && this.#random.chance(lost)) {
       counts.messagesLost += 1;
-      tell({ kind: 'lost', id: this.#leaves(from, to, cut), reason: 'network' });
+      emit({ kind: 'lost', id: this.#emitSent(from, to, cut), reason: 'network' });
       return true;
     }
-    const carry = (delayMs: number, overtakes: boolean): Departure =>
-      this.#carry(from, to, receiver, cut, { bytes, delayMs, overtakes });
-    const sent = carry(overtakes ? delayMs + share(this.#random) * lateMsMax : delayMs, overtakes);
+    const transmit = (delayMs: number, overtakes: boolean): SendResult =>
+      this.#transmit(from, to, receiver, cut, { bytes, delayMs, overtakes });
+    const sent = transmit(overtakes ? delayMs + randomFraction(this.#random) * extraDelayMsMax : delayMs, overtakes);
     if (overtakes && sent === 'sent') counts.messagesOvertaken += 1;
-    if (faulty && sent === 'sent' && this.#random.chance(repeated) && isRepeatable(message)) {
+    if (faulty && sent === 'sent' && this.#random.chance(duplicated) && mayDuplicate(message)) {
       counts.messagesRepeated += 1;
-      carry(delayMs + share(this.#random) * lateMsMax, true);
+      transmit(delayMs + randomFraction(this.#random) * extraDelayMsMax, true);
     }
     return sent !== 'refused';
   }
 
-  /** `node` began a new life, and everyone learns of it when it dials. */
+  /** Notifies the other nodes that `node` has restarted. Real peers notice this when it reconnects. */
   restarted(node: NodeId): void {
-    this.#played?.hangUpAll();
+    this.#fakePeers?.hangUpAll();
     for (const [peer, receiver] of this.#receivers) {
       if (peer === node) continue;
       const { starts } = receiver;
       this.#links.flow(node, peer).send({
         bytes: messageBytes,
-        delayMs: drawDelayMs(this.#random, this.#world.conditions.network.delayMs),
+        delayMs: randomDelayMs(this.#random, this.#world.conditions.network.delayMs),
         overtakes: false,
         deliver: () => {
           if (receiver.isUp && receiver.starts === starts) receiver.peerRestarted(node);
@@ -106,30 +109,30 @@ export class PeerNetwork {
     }
   }
 
-  /** Puts one copy of a message on its way. */
-  #carry(
+  /** Sends one copy of a message over its link. */
+  #transmit(
     from: NodeId,
     to: NodeId,
     receiver: Receiver,
     message: Message,
-    way: Pick<Parcel, 'bytes' | 'delayMs' | 'overtakes'>,
-  ): Departure {
-    const { conditions, counts, tell } = this.#world;
-    const id = this.#leaves(from, to, message);
+    options: Pick<Packet, 'bytes' | 'delayMs' | 'overtakes'>,
+  ): SendResult {
+    const { conditions, counts, emit } = this.#world;
+    const id = this.#emitSent(from, to, message);
     const { starts } = receiver;
-    const lose = (reason: LossReason): void => tell({ kind: 'lost', id, reason });
+    const lose = (reason: LossReason): void => emit({ kind: 'lost', id, reason });
     const sent = this.#links.flow(from, to).send({
-      ...way,
-      due: (atNs) => tell({ kind: 'due', id, atNs }),
+      ...options,
+      due: (atNs) => emit({ kind: 'due', id, atNs }),
       lose: () => lose('link'),
       deliver: () => {
         const isLate = receiver.starts !== starts;
-        if (!receiver.isUp || (isLate && !conditions.network.reachesNextLife)) {
+        if (!receiver.isUp || (isLate && !conditions.network.reachesNextIncarnation)) {
           lose('receiver');
           return;
         }
         if (isLate) counts.messagesToNextLife += 1;
-        tell({ kind: 'arrived', id, from, to, message });
+        emit({ kind: 'arrived', id, from, to, message });
         receiver.receive(from, message);
       },
     });
@@ -137,29 +140,32 @@ export class PeerNetwork {
     return sent;
   }
 
-  /** Returns the id of the message. */
-  #leaves(from: NodeId, to: NodeId, message: Message): number {
+  /** Assigns an id to a message, emits its `sent` event, and returns the id. */
+  #emitSent(from: NodeId, to: NodeId, message: Message): number {
     this.#ids += 1;
-    this.#world.tell({ kind: 'sent', id: this.#ids, from, to, message });
+    this.#world.emit({ kind: 'sent', id: this.#ids, from, to, message });
     return this.#ids;
   }
 
-  /** A sender with small messages: the entries that do not fit are missed by the receiver, and sent again. */
-  #cutShort(message: Message): Message {
+  /**
+   * Limits the entries of an append, like a sender with a small maximum message size. The leader has to
+   * resend the rest.
+   */
+  #limitEntries(message: Message): Message {
     const { appendEntriesMax } = this.#world.conditions.network;
-    if (this.#calm || message.kind !== 'append' || message.entries.length <= appendEntriesMax) return message;
+    if (this.#faultsStopped || message.kind !== 'append' || message.entries.length <= appendEntriesMax) return message;
     return { ...message, entries: message.entries.slice(0, appendEntriesMax) };
   }
 
   #clogLater(): void {
     const { time, conditions, counts } = this.#world;
     const everyMs = 60_000 / conditions.network.clogsPerMinute;
-    time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
-      if (this.#calm) return;
+    time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+      if (this.#faultsStopped) return;
       const [from, to] = this.#random.sample([...this.#receivers.keys()], 2);
       if (from === undefined || to === undefined) return;
       const flow = this.#links.flow(from, to);
-      const forMs = share(this.#random) * conditions.network.clogMsMax;
+      const forMs = randomFraction(this.#random) * conditions.network.clogMsMax;
       flow.impose('clog', { kind: 'hold' });
       counts.linksClogged += 1;
       time.after(forMs * nsPerMs, () => void flow.lift('clog'));
@@ -169,11 +175,11 @@ export class PeerNetwork {
 }
 
 /**
- * The refusal of a repeated request to append would be taken for that of the first, which may have been
- * accepted: for a client's request a node relies on its transport, a stream that repeats nothing. Raft's own
- * messages rely on nothing.
+ * Returns whether a message may be duplicated. Raft's own messages may. A forwarded client request relies on
+ * a transport without duplicates: the rejection of a duplicate would be mistaken for the response to the
+ * original, which may have been accepted.
  */
-function isRepeatable({ kind }: Message): boolean {
+function mayDuplicate({ kind }: Message): boolean {
   return kind !== 'forward';
 }
 

@@ -1,32 +1,32 @@
 /**
- * The cases of the clusters' conformance suite, in virtual time. That suite runs a process of its own that
- * says hello to its peers; here the reference core runs, so the leader and the answers to clients show
- * whether a link carries anything.
+ * The cases of the shared cluster test suite, adapted to virtual time. That suite runs a stub process that
+ * greets its peers. The simulator runs the reference core, so these tests observe links through elections and
+ * client responses.
  */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { EndpointResponse, EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { CutKind, Flow, LinkRule } from '../../cluster/network/links.ts';
-import { drawConditions, type Conditions } from './conditions.ts';
+import { generateConditions, type Conditions } from './conditions.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
-/** Virtual time costs nothing, so wait long: an event that has not come by then will not. */
+/** Timeout in virtual time. It is generous because waiting costs nothing. */
 const withinMs = 10_000;
 
-/** A world without faults of its own, so that all effects are due to the links. */
-const fair: Conditions = {
+/** Conditions without random faults, so that every effect comes from a fault that the test injects. */
+const faultFree: Conditions = {
   network: {
     delayMs: [0.1, 0.2],
     lost: 0,
-    repeated: 0,
-    overtaken: 0,
-    lateMsMax: 0,
+    duplicated: 0,
+    reordered: 0,
+    extraDelayMsMax: 0,
     clogsPerMinute: 0,
     clogMsMax: 0,
-    reachesNextLife: false,
+    reachesNextIncarnation: false,
     appendEntriesMax: Infinity,
   },
   disk: {
@@ -37,7 +37,7 @@ const fair: Conditions = {
     snapshotMsMax: 0,
     logFileBytesMax: 4_000,
   },
-  killedWriting: 1 / 2,
+  killDuringWrite: 1 / 2,
   drift: 0,
   startMs: [20, 50],
   churnEveryMs: null,
@@ -68,14 +68,14 @@ describe('sim cluster', () => {
       heartbeatMs: 50,
       electionMs: [150, 300],
       snapshotEntries: 20,
-      conditions: fair,
+      conditions: faultFree,
     });
     cluster.onExit((exit) => exits.push(exit));
     await Promise.all(['n1', 'n2', 'n3'].map((node) => cluster.start(node)));
   });
   afterEach(() => cluster[Symbol.asyncDispose]());
 
-  const ask = (
+  const send = (
     node: string,
     request: Partial<EndpointRequest> & Pick<EndpointRequest, 'path'>,
   ): Promise<EndpointResponse> =>
@@ -86,31 +86,32 @@ describe('sim cluster', () => {
       headers: { 'content-type': 'application/json', ...request.headers },
     });
   const write = (node: string, value: string): Promise<EndpointResponse> =>
-    ask(node, { method: 'PUT', path: '/registers/x', body: JSON.stringify({ value }) });
+    send(node, { method: 'PUT', path: '/registers/x', body: JSON.stringify({ value }) });
   const read = async (node: string): Promise<unknown> =>
-    JSON.parse((await ask(node, { path: '/registers/x' })).body);
+    JSON.parse((await send(node, { path: '/registers/x' })).body);
   const status = async (node: string): Promise<Status> => {
-    const answer = await cluster
+    const response = await cluster
       .endpoint(node, 'observer')
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
-    return JSON.parse(answer.body) as Status;
+    return JSON.parse(response.body) as Status;
   };
-  const until = async <T>(look: () => Promise<T | undefined>): Promise<T> => {
+  const until = async <T>(probe: () => Promise<T | undefined>): Promise<T> => {
     const untilNs = cluster.clock.nowNs() + withinMs * 1e6;
     while (cluster.clock.nowNs() < untilNs) {
-      const seen = await look();
+      const seen = await probe();
       if (seen !== undefined) return seen;
       await cluster.clock.sleep(10);
     }
-    throw new Error(`nothing came of it within ${withinMs} ms of virtual time`);
+    throw new Error(`The condition was not met within ${withinMs} ms of virtual time.`);
   };
-  /** The one of these that leads, and is followed by the others. */
+  /** Waits until the given nodes agree on one of them as leader, and returns that node. */
   const leaderOf = (...nodes: readonly string[]): Promise<string> =>
     until(async () => {
-      const said = await Promise.all(nodes.map(status));
-      const [first] = said;
-      const leader = nodes.find((_node, i) => said[i]?.role === 'leader');
-      return leader !== undefined && said.every((one) => one.leader === leader && one.term === first?.term)
+      const statuses = await Promise.all(nodes.map(status));
+      const [first] = statuses;
+      const leader = nodes.find((_node, i) => statuses[i]?.role === 'leader');
+      return leader !== undefined &&
+        statuses.every((other) => other.leader === leader && other.term === first?.term)
         ? leader
         : undefined;
     });
@@ -119,11 +120,11 @@ describe('sim cluster', () => {
   const cutOf = (kind: CutKind, ...flows: readonly Flow[]): LinkRule[] =>
     flows.map((flow) => ({ flow, effect: { kind } }));
 
-  test('elects a leader, answers registers at every node, and counts what nodes send', async () => {
+  test('elects a leader, serves registers on every node, and counts the bytes sent', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     expect((await write(leader, 'a')).status).toBe(200);
     for (const node of others()) expect(await read(node)).toEqual({ value: 'a' });
-    const swapped = await ask(leader, {
+    const swapped = await send(leader, {
       method: 'POST',
       path: '/registers/x/cas',
       body: JSON.stringify({ from: 'a', to: 'b' }),
@@ -134,7 +135,7 @@ describe('sim cluster', () => {
     expect(await cluster.diskBytes(leader)).toBeGreaterThan(0);
   });
 
-  test('kills a node and starts it on its disk, which wiping empties', async () => {
+  test('a killed node restarts from its disk, and a wiped node restarts empty', async () => {
     await leaderOf('n1', 'n2', 'n3');
     await write('n1', 'kept');
     const { term } = await status('n3');
@@ -151,27 +152,31 @@ describe('sim cluster', () => {
     expect(exits).toEqual([]);
   });
 
-  test('refuses to wipe or to start a node that runs', async () => {
-    await expect(cluster.wipe('n1')).rejects.toThrow(/runs/);
-    await expect(cluster.start('n1')).rejects.toThrow(/runs/);
+  test('refuses to wipe or start a running node', async () => {
+    const refusal = { code: 'environment', message: expect.stringContaining('n1') };
+    await expect(cluster.wipe('n1')).rejects.toMatchObject(refusal);
+    await expect(cluster.start('n1')).rejects.toMatchObject(refusal);
   });
 
-  test('stops a node gently and keeps what it printed', async () => {
+  test('stops a node gracefully and keeps its output', async () => {
+    const before = await cluster.output('n3');
     await cluster.stop('n3');
-    expect(await cluster.output('n3')).toContain('n3 stops');
+    const after = await cluster.output('n3');
+    expect(before).not.toBe('');
+    expect(after.split('\n')).toEqual([...before.split('\n'), expect.stringContaining('n3')]);
     await cluster.start('n3');
     await leaderOf('n1', 'n2', 'n3');
     expect(exits).toEqual([]);
   });
 
-  test('pauses a node and resumes it where it was', async () => {
+  test('pauses and resumes a node', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     await cluster.pause(leader);
     await expect(status(leader)).rejects.toMatchObject({ code: 'timeout' });
     const next = await leaderOf(...others(leader));
     await cluster.resume(leader);
     expect(await leaderOf('n1', 'n2', 'n3')).toBe(next);
-    // Killed while it is paused, it is gone as well.
+    // A paused node can be killed too.
     await cluster.pause(leader);
     await cluster.kill(leader);
     await cluster.start(leader);
@@ -179,7 +184,7 @@ describe('sim cluster', () => {
     expect(exits).toEqual([]);
   });
 
-  test.each(cutKinds)('cuts a leader off in both directions and heals it: %s', async (kind) => {
+  test.each(cutKinds)('isolates the leader in both directions and heals the partition: %s', async (kind) => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     const { term } = await status(leader);
     const around = others(leader).flatMap((other) => [
@@ -189,7 +194,7 @@ describe('sim cluster', () => {
     await cluster.links.impose('isolated', cutOf(kind, ...around));
     const next = await leaderOf(...others(leader));
     expect((await write(next, 'after')).status).toBe(200);
-    // Nothing of it reaches the one that is cut off.
+    // The isolated node learns nothing of the new term.
     await cluster.clock.sleep(1_000);
     expect((await status(leader)).term).toBe(term);
     await cluster.links.lift('isolated');
@@ -200,16 +205,16 @@ describe('sim cluster', () => {
 
   test.each(cutKinds)('cuts one direction only: %s', async (kind) => {
     const leader = await leaderOf('n1', 'n2', 'n3');
-    const [deaf = '', other = ''] = others(leader);
+    const [cutOff = '', other = ''] = others(leader);
     await write(leader, 'before');
-    await cluster.links.impose('one-way', cutOf(kind, { from: leader, to: deaf }));
+    await cluster.links.impose('one-way', cutOf(kind, { from: leader, to: cutOff }));
     await write(other, 'meanwhile');
     const { appliedIndex } = await status(other);
-    // It asks for votes, which the others refuse: they hear a leader. Its words arrive, and nothing reaches
-    // it.
+    // The node can send but not receive. It requests pre-votes, which the others reject because they have a
+    // live leader.
     const refused = cluster.counts.preVotesRefused;
     await until(() => Promise.resolve(cluster.counts.preVotesRefused > refused || undefined));
-    expect((await status(deaf)).appliedIndex).toBeLessThan(appliedIndex);
+    expect((await status(cutOff)).appliedIndex).toBeLessThan(appliedIndex);
     expect((await status(leader)).role).toBe('leader');
     await cluster.links.lift('one-way');
     expect(await leaderOf('n1', 'n2', 'n3')).toBe(leader);
@@ -217,7 +222,7 @@ describe('sim cluster', () => {
 
   test('moves a cut from one node to another', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
-    const [one = '', other = ''] = others(leader);
+    const [first = '', other = ''] = others(leader);
     const isolate = (node: string) =>
       cutOf(
         'black-hole',
@@ -226,7 +231,7 @@ describe('sim cluster', () => {
           { from: peer, to: node },
         ]),
       );
-    await cluster.links.impose('cut', isolate(one));
+    await cluster.links.impose('cut', isolate(first));
     await write(leader, 'without one');
     await cluster.links.move('cut', isolate(other));
     await write(leader, 'without the other');
@@ -237,7 +242,7 @@ describe('sim cluster', () => {
     await expect(cluster.links.move('cut', [])).rejects.toThrow(/cut/);
   });
 
-  test('adds up what overlaps, and keeps faults in force over a restart', async () => {
+  test('combines overlapping faults, and keeps them active across a restart', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     const [node = ''] = others(leader);
     const flow = { from: leader, to: node };
@@ -254,30 +259,30 @@ describe('sim cluster', () => {
     await expect(cluster.links.lift('second')).rejects.toThrow(/second/);
   });
 
-  test('loses requests and answers of clients, and nothing of the observer’s', async () => {
+  test('drops client requests and responses, but not those of the observer', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     await cluster.links.impose('requests', cutOf('black-hole', { from: 'clients', to: leader }));
     await expect(write(leader, 'lost')).rejects.toMatchObject({ code: 'timeout' });
     await cluster.links.reset();
     expect(await read(leader)).toEqual({ value: null });
 
-    await cluster.links.impose('answers', cutOf('black-hole', { from: leader, to: 'clients' }));
-    await expect(write(leader, 'unanswered')).rejects.toMatchObject({ code: 'timeout' });
+    await cluster.links.impose('responses', cutOf('black-hole', { from: leader, to: 'clients' }));
+    await expect(write(leader, 'no response')).rejects.toMatchObject({ code: 'timeout' });
     await cluster.links.reset();
-    expect(await read(leader)).toEqual({ value: 'unanswered' });
+    expect(await read(leader)).toEqual({ value: 'no response' });
 
     await cluster.links.impose('late', cutOf('hold', { from: 'clients', to: leader }));
     await expect(write(leader, 'late')).rejects.toMatchObject({ code: 'timeout' });
-    expect(await read(others(leader)[0] ?? '')).toEqual({ value: 'unanswered' });
+    expect(await read(others(leader)[0] ?? '')).toEqual({ value: 'no response' });
     await cluster.links.reset();
-    // The request arrives, although nobody waits for its answer any more.
+    // The held request is delivered although its client has timed out.
     await until(async () => ((await read(leader)) as { value: string }).value === 'late' || undefined);
 
     await cluster.links.impose('closed', cutOf('close', { from: 'clients', to: leader }));
     await expect(write(leader, 'closed')).rejects.toMatchObject({ code: 'closed' });
   });
 
-  test('slows links down, bounds what they carry, and resets them', async () => {
+  test('adds latency, limits bandwidth, slices data and resets connections', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     const tookMs = async (): Promise<number> => {
       const beganNs = cluster.clock.nowNs();
@@ -304,28 +309,28 @@ describe('sim cluster', () => {
     await expect(write(leader, 'torn')).rejects.toMatchObject({ code: 'timeout' });
   });
 
-  test('starts a node that was not there from the beginning, adds it, and brings it up with a snapshot', async () => {
+  test('starts a new node, adds it to the cluster, and catches it up with a snapshot', async () => {
     const leader = await leaderOf('n1', 'n2', 'n3');
     for (let n = 0; n < 60; n += 1) await write(leader, `v${n}`);
     await cluster.start('n4');
     expect((await status('n4')).role).toBe('idle');
-    const { index } = JSON.parse((await ask(leader, { path: '/membership' })).body) as { index: number };
+    const { index } = JSON.parse((await send(leader, { path: '/membership' })).body) as { index: number };
     const change = { method: 'PUT', path: '/membership', timeoutMs: 10_000 } as const;
     const body = JSON.stringify({ voters: ['n1', 'n2', 'n3', 'n4'], learners: [] });
-    expect((await ask(leader, { ...change, body })).status).toBe(401);
+    expect((await send(leader, { ...change, body })).status).toBe(401);
     const authorization = `Bearer ${cluster.token}`;
-    expect((await ask(leader, { ...change, body, headers: { authorization } })).status).toBe(428);
+    expect((await send(leader, { ...change, body, headers: { authorization } })).status).toBe(428);
     const headers = { authorization, 'if-match': `"${index}"` };
-    expect((await ask(leader, { ...change, body, headers })).status).toBe(200);
+    expect((await send(leader, { ...change, body, headers })).status).toBe(200);
     expect(await read('n4')).toEqual({ value: 'v59' });
     expect((await status('n4')).snapshotsInstalled).toBe(1);
-    expect((await ask(leader, { ...change, body, headers })).status).toBe(412);
+    expect((await send(leader, { ...change, body, headers })).status).toBe(412);
     const transfer = { method: 'POST', path: '/leader', body: '{"to":"n4"}', headers } as const;
-    expect((await ask(leader, transfer)).status).toBe(200);
+    expect((await send(leader, transfer)).status).toBe(200);
     expect((await status('n4')).role).toBe('leader');
   });
 
-  test('has a clock that only goes forward, and leaves nothing behind', async () => {
+  test('advances the clock by the time slept, and stops it on disposal', async () => {
     const before = cluster.clock.nowNs();
     await cluster.clock.sleep(5);
     expect(cluster.clock.nowNs()).toBe(before + 5e6);
@@ -335,7 +340,7 @@ describe('sim cluster', () => {
     expect(cluster.clock.nowNs()).toBe(stopped);
   });
 
-  test('has a machine that votes, loses its disk, and comes back under a name that was never used', async () => {
+  test('the spare machine becomes a voter, loses its disk, and rejoins under a new name', async () => {
     const changing = new SimCluster({
       seed: 1,
       nodes: ['n1', 'n2', 'n3'],
@@ -343,7 +348,7 @@ describe('sim cluster', () => {
       heartbeatMs: 50,
       electionMs: [150, 300],
       snapshotEntries: 20,
-      conditions: { ...fair, churnEveryMs: 200, wipeEveryMs: 2_000 },
+      conditions: { ...faultFree, churnEveryMs: 200, wipeEveryMs: 2_000 },
     });
     await Promise.all(changing.nodes.map((node) => changing.start(node)));
     await changing.clock.sleep(20_000);
@@ -351,64 +356,64 @@ describe('sim cluster', () => {
     expect(counts.wipes).toBeGreaterThan(2);
     expect(counts.votersWiped).toBeGreaterThan(0);
     expect(counts.crashes).toBe(counts.wipes);
-    // No name has had two lives.
+    // No name was started twice.
     expect(counts.restarts).toBe(0);
-    // In the end the cluster is the one that the plan speaks of.
+    // When the faults stop, the voters of the plan are restored.
     await changing.links.reset();
     await changing.clock.sleep(5_000);
-    const answer = await changing
+    const response = await changing
       .endpoint('n1', 'observer')
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
-    expect(JSON.parse(answer.body)).toMatchObject({ voters: ['n1', 'n2', 'n3'], learners: [] });
+    expect(JSON.parse(response.body)).toMatchObject({ voters: ['n1', 'n2', 'n3'], learners: [] });
     expect([...(await changing.peerBytesSent()).keys()].toSorted()).toEqual(['n1', 'n2', 'n3']);
     expect(changing.violation).toBeUndefined();
     await changing[Symbol.asyncDispose]();
   });
 
-  test('reports a node that ends by itself, with the law that it broke', async () => {
-    const broken = new SimCluster({
+  test('reports a node that violates an invariant as exited, and names the invariant', async () => {
+    const faulty = new SimCluster({
       seed: 1,
       nodes: ['n1', 'n2', 'n3'],
       voters: ['n1', 'n2', 'n3'],
       heartbeatMs: 50,
       electionMs: [150, 300],
       snapshotEntries: 20,
-      conditions: drawConditions(2),
+      conditions: generateConditions(2),
       mutant: mutantNamed('says-done-early'),
     });
     const seen: NodeExit[] = [];
-    broken.onExit((exit) => seen.push(exit));
-    await Promise.all(broken.nodes.map((node) => broken.start(node)));
-    await broken.clock.sleep(5_000);
-    expect(broken.violation?.law).toBe('durable-before-said');
-    expect(seen[0]).toMatchObject({ node: broken.violation?.node, code: 1, signal: null });
-    expect(seen[0]?.output).toContain('its disk has');
-    await broken[Symbol.asyncDispose]();
+    faulty.onExit((exit) => seen.push(exit));
+    await Promise.all(faulty.nodes.map((node) => faulty.start(node)));
+    await faulty.clock.sleep(5_000);
+    expect(faulty.violation?.law).toBe('durable-before-said');
+    expect(seen[0]).toMatchObject({ node: faulty.violation?.node, code: 1, signal: null });
+    expect(seen[0]?.output).toContain(faulty.violation?.message);
+    await faulty[Symbol.asyncDispose]();
   });
 
-  test('reports a node that could not answer a request for a reason of its own', async () => {
-    class Unforeseen extends Registers {
+  test('reports a node that throws an exception while handling a request', async () => {
+    class ThrowingRegisters extends Registers {
       override get appliedHash(): string {
         throw new Error('unforeseen');
       }
     }
-    const parts = () => ({ createRegisters: () => new Unforeseen() });
-    await using broken = new SimCluster({
+    const parts = () => ({ createRegisters: () => new ThrowingRegisters() });
+    await using faulty = new SimCluster({
       seed: 1,
       nodes: ['n1'],
       voters: [],
       heartbeatMs: 50,
       electionMs: [150, 300],
       snapshotEntries: 20,
-      conditions: fair,
+      conditions: faultFree,
       mutant: { name: 'no-hash', parts },
     });
-    await broken.start('n1');
-    const status = broken
+    await faulty.start('n1');
+    const status = faulty
       .endpoint('n1', 'observer')
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
     await expect(status).rejects.toMatchObject({ code: 'closed' });
-    expect(broken.violation).toMatchObject({ law: 'core', message: 'GET /status could not be answered' });
-    expect(await broken.output('n1')).toContain('unforeseen');
+    expect(faulty.violation).toMatchObject({ law: 'core', message: expect.stringContaining('GET /status') });
+    expect(await faulty.output('n1')).toContain('unforeseen');
   });
 });

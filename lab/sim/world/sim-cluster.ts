@@ -1,6 +1,6 @@
 /**
- * The reference core, five or so of it, on a virtual clock, network and disks, in one thread: everything that
- * happens follows from a seed.
+ * A cluster of reference nodes on a virtual clock, network and disks. It runs in one thread, and is fully
+ * determined by its seed.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
@@ -15,7 +15,7 @@ import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { Churn } from './churn.ts';
-import { share, type Conditions } from './conditions.ts';
+import { randomFraction, type Conditions } from './conditions.ts';
 import { zeroCounts, type Counts } from '../counters.ts';
 import { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
@@ -25,9 +25,9 @@ import { SimLinks } from './sim-links.ts';
 import { SimNode } from './sim-node.ts';
 import { SimPeers } from './sim-peers.ts';
 import { spareNames, SpareMachine } from './spare-machine.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 import { nsPerMs, VirtualTime } from './virtual-time.ts';
-import { wrongNodes } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../wrong-nodes.ts';
 import type { World } from './world.ts';
 import type { WorldEvent, WorldListener } from './world-event.ts';
 
@@ -37,31 +37,35 @@ export interface SimOptions extends Pick<
 > {
   readonly seed: number;
   readonly conditions: Conditions;
-  /** A wrong node, by its name; one of a test's own brings its rules and parts. */
+  /**
+   * The mutant to run. A name is enough for a listed mutant; a test's own mutant also supplies its rules and
+   * components.
+   */
   readonly mutant?: Mutant | undefined;
-  /** Whether a node goes on that breaks a law. Otherwise it ends there, and the run has failed. */
+  /**
+   * Whether a node keeps running after it violates an invariant. By default it crashes, and the run fails.
+   */
   readonly keepGoing?: boolean;
-  /** Whether the laws look at every step. Default true. */
+  /** Whether the invariants are checked after every step. Defaults to true. */
   readonly checksInvariants?: boolean;
   /** Whether the nodes print their traces (`docs/trace.md`). */
   readonly isTraced?: boolean;
 }
 
 /**
- * A tick is this part of a heartbeat: coarse, since each costs time, and fine enough to tell election
- * time-outs apart.
+ * Ticks are coarse because each costs CPU time, but fine enough for nodes to get different election timeouts.
  */
 const ticksPerHeartbeat = 2;
 /**
- * How long new voters may take to catch up before a change is given up: shorter than in a process, since runs
- * are short.
+ * Time that new voters get to catch up before a membership change is abandoned. It is shorter than for real
+ * nodes, because simulated runs are short.
  */
 const catchUpMs = 5_000;
-/** How long a kill waits for the node to write, at most. */
+/** Maximum time that a kill waits for the node's next disk write. */
 const killWithinMs = 300;
-/** How long the first configuration may take to be in force again, and how often that is looked at. */
-const restWithinMs = 2 * catchUpMs;
-const restEveryMs = 20;
+/** Timeout and polling interval for the initial configuration to be restored after the faults. */
+const restoreTimeoutMs = 2 * catchUpMs;
+const restorePollMs = 20;
 
 export class SimCluster implements Cluster {
   readonly kind = 'sim';
@@ -71,7 +75,9 @@ export class SimCluster implements Cluster {
   readonly token: string;
   readonly steadyPower = undefined;
   readonly counts: Counts = zeroCounts();
-  /** The rules of every node's core. A rule that is replaced here is broken from the next step on. */
+  /**
+   * The rules that all cores share. Replacing a rule changes the behaviour of every node from its next step.
+   */
   readonly rules: Rules;
   readonly #options: SimOptions;
   readonly #mutant: Mutant | undefined;
@@ -87,7 +93,7 @@ export class SimCluster implements Cluster {
   constructor(options: SimOptions) {
     const { seed, nodes, conditions } = options;
     this.#options = options;
-    this.#mutant = options.mutant && { ...wrongNodes.get(options.mutant.name), ...options.mutant };
+    this.#mutant = options.mutant && { ...mutantImplementations.get(options.mutant.name), ...options.mutant };
     this.rules = { ...raftRules, ...this.#mutant?.rules };
     this.#random = seededRandom(forkSeed(seed, 'cluster'));
     this.nodes = nodes;
@@ -95,30 +101,30 @@ export class SimCluster implements Cluster {
     const spares = wipeEveryMs === null ? [] : spareNames;
     const names = [...nodes, ...spares];
     this.token = forkSeed(seed, 'token').toString(16).padStart(32, '0');
-    const surroundings = { seed, time: this.clock, conditions, counts: this.counts, tell: this.#tell };
-    this.links = new SimLinks(surroundings, [...names, 'clients'], () => this.#becomeCalm());
-    this.#network = new PeerNetwork(surroundings, this.links, this.#nodes);
-    const world = this.#world(surroundings, names);
+    const context = { seed, time: this.clock, conditions, counts: this.counts, emit: this.#emit };
+    this.links = new SimLinks(context, [...names, 'clients'], () => this.#stopFaults());
+    this.#network = new PeerNetwork(context, this.links, this.#nodes);
+    const world = this.#world(context, names);
     const simulated = (some: readonly NodeId[]): SimNode[] =>
       some.map((name) => {
         const node = new SimNode(name, world);
         this.#nodes.set(name, node);
         return node;
       });
-    const ofPlan = simulated(nodes);
-    const ofSpare = simulated(spares);
-    const spare = wipeEveryMs === null ? null : new SpareMachine(world, ofSpare, wipeEveryMs);
-    this.#churn = churnEveryMs === null ? null : new Churn(world, ofPlan, spare, churnEveryMs);
+    const planNodes = simulated(nodes);
+    const spareNodes = simulated(spares);
+    const spare = wipeEveryMs === null ? null : new SpareMachine(world, spareNodes, wipeEveryMs);
+    this.#churn = churnEveryMs === null ? null : new Churn(world, planNodes, spare, churnEveryMs);
   }
 
-  /** The first law that was seen broken. */
+  /** The first invariant violation or node failure, if any. */
   get violation(): Run['brokenLaw'] {
     return this.#violation;
   }
 
   start(node: NodeId): Promise<void> {
     const found = this.#node(node);
-    if (found.state !== 'down') return misuse(`${node} runs already; kill or stop it first.`);
+    if (found.state !== 'down') return misuse(`${node} is already running. Kill or stop it first.`);
     return new Promise((resolve) => {
       found.start(() => {
         this.clock.settled();
@@ -157,7 +163,7 @@ export class SimCluster implements Cluster {
 
   pause(node: NodeId): Promise<void> {
     const found = this.#node(node);
-    // The node may just have ended by itself, and then there is nothing to pause.
+    // The node may have just crashed, which leaves nothing to pause.
     if (found.state === 'up') found.pause();
     return Promise.resolve();
   }
@@ -170,7 +176,8 @@ export class SimCluster implements Cluster {
 
   wipe(node: NodeId): Promise<void> {
     const found = this.#node(node);
-    if (found.state !== 'down') return misuse(`${node} runs, so its disk cannot be wiped; kill it first.`);
+    if (found.state !== 'down')
+      return misuse(`Cannot wipe the disk of ${node} while it is running. Kill it first.`);
     found.disk.wipe();
     return Promise.resolve();
   }
@@ -181,7 +188,7 @@ export class SimCluster implements Cluster {
     if (cachedEndpoint !== undefined) return cachedEndpoint;
     const endpoint = new SimEndpoint({
       time: this.clock,
-      // Another label would draw another world for every seed.
+      // Do not rename this label: it seeds the random delays, so every seed would give a different run.
       random: seededRandom(forkSeed(this.#options.seed, `door ${name}`)),
       links: this.links,
       node: this.#node(node),
@@ -195,7 +202,7 @@ export class SimCluster implements Cluster {
     this.#exitListeners.push(listener);
   }
 
-  /** Calls `listener` with all that happens, from now on. */
+  /** Calls `listener` for every future event of the simulation. */
   onEvent(listener: WorldListener): void {
     this.#listeners.push(listener);
   }
@@ -209,25 +216,25 @@ export class SimCluster implements Cluster {
   }
 
   async atRest(): Promise<void> {
-    const untilNs = this.clock.nowNs() + restWithinMs * nsPerMs;
+    const untilNs = this.clock.nowNs() + restoreTimeoutMs * nsPerMs;
     while (
       this.#churn?.isRestored === false &&
       this.#violation === undefined &&
       this.clock.nowNs() < untilNs
     ) {
-      await this.clock.sleep(restEveryMs);
+      await this.clock.sleep(restorePollMs);
     }
   }
 
   playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
     const peers = new SimPeers(this.clock, node, this.#node(node), events);
-    this.#network.play(peers);
+    this.#network.setFakePeers(peers);
     return Promise.resolve(peers);
   }
 
   peerBytesSent(): Promise<ReadonlyMap<NodeId, number>> {
-    const ofPlan = [...this.#network.bytesSent].filter(([node]) => this.nodes.includes(node));
-    return Promise.resolve(new Map(ofPlan));
+    const planNodes = [...this.#network.bytesSent].filter(([node]) => this.nodes.includes(node));
+    return Promise.resolve(new Map(planNodes));
   }
 
   diskBytes(node: NodeId): Promise<number | undefined> {
@@ -239,10 +246,13 @@ export class SimCluster implements Cluster {
     return Promise.resolve();
   }
 
-  /** As often as the conditions say the moment is chosen: soon, while the node writes to its disk. */
+  /**
+   * Kills a node. With probability `killDuringWrite`, waits briefly for its next disk write and kills it around
+   * that write.
+   */
   #end(node: NodeId, isPowerCut: boolean): Promise<void> {
     const found = this.#node(node);
-    if (!found.isUp || this.#random.chance(1 - this.#options.conditions.killedWriting)) {
+    if (!found.isUp || this.#random.chance(1 - this.#options.conditions.killDuringWrite)) {
       found.end(undefined, isPowerCut);
       return Promise.resolve();
     }
@@ -256,22 +266,22 @@ export class SimCluster implements Cluster {
         resolve();
       };
       const [, typicalMs] = this.#options.conditions.disk.flushMs;
-      found.disk.onNextWrite(() => this.clock.after(share(this.#random) * 2 * typicalMs * nsPerMs, end));
+      found.disk.onNextWrite(() => this.clock.after(randomFraction(this.#random) * 2 * typicalMs * nsPerMs, end));
       this.clock.after(killWithinMs * nsPerMs, end);
     });
   }
 
-  #world(surroundings: Surroundings, names: readonly NodeId[]): World {
+  #world(context: SimContext, names: readonly NodeId[]): World {
     const { voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
     const tickMs = heartbeatMs / ticksPerHeartbeat;
     const report: ReportViolation = (violation) => {
       if (violation === undefined) return;
       const { rule, node, message } = violation;
-      this.#tell({ kind: 'law-broken', node, law: rule, message: `${message}.` });
+      this.#emit({ kind: 'violation', node, rule, message: `${message}.` });
       if (this.#options.keepGoing !== true) throw new ViolationError(violation);
     };
     return {
-      ...surroundings,
+      ...context,
       invariants: new SimInvariants(this.counts, voters, (node) => this.#node(node).disk, report),
       report,
       network: this.#network,
@@ -291,7 +301,7 @@ export class SimCluster implements Cluster {
     };
   }
 
-  readonly #tell = (event: WorldEvent): void => {
+  readonly #emit = (event: WorldEvent): void => {
     const atNs = this.clock.nowNs();
     for (const listener of this.#listeners) listener(event, atNs);
   };
@@ -310,22 +320,23 @@ export class SimCluster implements Cluster {
   }
 
   /**
-   * Faults of the world end with those of the links: the rest of the run shows whether the cluster recovers.
+   * Stops the simulator's random faults. Called when the links are reset, so that the rest of the run tests
+   * recovery.
    */
-  #becomeCalm(): void {
-    this.#network.calm();
-    for (const { disk } of this.#nodes.values()) disk.calm();
-    this.#churn?.calm();
+  #stopFaults(): void {
+    this.#network.stopFaults();
+    for (const { disk } of this.#nodes.values()) disk.stopFaults();
+    this.#churn?.stopFaults();
   }
 
   #failed(node: NodeId, error: unknown): void {
-    // A node may end when its disk refuses a write.
+    // A node is allowed to exit when its disk rejects a write.
     if (this.#nodes.get(node)?.disk.isFailing === true && !(error instanceof ViolationError)) return;
     const message = error instanceof Error ? error.message : String(error);
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
-    const law = raftRuleNames.find((name) => name === violated) ?? 'core';
-    this.#violation ??= { law, node, message, atNs: this.clock.nowNs() };
-    // The plan does not know the spare machine, so that nobody waits for it; the run has failed all the same.
+    const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
+    this.#violation ??= { law: rule, node, message, atNs: this.clock.nowNs() };
+    // The spare machine is not in the plan, so the runner is not notified of its exit. The run still fails.
     if (!this.nodes.includes(node)) return;
     const exit: NodeExit = { node, code: 1, signal: null, output: this.#node(node).output };
     for (const listener of this.#exitListeners) listener(exit);

@@ -1,18 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Disk } from '@raft-lab/node/storage/disk.ts';
 import { describeDisk } from '@raft-lab/node/storage/testing/disk.conformance.ts';
-import { DiskInTest } from './testdata/disk-in-test.ts';
+import { DiskFixture } from './testdata/disk-in-test.ts';
 
-describeDisk('a simulated disk', (work) => work(new DiskInTest(1).start(), ''));
+describeDisk('a simulated disk', (work) => work(new DiskFixture(1).start(), ''));
 
 /**
- * The files that were found after a crash in the middle of `work`, in many worlds, with their bytes; repeated
- * ones are left out, and zero is `0`.
+ * Crashes the disk during `work` with many seeds, and returns the distinct outcomes. Each outcome lists the
+ * files with their contents, where a run of equal bytes is collapsed and a zero byte is shown as `0`.
  */
-async function leftOf(work: (disk: Disk) => Promise<unknown>): Promise<string[]> {
+async function outcomesOfCrash(work: (disk: Disk) => Promise<unknown>): Promise<string[]> {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 200; seed += 1) {
-    const disk = new DiskInTest(seed);
+    const disk = new DiskFixture(seed);
     const file = await disk.start().open('/file', 'new');
     await file.write(Buffer.alloc(1_024, 'o'), 0);
     await disk.start().flushDirectory('');
@@ -20,31 +20,31 @@ async function leftOf(work: (disk: Disk) => Promise<unknown>): Promise<string[]>
     await disk.time.sleep(0.5);
     disk.crash();
     const after = disk.start();
-    const told = (await after.list('')).map(async (name) => {
+    const descriptions = (await after.list('')).map(async (name) => {
       const text = Buffer.from(await after.read(`/${name}`)).toString('latin1');
       return `${name}: ${text.replaceAll(/(.)\1+/gs, '$1').replaceAll('\0', '0')}`;
     });
-    seen.add((await Promise.all(told)).join(', '));
+    seen.add((await Promise.all(descriptions)).join(', '));
   }
   return [...seen].sort();
 }
 
 describe('after a crash', () => {
-  test('what was being written is there, or gone, or some of its sectors are there', async () => {
-    const left = await leftOf(async (disk) => {
+  test('an unflushed write survives completely, in some sectors, or not at all', async () => {
+    const left = await outcomesOfCrash(async (disk) => {
       const file = await disk.open('/file', 'existing');
       await file.write(Buffer.alloc(1_024, 'n'), 1_024);
     });
     expect(left).toEqual(['file: o', 'file: o0', 'file: o0n', 'file: on', 'file: on0']);
   });
 
-  test('what was cut off and not flushed may be back', async () => {
-    const left = await leftOf(async (disk) => (await disk.open('/file', 'existing')).truncate(0));
+  test('an unflushed truncation may be undone', async () => {
+    const left = await outcomesOfCrash(async (disk) => (await disk.open('/file', 'existing')).truncate(0));
     expect(left).toEqual(['file: ', 'file: o']);
   });
 
-  test('a file may have its former name, or not be there yet', async () => {
-    const left = await leftOf(async (disk) => {
+  test('an unflushed rename or file creation may be undone', async () => {
+    const left = await outcomesOfCrash(async (disk) => {
       await disk.rename('/file', '/renamed');
       await disk.open('/new', 'new');
     });
@@ -52,8 +52,8 @@ describe('after a crash', () => {
   });
 });
 
-test('a stalled disk keeps everybody waiting who writes, until it goes on', async () => {
-  const disk = new DiskInTest(1);
+test('a stalled disk blocks writes until it resumes', async () => {
+  const disk = new DiskFixture(1);
   const file = await disk.start().open('/file', 'new');
   disk.disk.stall();
   let isDone = false;
@@ -68,8 +68,8 @@ test('a stalled disk keeps everybody waiting who writes, until it goes on', asyn
 test.each([
   ['full', 'ENOSPC'],
   ['read-only', 'EROFS'],
-] as const)('a disk that is %s refuses writes, and reads on', async (how, code) => {
-  const disk = new DiskInTest(1);
+] as const)('a %s disk rejects writes but still serves reads', async (how, code) => {
+  const disk = new DiskFixture(1);
   const inUse = disk.start();
   const file = await inUse.open('/file', 'new');
   await file.write(Buffer.from('before'), 0);

@@ -1,43 +1,42 @@
 /**
- * A node's disk: files as bytes, which are on it for certain once they are flushed. When the node is killed,
- * unflushed bytes are still in the memory of its machine; when the machine loses power, they are gone, there,
- * or there in part.
+ * A node's simulated disk. Only flushed bytes are durable. Unflushed bytes survive a kill of the process, as
+ * in a page cache, but a power cut loses all, some or none of them.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import type { Disk, DiskFile } from '@raft-lab/node/storage/disk.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import { drawDelayMs, share } from './conditions.ts';
+import { randomDelayMs, randomFraction } from './conditions.ts';
 import { DurableLog } from './durable-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 import { nsPerMs } from './virtual-time.ts';
 
-/** Writes in this directory may take longer. */
+/** Writes in this directory take up to `snapshotMsMax` longer. */
 const snapshotDirectory = '/snapshots/';
 
 export class SimDisk {
-  readonly #world: Surroundings;
+  readonly #world: SimContext;
   readonly #random: Random;
   #root = new SimDirectory();
-  /** Null until it is asked for again. */
+  /** Built on demand, and discarded after a power cut or wipe. */
   #durableLog: DurableLog | null = null;
-  /** Counts the crashes, so that a flush that was under way then is known to be void. */
+  /** Number of crashes so far. Used to cancel the flushes that were pending at a crash. */
   #crashes = 0;
   #wipes = 0;
-  /** Calls that would have ended since the disk stalled; undefined while it does not. */
+  /** Completions that a stall is holding back. Undefined if the disk is not stalled. */
   #waiting: (() => void)[] | undefined;
   #failure: DiskFailure | undefined;
-  #calm = false;
+  #faultsStopped = false;
   #onWrite: (() => void) | null = null;
 
-  constructor(world: Surroundings, node: NodeId) {
+  constructor(world: SimContext, node: NodeId) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, `disk-${node}`));
   }
 
-  /** The hard state that would survive if everything stopped now. */
+  /** The hard state that would survive a power cut right now. */
   get hardState(): HardState {
     return this.#durable().hardState;
   }
@@ -46,12 +45,12 @@ export class SimDisk {
     return this.#durable().lastIndex;
   }
 
-  /** Whether an entry would survive, as itself or in a snapshot. */
-  holds(place: Position): boolean {
-    return this.#durable().holds(place);
+  /** Returns whether the entry is durable, either in the log or in a snapshot. */
+  holds(position: Position): boolean {
+    return this.#durable().holds(position);
   }
 
-  /** How often it lost everything. */
+  /** Number of times that the disk was wiped. */
   get wipes(): number {
     return this.#wipes;
   }
@@ -60,16 +59,16 @@ export class SimDisk {
     return this.#root.bytes;
   }
 
-  calm(): void {
-    this.#calm = true;
+  stopFaults(): void {
+    this.#faultsStopped = true;
   }
 
-  /** Calls `run` once, when the next write begins. */
+  /** Calls `run` once, when the next write starts. */
   onNextWrite(run: () => void): void {
     this.#onWrite = run;
   }
 
-  /** Nothing that a process waits for ends until `resume`, or until everything stops. */
+  /** Blocks all writes and flushes until `resume` or a crash. */
   stall(): void {
     this.#waiting ??= [];
   }
@@ -80,12 +79,12 @@ export class SimDisk {
     for (const end of waiting) end();
   }
 
-  /** Every write is refused until `mend`. */
+  /** Rejects every write until `repair` is called. */
   fail(how: DiskFailure): void {
     this.#failure = how;
   }
 
-  mend(): void {
+  repair(): void {
     this.#failure = undefined;
   }
 
@@ -94,8 +93,8 @@ export class SimDisk {
   }
 
   /**
-   * Everything stops.
-   * @param isPowerCut the machine loses its power for certain; otherwise it may, as the conditions say
+   * Simulates a crash of the node, which cancels all pending operations.
+   * @param isPowerCut forces a power cut. Otherwise the conditions decide at random whether power is lost.
    */
   crash(isPowerCut = false): void {
     this.#crashes += 1;
@@ -116,21 +115,23 @@ export class SimDisk {
   }
 
   /**
-   * The disk as a process uses it.
-   * @param inProcess does work in that process: later while it is paused, and never once it has ended.
+   * Returns the file system interface for one process.
+   * @param inProcess runs a callback in that process: deferred while it is paused, and never after it has
+   * exited
    */
   mount(inProcess: (work: () => void) => void): Disk {
     const atOnce = <T>(work: () => T): Promise<T> =>
       new Promise((resolve) => {
         inProcess(() => {
           this.#world.time.settled();
-          // An error that it throws is an answer too.
-          resolve(new Promise((answer) => answer(work())));
+          // The inner promise turns an exception from `work` into a rejection.
+          resolve(new Promise((settle) => settle(work())));
         });
       });
     /**
-     * @param begin tells how long it takes.
-     * @param isOnDisk whether a disk that stalls holds it up
+     * Runs an operation that takes virtual time.
+     * @param begin starts the operation and returns its duration in milliseconds
+     * @param isOnDisk whether a stalled disk blocks it
      */
     const later = (begin: () => number, end: () => void, isOnDisk = true): Promise<void> =>
       new Promise((resolve) => {
@@ -149,8 +150,8 @@ export class SimDisk {
           }),
         );
       });
-    /** Changes the disk, unless it refuses. */
-    const ifTaken = <T>(change: () => Promise<T>): Promise<T> => {
+    /** Applies a change, or rejects with an I/O error if the disk is failing. */
+    const ifWritable = <T>(change: () => Promise<T>): Promise<T> => {
       const failure = this.#failure;
       if (failure === undefined) return change();
       return atOnce(() => {
@@ -159,17 +160,17 @@ export class SimDisk {
     };
     const open = (file: SimFile, addedMsMax: number, flushes: boolean): DiskFile => ({
       write: (bytes, position) =>
-        ifTaken(() =>
+        ifWritable(() =>
           later(
             () => {
               file.write(bytes, position);
-              this.#begins();
+              this.#notifyWrite();
               return this.#flushMs(addedMsMax);
             },
             () => flushes && this.#flush(file),
           ),
         ),
-      truncate: (length) => ifTaken(() => atOnce(() => file.truncate(length))),
+      truncate: (length) => ifWritable(() => atOnce(() => file.truncate(length))),
       flush: () =>
         later(
           () => this.#flushMs(),
@@ -179,23 +180,23 @@ export class SimDisk {
     });
     const { snapshotMsMax } = this.#world.conditions.disk;
     return {
-      makeDirectory: (path) => ifTaken(() => atOnce(() => this.#root.makeDirectory(path))),
+      makeDirectory: (path) => ifWritable(() => atOnce(() => this.#root.makeDirectory(path))),
       list: (path) => atOnce(() => [...this.#root.directory(path).names.keys()]),
       read: (path) => atOnce(() => this.#root.file(path).read()),
       open: (path, state, flushes = true) => {
         const addedMsMax = path.includes(snapshotDirectory) ? snapshotMsMax : 0;
         if (state !== 'new') return atOnce(() => open(this.#root.file(path), addedMsMax, flushes));
-        return ifTaken(() => atOnce(() => open(this.#root.newFile(path), addedMsMax, flushes)));
+        return ifWritable(() => atOnce(() => open(this.#root.newFile(path), addedMsMax, flushes)));
       },
-      rename: (from, to) => ifTaken(() => atOnce(() => this.#root.rename(from, to))),
-      remove: (path) => ifTaken(() => atOnce(() => this.#root.remove(path))),
+      rename: (from, to) => ifWritable(() => atOnce(() => this.#root.rename(from, to))),
+      remove: (path) => ifWritable(() => atOnce(() => this.#root.remove(path))),
       flushDirectory: async (path) => {
         const directory = await atOnce(() => this.#root.directory(path));
         await later(
           () => this.#flushMs(),
           () => {
             directory.flush();
-            this.#durableLog?.readOn();
+            this.#durableLog?.readNewRecords();
           },
         );
       },
@@ -208,8 +209,8 @@ export class SimDisk {
     };
   }
 
-  /** A write begins: calls the listener that waits for one. */
-  #begins(): void {
+  /** Calls the `onNextWrite` listener, if there is one. */
+  #notifyWrite(): void {
     const onWrite = this.#onWrite;
     this.#onWrite = null;
     onWrite?.();
@@ -217,10 +218,10 @@ export class SimDisk {
 
   #flush(file: SimFile): void {
     file.flush();
-    this.#durableLog?.readOn();
+    this.#durableLog?.readNewRecords();
   }
 
-  /** Does work after a delay, unless everything stops first. */
+  /** Runs `work` after a delay, unless the node crashes first. */
   #after(ms: number, work: () => void): void {
     const crashes = this.#crashes;
     this.#world.time.after(ms * nsPerMs, () => {
@@ -228,14 +229,17 @@ export class SimDisk {
     });
   }
 
-  /** @param addedMsMax the longest time that it takes in addition. */
+  /**
+   * Returns a random flush duration.
+   * @param addedMsMax maximum extra duration
+   */
   #flushMs(addedMsMax = 0): number {
     const { flushMs, slow, slowMsMax } = this.#world.conditions.disk;
-    if (this.#calm) return drawDelayMs(this.#random, flushMs);
-    const addedMs = addedMsMax === 0 ? 0 : share(this.#random) * addedMsMax;
-    if (!this.#random.chance(slow)) return drawDelayMs(this.#random, flushMs) + addedMs;
+    if (this.#faultsStopped) return randomDelayMs(this.#random, flushMs);
+    const addedMs = addedMsMax === 0 ? 0 : randomFraction(this.#random) * addedMsMax;
+    if (!this.#random.chance(slow)) return randomDelayMs(this.#random, flushMs) + addedMs;
     this.#world.counts.slowFlushes += 1;
-    return share(this.#random) * slowMsMax + addedMs;
+    return randomFraction(this.#random) * slowMsMax + addedMs;
   }
 
   #durable(): DurableLog {

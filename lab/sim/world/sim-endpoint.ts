@@ -1,4 +1,7 @@
-/** The way from a client, or from an observer that no fault touches, to a node's endpoint and back. */
+/**
+ * A simulated HTTP connection to a node. Client traffic goes through the links and their faults; observer
+ * traffic bypasses them.
+ */
 import type { Random } from '@raft-lab/workloads';
 import type { Entrance } from '../../cluster/cluster.ts';
 import {
@@ -8,15 +11,15 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../cluster/adapters/endpoint.ts';
-import { share } from './conditions.ts';
-import type { Parcel } from './sim-flow.ts';
+import { randomFraction } from './conditions.ts';
+import type { Packet } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
 import type { HttpReply, SimNode } from './sim-node.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 const delayMsMin = 0.05;
 const delayMsMax = 0.5;
-/** About the size of headers. */
+/** Approximate size of the HTTP headers. */
 const headerBytes = 200;
 
 export interface SimEndpointOptions {
@@ -38,52 +41,52 @@ export class SimEndpoint implements Endpoint {
     const { time, node } = this.#options;
     return new Promise((resolve, reject) => {
       let done = false;
-      /** Lets `tell` say how it ended, once. */
-      const end = (tell: () => void): void => {
+      /** Settles the promise through `settle`, unless it is already settled. */
+      const end = (settle: () => void): void => {
         if (done) return;
         done = true;
         limit.run = null;
         time.settled();
-        tell();
+        settle();
       };
       const fail = (code: EndpointErrorCode): void =>
-        end(() => reject(new EndpointError(code, sentences[code](node.id, request))));
+        end(() => reject(new EndpointError(code, errorMessages[code](node.id, request))));
       const limit = time.after(request.timeoutMs * nsPerMs, () => fail('timeout'));
-      const answer = (reply: HttpReply): void => {
+      const respond = (reply: HttpReply): void => {
         if (done) return;
         const arrived = (): void => (reply === 'closed' ? fail('closed') : end(() => resolve(reply)));
-        if (!this.#carry('back', reply === 'closed' ? 0 : reply.body.length, arrived)) fail('closed');
+        if (!this.#transmit('response', reply === 'closed' ? 0 : reply.body.length, arrived)) fail('closed');
       };
       const arrive = (): void => {
-        if (node.isUp) node.serve(request, answer);
+        if (node.isUp) node.serve(request, respond);
         else fail('not-sent');
       };
-      // The proxy in between accepts the connection, and ends it at once: the written bytes may have gone
-      // through.
-      if (!this.#carry('there', request.body?.length ?? 0, arrive)) {
+      // Like the real proxy, accept the connection and close it at once. The client cannot know whether its
+      // request was delivered.
+      if (!this.#transmit('request', request.body?.length ?? 0, arrive)) {
         time.after(delayMsMin * nsPerMs, () => fail('closed'));
       }
     });
   }
 
-  /** Returns false if the connection ends instead. */
-  #carry(way: 'there' | 'back', bytes: number, deliver: () => void): boolean {
+  /** Sends data in one direction. Returns false if the link closes the connection instead. */
+  #transmit(direction: 'request' | 'response', bytes: number, deliver: () => void): boolean {
     const { time, random, links, node, entrance } = this.#options;
-    const delayMs = delayMsMin + share(random) * (delayMsMax - delayMsMin);
+    const delayMs = delayMsMin + randomFraction(random) * (delayMsMax - delayMsMin);
     if (entrance === 'observer') {
       time.after(delayMs * nsPerMs, deliver);
       return true;
     }
-    const flow = way === 'there' ? links.flow('clients', node.id) : links.flow(node.id, 'clients');
-    const parcel: Parcel = { bytes: bytes + headerBytes, delayMs, overtakes: true, deliver };
-    return flow.send(parcel) !== 'refused';
+    const flow = direction === 'request' ? links.flow('clients', node.id) : links.flow(node.id, 'clients');
+    const packet: Packet = { bytes: bytes + headerBytes, delayMs, overtakes: true, deliver };
+    return flow.send(packet) !== 'refused';
   }
 }
 
-const sentences: Readonly<Record<EndpointErrorCode, (node: string, request: EndpointRequest) => string>> = {
-  'not-sent': (node, { method, path }) => `${node} does not run, so ${method} ${path} was not sent.`,
+const errorMessages: Readonly<Record<EndpointErrorCode, (node: string, request: EndpointRequest) => string>> = {
+  'not-sent': (node, { method, path }) => `${node} is not running, so ${method} ${path} was not sent.`,
   closed: (node, { method, path }) =>
-    `The connection to ${node} ended before ${method} ${path} was answered.`,
+    `The connection to ${node} closed before the response to ${method} ${path} arrived.`,
   timeout: (node, { method, path, timeoutMs }) =>
-    `${node} did not answer ${method} ${path} within ${timeoutMs} ms.`,
+    `${node} did not respond to ${method} ${path} within ${timeoutMs} ms.`,
 };

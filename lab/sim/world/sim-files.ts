@@ -1,17 +1,15 @@
 /**
- * Files and directories in memory, each as programs see it and as the disk has it: they differ by the changes
- * that were not flushed yet.
+ * In-memory files and directories. Each has a visible state, which programs see, and a flushed state, which
+ * survives a power cut.
  */
 import type { Random } from '@raft-lab/workloads';
 
-/** A disk writes a sector as a whole or not at all. */
+/** Sector writes are atomic. */
 const sectorBytes = 512;
-/**
- * In this share of cases a loss of power leaves some sectors of the last write, and not those before them.
- */
-const scatteredShare = 1 / 4;
+/** Probability that a power cut persists a random subset of the unflushed sectors, instead of a prefix. */
+const scatteredChance = 1 / 4;
 
-/** Bytes that grow and shrink; beyond their length there are zeros. */
+/** A resizable byte buffer. The capacity beyond its length is zero-filled. */
 class Bytes {
   #array = new Uint8Array(0);
   #length = 0;
@@ -38,19 +36,19 @@ class Bytes {
     this.#length = length;
   }
 
-  /** Shared, so that it changes with the file. */
+  /** Returns a view of the buffer, not a copy. */
   part(from: number, to = this.#length): Uint8Array {
     return this.#array.subarray(from, Math.min(to, this.#length));
   }
 }
 
-/** How much of the unflushed bytes is there after a loss of power. */
+/** How much of a file's unflushed data survived a power cut. */
 type Remainder = 'all' | 'part' | 'nothing';
 
 export class SimFile {
   readonly #visible = new Bytes();
   readonly #flushed = new Bytes();
-  /** Outside of these bounds both are equal. */
+  /** The dirty range. Outside it, the visible and the flushed bytes are equal. */
   #changed = { from: Infinity, to: 0 };
 
   get length(): number {
@@ -72,12 +70,12 @@ export class SimFile {
   }
 
   flush(): void {
-    this.#keep(this.#changed.from, this.#changed.to);
+    this.#persist(this.#changed.from, this.#changed.to);
     this.#flushed.resize(this.#visible.length);
     this.#changed = { from: Infinity, to: 0 };
   }
 
-  /** The bytes that would survive a loss of power, from a place on. */
+  /** Returns the durable bytes from offset `from`. */
   flushed(from: number): Uint8Array {
     return this.#flushed.part(from);
   }
@@ -87,14 +85,14 @@ export class SimFile {
     if (from >= to) return 'all';
     const grows = this.#visible.length >= this.#flushed.length;
     let kept = 0;
-    if (grows && random.chance(scatteredShare)) {
+    if (grows && random.chance(scatteredChance)) {
       for (let sector = from - (from % sectorBytes); sector < to; sector += sectorBytes) {
         if (random.chance(1 / 2))
-          kept += this.#keep(Math.max(from, sector), Math.min(to, sector + sectorBytes));
+          kept += this.#persist(Math.max(from, sector), Math.min(to, sector + sectorBytes));
       }
       this.#flushed.resize(this.#visible.length);
     } else {
-      kept = this.#keep(from, random.pick([from, random.int(from, to), to]));
+      kept = this.#persist(from, random.pick([from, random.int(from, to), to]));
       if (!grows && random.chance(1 / 2)) this.#flushed.resize(this.#visible.length);
     }
     this.#visible.resize(0);
@@ -104,8 +102,8 @@ export class SimFile {
     return kept === to - from ? 'all' : 'part';
   }
 
-  /** Brings bytes to the disk; returns how many. */
-  #keep(from: number, to: number): number {
+  /** Makes a range of bytes durable, and returns its length. */
+  #persist(from: number, to: number): number {
     if (from < to) this.#flushed.put(this.#visible.part(from, to), from);
     return Math.max(0, to - from);
   }
@@ -120,26 +118,26 @@ type Names = Map<string, SimFile | SimDirectory>;
 export class SimDirectory {
   #visible: Names = new Map();
   readonly #flushed: Names = new Map();
-  /** Changes that were not flushed. A file system keeps their order within one directory. */
+  /** Unflushed changes. The file system persists the changes of one directory in order. */
   #changes: ((names: Names) => void)[] = [];
 
   get names(): ReadonlyMap<string, SimFile | SimDirectory> {
     return this.#visible;
   }
 
-  /** The names that would survive a loss of power. */
+  /** The directory entries that would survive a power cut. */
   get flushedNames(): ReadonlyMap<string, SimFile | SimDirectory> {
     return this.#flushed;
   }
 
-  /** All that its files hold. */
+  /** Total size of the files in this directory and its subdirectories. */
   get bytes(): number {
     return this.#visible
       .values()
       .reduce((sum, entry) => sum + (entry instanceof SimFile ? entry.length : entry.bytes), 0);
   }
 
-  /** @param path from this directory on. */
+  /** @param path relative to this directory */
   directory(path: string): SimDirectory {
     return path.split('/').reduce<SimDirectory>((directory, name) => {
       const entry = name === '' ? directory : directory.#visible.get(name);
@@ -149,37 +147,37 @@ export class SimDirectory {
   }
 
   file(path: string): SimFile {
-    const { directory, name } = this.#place(path);
+    const { directory, name } = this.#resolve(path);
     const entry = directory.#visible.get(name);
     if (!(entry instanceof SimFile)) throw missing(path);
     return entry;
   }
 
   makeDirectory(path: string): void {
-    const { directory, name } = this.#place(path);
+    const { directory, name } = this.#resolve(path);
     if (directory.#visible.has(name)) return;
     const made = new SimDirectory();
     directory.#change((names) => names.set(name, made));
   }
 
-  /** An empty file, also if there was one of this name. */
+  /** Creates an empty file, or truncates the existing one. */
   newFile(path: string): SimFile {
-    const { directory, name } = this.#place(path);
-    const there = directory.#visible.get(name);
-    if (there instanceof SimFile) {
-      there.truncate(0);
-      return there;
+    const { directory, name } = this.#resolve(path);
+    const existing = directory.#visible.get(name);
+    if (existing instanceof SimFile) {
+      existing.truncate(0);
+      return existing;
     }
     const file = new SimFile();
     directory.#change((names) => names.set(name, file));
     return file;
   }
 
-  /** Both names are in one directory. */
+  /** Renames a file. Both paths must be in the same directory. */
   rename(from: string, to: string): void {
     const file = this.file(from);
-    const { directory, name } = this.#place(from);
-    const { name: newName } = this.#place(to);
+    const { directory, name } = this.#resolve(from);
+    const { name: newName } = this.#resolve(to);
     directory.#change((names) => {
       names.delete(name);
       names.set(newName, file);
@@ -187,7 +185,7 @@ export class SimDirectory {
   }
 
   remove(path: string): void {
-    const { directory, name } = this.#place(path);
+    const { directory, name } = this.#resolve(path);
     directory.#change((names) => names.delete(name));
   }
 
@@ -196,7 +194,10 @@ export class SimDirectory {
     this.#changes = [];
   }
 
-  /** Power is lost. @param onFile is told the fate of each file that is still there. */
+  /**
+   * Simulates a power cut, which keeps a random prefix of the unflushed changes.
+   * @param onFile called for each remaining file, with how much of its unflushed data survived
+   */
   losePower(random: Random, onFile: (name: string, left: Remainder) => void): void {
     this.#changes.length = random.int(0, this.#changes.length);
     this.flush();
@@ -207,7 +208,7 @@ export class SimDirectory {
     }
   }
 
-  #place(path: string): { readonly directory: SimDirectory; readonly name: string } {
+  #resolve(path: string): { readonly directory: SimDirectory; readonly name: string } {
     const end = path.lastIndexOf('/');
     return { directory: this.directory(path.slice(0, Math.max(0, end))), name: path.slice(end + 1) };
   }

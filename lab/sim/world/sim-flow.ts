@@ -1,41 +1,44 @@
 /**
- * One direction between two ends: the parcels on their way, and the effects on them. Bytes keep their order,
- * unless somebody lets them overtake.
+ * One direction of a link, with its packets in flight and its active faults. Packets arrive in order unless
+ * they are marked with `overtakes`.
  */
 import type { Random } from '@raft-lab/workloads';
 import type { LinkEffect } from '../../cluster/network/links.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
-/** `refused`: there is no connection, and the sender knows it. */
-export type Departure = 'sent' | 'refused' | 'lost';
+/**
+ * The result of a send. `refused` means that the connection is closed, which the sender notices; `lost` is
+ * silent.
+ */
+export type SendResult = 'sent' | 'refused' | 'lost';
 
-export interface Parcel {
+export interface Packet {
   readonly bytes: number;
-  /** On the way, without the delay of the link's effects. */
+  /** Base network delay, before link faults add to it. */
   readonly delayMs: number;
-  /** The parcel need not wait for earlier ones. */
+  /** Whether the packet may arrive before earlier ones. */
   readonly overtakes: boolean;
   readonly deliver: () => void;
-  /** Called if it is lost after it was sent. */
+  /** Called if the packet is lost after it was sent. */
   readonly lose?: () => void;
-  /** Called when it is known when it arrives. */
+  /** Called with the arrival time once the packet is scheduled. */
   readonly due?: (atNs: number) => void;
 }
 
-/** Resets of one connection come no faster than this, since it first has to be dialled again. */
+/** Minimum interval between two resets of a connection, since the sender has to reconnect first. */
 const redialMs = 20;
 
 export class SimFlow {
   readonly #time: VirtualTime;
   readonly #random: Random;
   readonly #effects = new Map<string, LinkEffect[]>();
-  /** All of these, in the order of their names' coming. */
-  #inForce: readonly LinkEffect[] = [];
-  readonly #held: Parcel[] = [];
-  /** Counts the ends of the connection: parcels that were on their way then are lost. */
+  /** The values of `#effects` as a flat list, in insertion order. */
+  #active: readonly LinkEffect[] = [];
+  readonly #held: Packet[] = [];
+  /** Incremented whenever the connection closes. Packets that were sent on an earlier connection are lost. */
   #connection = 0;
   #lastArrivalNs = 0;
-  /** When the last byte sent so far will have left, if the bandwidth is bounded. */
+  /** With limited bandwidth, the time at which all packets sent so far will have been transmitted. */
   #busyUntilNs = 0;
 
   constructor(time: VirtualTime, random: Random) {
@@ -47,58 +50,58 @@ export class SimFlow {
     const before = this.#effects.get(name);
     if (before === undefined) this.#effects.set(name, [effect]);
     else before.push(effect);
-    this.#inForce = [...this.#effects.values()].flat();
+    this.#active = [...this.#effects.values()].flat();
     if (effect.kind === 'close') this.#end();
     if (effect.kind === 'reset') this.#resetAgain(name, effect.afterMs);
   }
 
-  /** Takes back the effects imposed under `name`; returns how many held parcels go on their way again. */
+  /** Removes the effects imposed under `name`. Returns the number of held packets that this releases. */
   lift(name: string): number {
     this.#effects.delete(name);
-    this.#inForce = [...this.#effects.values()].flat();
+    this.#active = [...this.#effects.values()].flat();
     if (this.#any('hold')) return 0;
     const held = this.#held.splice(0);
-    for (const parcel of held) this.#carry(parcel);
+    for (const packet of held) this.#transmit(packet);
     return held.length;
   }
 
-  /** Nothing gets through, for now or for ever. */
+  /** Whether the flow currently drops or holds all packets. */
   get isCut(): boolean {
     return this.#any('close') || this.#any('black-hole') || this.#any('hold');
   }
 
-  send(parcel: Parcel): Departure {
+  send(packet: Packet): SendResult {
     if (this.#any('close')) return 'refused';
     if (this.#any('black-hole')) return 'lost';
-    if (this.#any('hold')) this.#held.push(parcel);
-    else this.#carry(parcel);
+    if (this.#any('hold')) this.#held.push(packet);
+    else this.#transmit(packet);
     return 'sent';
   }
 
-  #carry(parcel: Parcel): void {
+  #transmit(packet: Packet): void {
     const nowNs = this.#time.nowNs();
-    const leavesNs = this.#leavesAt(parcel.bytes, nowNs);
-    let arrivalNs = leavesNs + (parcel.delayMs + this.#addedMs(parcel.bytes)) * nsPerMs;
-    if (!parcel.overtakes) {
+    const leavesNs = this.#leavesAt(packet.bytes, nowNs);
+    let arrivalNs = leavesNs + (packet.delayMs + this.#addedMs(packet.bytes)) * nsPerMs;
+    if (!packet.overtakes) {
       arrivalNs = Math.max(arrivalNs, this.#lastArrivalNs);
       this.#lastArrivalNs = arrivalNs;
     }
     const connection = this.#connection;
-    const arrival = this.#time.after(arrivalNs - nowNs, () => this.#arrive(parcel, connection));
-    parcel.due?.(arrival.atNs);
+    const arrival = this.#time.after(arrivalNs - nowNs, () => this.#arrive(packet, connection));
+    packet.due?.(arrival.atNs);
   }
 
-  #arrive(parcel: Parcel, connection: number): void {
-    if (connection !== this.#connection || this.#any('black-hole')) parcel.lose?.();
-    else if (this.#any('hold')) this.#held.push(parcel);
-    else parcel.deliver();
+  #arrive(packet: Packet, connection: number): void {
+    if (connection !== this.#connection || this.#any('black-hole')) packet.lose?.();
+    else if (this.#any('hold')) this.#held.push(packet);
+    else packet.deliver();
   }
 
   #leavesAt(bytes: number, nowNs: number): number {
     let leavesNs = nowNs;
-    for (const effect of this.#inForce) {
+    for (const effect of this.#active) {
       if (effect.kind !== 'bandwidth') continue;
-      // A kilobyte a second is a byte a millisecond.
+      // One kilobyte per second is one byte per millisecond.
       const takesNs = (bytes / effect.kilobytesPerSecond) * nsPerMs;
       leavesNs = Math.max(leavesNs, this.#busyUntilNs) + takesNs;
     }
@@ -108,7 +111,7 @@ export class SimFlow {
 
   #addedMs(bytes: number): number {
     let ms = 0;
-    for (const effect of this.#inForce) {
+    for (const effect of this.#active) {
       if (effect.kind === 'latency') {
         ms += Math.max(0, effect.latencyMs + this.#random.int(-effect.jitterMs, effect.jitterMs));
       } else if (effect.kind === 'slicer') {
@@ -128,12 +131,12 @@ export class SimFlow {
 
   #end(): void {
     this.#connection += 1;
-    for (const parcel of this.#held.splice(0)) parcel.lose?.();
+    for (const packet of this.#held.splice(0)) packet.lose?.();
     this.#lastArrivalNs = 0;
   }
 
   #any(kind: LinkEffect['kind']): boolean {
-    for (const effect of this.#inForce) if (effect.kind === kind) return true;
+    for (const effect of this.#active) if (effect.kind === kind) return true;
     return false;
   }
 }

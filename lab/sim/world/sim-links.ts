@@ -1,23 +1,23 @@
-/** The links of a simulated cluster: one flow for each direction between any two ends. */
+/** The links of a simulated cluster: one flow per direction between each pair of endpoints. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../support/lab-error.ts';
 import type { LinkEnd, LinkRule, Links } from '../../cluster/network/links.ts';
 import { SimFlow } from './sim-flow.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 
 export class SimLinks implements Links {
-  /** By the end at which they begin, then by the one at which they end. */
+  /** Indexed by source, then by destination. */
   readonly #flows = new Map<LinkEnd, ReadonlyMap<LinkEnd, SimFlow>>();
   readonly #imposed = new Map<string, readonly SimFlow[]>();
   readonly #onReset: () => void;
-  readonly #world: Surroundings;
+  readonly #world: SimContext;
 
   /**
-   * @param ends everything between which there are flows, each to each.
-   * @param onReset called when everything is lifted. Then the other troubles of the world end as well, so that
-   * the cluster has to work from there on.
+   * @param ends the endpoints, which are fully connected
+   * @param onReset called after `reset` has lifted all link faults, so that the simulator can stop its other
+   * faults too
    */
-  constructor(world: Surroundings, ends: readonly LinkEnd[], onReset: () => void) {
+  constructor(world: SimContext, ends: readonly LinkEnd[], onReset: () => void) {
     const { time, seed } = world;
     for (const from of ends) {
       const others = ends.filter((to) => to !== from);
@@ -37,9 +37,11 @@ export class SimLinks implements Links {
 
   impose(name: string, rules: readonly LinkRule[]): Promise<void> {
     if (rules.some(({ effect }) => effect.kind === 'message'))
-      return refusal('A simulated cluster has no links that strike single messages; use --cluster process.');
+      return refusal(
+        'A simulated cluster cannot inject faults into individual messages. Use --cluster process.',
+      );
     if (this.#imposed.has(name)) {
-      return refusal(`Faults are in force under the name "${name}" already; lift them first.`);
+      return refusal(`A link fault named "${name}" is already active. Lift it first.`);
     }
     const flows = rules.map(({ flow, effect }) => {
       const found = this.flow(flow.from, flow.to);
@@ -47,13 +49,13 @@ export class SimLinks implements Links {
       return found;
     });
     this.#imposed.set(name, flows);
-    this.#tellCuts();
+    this.#emitCuts();
     return Promise.resolve();
   }
 
   move(name: string, rules: readonly LinkRule[]): Promise<void> {
     const before = this.#imposed.get(name);
-    if (before === undefined) return refusal(`No faults are in force under the name "${name}".`);
+    if (before === undefined) return refusal(`No link fault named "${name}" is active.`);
     const wanted = rules.map(({ flow, effect }) => ({ found: this.flow(flow.from, flow.to), effect }));
     for (const { found, effect } of wanted) if (!before.includes(found)) found.impose(name, effect);
     const flows = wanted.map(({ found }) => found);
@@ -67,7 +69,7 @@ export class SimLinks implements Links {
 
   lift(name: string): Promise<void> {
     const flows = this.#imposed.get(name);
-    if (flows === undefined) return refusal(`No faults are in force under the name "${name}".`);
+    if (flows === undefined) return refusal(`No link fault named "${name}" is active.`);
     this.#imposed.delete(name);
     this.#release(name, new Set(flows));
     return Promise.resolve();
@@ -80,14 +82,14 @@ export class SimLinks implements Links {
 
   #release(name: string, flows: Iterable<SimFlow>): void {
     for (const flow of flows) this.#world.counts.messagesHeldAndReleased += flow.lift(name);
-    this.#tellCuts();
+    this.#emitCuts();
   }
 
-  #tellCuts(): void {
+  #emitCuts(): void {
     const cuts = [...this.#flows].flatMap(([from, flows]) =>
       [...flows].filter(([, flow]) => flow.isCut).map(([to]) => ({ from, to })),
     );
-    this.#world.tell({ kind: 'cut', flows: cuts });
+    this.#world.emit({ kind: 'cut', flows: cuts });
   }
 }
 

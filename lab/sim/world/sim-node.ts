@@ -1,6 +1,6 @@
 /**
- * A node of a simulated cluster: the one that ships, started on a simulated disk, network and clock, with the
- * faults that strike it.
+ * A node of a simulated cluster. It runs the real reference node on a simulated disk, network and clock, and
+ * can be killed, paused and restarted.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { votersOnly } from '@raft-lab/node/core/configuration.ts';
@@ -12,7 +12,7 @@ import { Node } from '@raft-lab/node/runtime/node.ts';
 import { traced } from '@raft-lab/node/runtime/trace.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { share } from './conditions.ts';
+import { randomFraction } from './conditions.ts';
 import { NodeMonitor } from './node-monitor.ts';
 import type { Receiver } from './peer-network.ts';
 import { withClockStops } from './clock-stops.ts';
@@ -21,16 +21,16 @@ import { nsPerMs } from './virtual-time.ts';
 import type { World } from './world.ts';
 import type { ProcessState } from './world-event.ts';
 
-/** `closed`: the connection ended without an answer. */
+/** `closed` means that the connection closed without a response. */
 export type HttpReply = HttpResponse | 'closed';
 
-/** A node from one start to its end. */
+/** A node between one start and the following exit. */
 interface Incarnation {
   readonly node: Node;
   readonly monitor: NodeMonitor;
 }
 
-/** The number of lines of a node's output that are kept. */
+/** Number of most recent output lines that are kept per node. */
 const outputLinesMax = 50;
 const msPerSecond = 1_000;
 const utf8 = new TextEncoder();
@@ -43,13 +43,13 @@ export class SimNode implements Receiver {
   #state: ProcessState = 'down';
   #starts = 0;
   #incarnation: Incarnation | null = null;
-  /** Work that came while it was paused, in order. */
+  /** Callbacks that were deferred while the node was paused, in order. */
   #inbox: (() => void)[] = [];
-  /** Requests that wait for their response. */
+  /** Callbacks of the pending HTTP requests. */
   readonly #open = new Set<(reply: HttpReply) => void>();
   readonly #output: string[] = [];
   #lastTickNs = 0;
-  /** The node's clock runs this much slower than true time. */
+  /** Factor by which the node's ticks are longer than nominal. */
   #drift = 1;
 
   constructor(id: NodeId, world: World) {
@@ -67,12 +67,14 @@ export class SimNode implements Receiver {
     return this.#starts;
   }
 
-  /** Whether somebody accepts its connections: a paused one's are accepted for it. */
+  /**
+   * Whether connections to the node succeed. They do for a paused node too, as the kernel would accept them.
+   */
   get isUp(): boolean {
     return this.#state === 'up' || this.#state === 'paused';
   }
 
-  /** The present incarnation, while it runs. */
+  /** The current incarnation, or null if the node is down, starting or paused. */
   get running(): Incarnation | null {
     return this.#state === 'up' ? this.#incarnation : null;
   }
@@ -82,16 +84,16 @@ export class SimNode implements Receiver {
   }
 
   start(onReady: () => void): void {
-    this.#become('starting');
-    this.disk.mend();
+    this.#setState('starting');
+    this.disk.repair();
     this.#starts += 1;
     const start = this.#starts;
     const { conditions, time } = this.#world;
     const [min, max] = conditions.startMs;
-    time.after((min + share(this.#random) * (max - min)) * nsPerMs, () => {
+    time.after((min + randomFraction(this.#random) * (max - min)) * nsPerMs, () => {
       if (this.#starts !== start || this.#state !== 'starting') return;
       time.settled();
-      // Also a node that cannot begin has been started: its exit is reported.
+      // `onReady` is also called if startup fails. The failure is reported as an exit.
       void this.#begin(start)
         .catch((error: unknown) => this.#fail(error))
         .then(onReady);
@@ -99,14 +101,14 @@ export class SimNode implements Receiver {
   }
 
   /**
-   * Everything stops at once.
-   * @param lastWords printed, if it had the time
-   * @param isPowerCut its disk loses what was not flushed
+   * Stops the node immediately.
+   * @param finalLine a final output line, for an exit that the node has time to log
+   * @param isPowerCut whether the machine loses power, so that unflushed data can be lost
    */
-  end(lastWords?: string, isPowerCut = false): void {
+  end(finalLine?: string, isPowerCut = false): void {
     if (this.isUp) this.#world.counts.crashes += 1;
-    if (lastWords !== undefined) this.#print(lastWords);
-    this.#become('down');
+    if (finalLine !== undefined) this.#print(finalLine);
+    this.#setState('down');
     this.#incarnation?.node.stop();
     this.#incarnation = null;
     this.#inbox = [];
@@ -116,18 +118,18 @@ export class SimNode implements Receiver {
   }
 
   pause(): void {
-    this.#become('paused');
+    this.#setState('paused');
     this.#world.counts.pauses += 1;
   }
 
   resume(): void {
-    this.#become('up');
+    this.#setState('up');
     const { time, tickMs } = this.#world;
     const missed = Math.floor((time.nowNs() - this.#lastTickNs) / (tickMs * nsPerMs)) - 1;
     this.#tick(this.#starts, Math.max(0, missed));
     const inbox = this.#inbox;
     this.#inbox = [];
-    // One after the other, each with its consequences.
+    // Schedule each callback as a separate event, so that its effects complete before the next one runs.
     for (const work of inbox) time.after(0, work);
   }
 
@@ -139,7 +141,7 @@ export class SimNode implements Receiver {
     this.#later(() => this.#incarnation?.node.peerRestarted(peer))();
   }
 
-  /** A request arrived; `respond` is called once at most. */
+  /** Handles an HTTP request. `respond` is called at most once. */
   serve(
     { method, path, headers = {}, body = '' }: EndpointRequest,
     respond: (reply: HttpReply) => void,
@@ -153,7 +155,7 @@ export class SimNode implements Receiver {
       void this.#incarnation?.node
         .respond({ method, path, headers, body: utf8.encode(body) })
         .then((response) => {
-          if (response.status === 500) this.#fail(new Error(`${method} ${path} could not be answered`));
+          if (response.status === 500) this.#fail(new Error(`${method} ${path} failed with status 500`));
           else once(response);
         });
     })();
@@ -161,12 +163,12 @@ export class SimNode implements Receiver {
 
   async #begin(start: number): Promise<void> {
     const world = this.#world;
-    const { conditions, time, tickMs, catchUpTicks, nodes, voters, mutant, tell } = world;
+    const { conditions, time, tickMs, catchUpTicks, nodes, voters, mutant, emit } = world;
     const { chunkBytes } = conditions;
-    const mute = mutant === undefined ? referenceComposition : compose(mutant, referenceComposition);
+    const untraced = mutant === undefined ? referenceComposition : compose(mutant, referenceComposition);
     const parts = world.isTraced
-      ? traced(mute, (lines) => tell({ kind: 'told', node: this.id, lines }))
-      : mute;
+      ? traced(untraced, (lines) => emit({ kind: 'trace', node: this.id, lines }))
+      : untraced;
     const createRaft: Composition['createRaft'] = (options) =>
       parts.createRaft({ ...options, chunkBytes, timing: { ...options.timing, catchUpTicks } });
     const storage = await parts.openStorage({
@@ -179,25 +181,25 @@ export class SimNode implements Receiver {
       onFailure: (error) => this.#fail(error),
     });
     if (this.#starts !== start || this.#state !== 'starting') return;
-    this.#become('up');
+    this.#setState('up');
     if (start > 1) world.counts.restarts += 1;
     this.#print(`${this.id} starts, incarnation ${start}`);
-    this.#drift = 1 + (share(this.#random) * 2 - 1) * conditions.drift;
+    this.#drift = 1 + (randomFraction(this.#random) * 2 - 1) * conditions.drift;
     if (this.#drift !== 1) world.counts.clocksAdrift += 1;
     const incarnation = start * nodes.length + nodes.indexOf(this.id);
     const monitor = new NodeMonitor(this.id, storage.recovered, world);
-    const whole = withClockStops({ ...parts, createRaft, rules: world.rules }, incarnation, time);
+    const composition = withClockStops({ ...parts, createRaft, rules: world.rules }, incarnation, time);
     const node = new Node({
       settings: { ...world.settings, id: this.id },
       names: nodes,
-      composition: world.checksInvariants ? monitor.watch(whole) : whole,
+      composition: world.checksInvariants ? monitor.watch(composition) : composition,
       incarnation,
       tickMs,
       storage,
       transport: { send: (to, messages) => this.#send(monitor, to, messages) },
       nowMs: () => time.nowNs() / nsPerMs,
       nextTurn: (run) => time.soon(this.#later(run)),
-      random: () => share(this.#random),
+      random: () => randomFraction(this.#random),
       onError: (what, error) => this.#print(`${what}: ${String(error)}`),
       onFailure: (error) => this.#fail(error),
     });
@@ -208,19 +210,19 @@ export class SimNode implements Receiver {
     this.#tickLater(start);
   }
 
-  /** Returns false if nobody is there to receive the messages. */
+  /** Returns false if the receiver is known to be unreachable. */
   #send(monitor: NodeMonitor, to: NodeId, messages: readonly Message[]): boolean {
     let isSent = true;
     for (const message of messages) {
-      if (this.#world.checksInvariants) monitor.says({ to, message });
+      if (this.#world.checksInvariants) monitor.onSend({ to, message });
       isSent = this.#world.network.send(this.id, { to, message }) && isSent;
     }
     return isSent;
   }
 
   /**
-   * A function that does `work` when it is called, or when the paused node goes on; never after another
-   * start.
+   * Binds `work` to an incarnation. The returned function runs it at once, defers it while the node is
+   * paused, and drops it if that incarnation has exited.
    */
   #later(work: () => void, start = this.#starts): () => void {
     const guarded = (): void => {
@@ -234,7 +236,7 @@ export class SimNode implements Receiver {
   #tickLater(start: number): void {
     const { time, tickMs } = this.#world;
     time.after(tickMs * this.#drift * nsPerMs, () => {
-      // A paused node's timers fire when it goes on.
+      // A paused node skips its ticks. `resume` restarts them.
       if (this.#state !== 'paused') this.#tick(start, 0);
     });
   }
@@ -243,16 +245,16 @@ export class SimNode implements Receiver {
     if (this.#starts !== start || this.#state !== 'up') return;
     this.#lastTickNs = this.#world.time.nowNs();
     this.#tickLater(start);
-    // A client that has waited too long is answered, by a promise.
+    // The tick timed out a client request and so settled a promise.
     if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
   }
 
-  #become(state: ProcessState): void {
+  #setState(state: ProcessState): void {
     this.#state = state;
-    this.#world.tell({ kind: 'state', node: this.id, state });
+    this.#world.emit({ kind: 'state', node: this.id, state });
   }
 
-  /** Ends the node after an error from which it cannot go on. */
+  /** Crashes the node after a fatal error, and reports the error to the cluster. */
   #fail(error: unknown): void {
     this.end(error instanceof Error ? error.message : String(error));
     this.#world.failed(this.id, error);

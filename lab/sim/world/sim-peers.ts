@@ -1,4 +1,7 @@
-/** The lab in the place of all peers of one simulated node, whose lines travel in virtual time. */
+/**
+ * Fake peers for a single simulated node. They exchange the lines of the peer protocol with it in virtual
+ * time.
+ */
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
@@ -12,8 +15,8 @@ const delayMs = 0.2;
 
 interface Connection {
   readonly codec: RpcCodec;
-  /** The lab's calls that wait for an answer. */
-  readonly open: Map<number, (answer: Answer | undefined) => void>;
+  /** Pending requests from the fake peer, by request id. */
+  readonly open: Map<number, (response: Answer | undefined) => void>;
 }
 
 export class SimPeers implements PeerSimulator {
@@ -23,7 +26,7 @@ export class SimPeers implements PeerSimulator {
   readonly #events: PeerEvents;
   readonly #connections = new Map<NodeId, Connection>();
   #calls = 0;
-  #isOver = false;
+  #isDisposed = false;
 
   constructor(time: VirtualTime, id: NodeId, node: Receiver, events: PeerEvents) {
     this.#time = time;
@@ -41,19 +44,19 @@ export class SimPeers implements PeerSimulator {
     });
   }
 
-  /** The node's core has something to say to a peer. */
+  /** Accepts a message that the node sends to a fake peer. */
   take(to: NodeId, message: Message): boolean {
-    if (this.#isOver) return false;
+    if (this.#isDisposed) return false;
     const connection = this.#connectionOf(to);
     for (const line of connection.codec.outgoing(message)) {
-      // As text, so that the lab reads the same as from a process.
+      // Serialize the line, so that it goes through the same parser as a line from a real process.
       const text = JSON.stringify(line);
-      this.#time.after(delayMs * nsPerMs, () => this.#heard(to, connection, text));
+      this.#time.after(delayMs * nsPerMs, () => this.#receiveFromNode(to, connection, text));
     }
     return true;
   }
 
-  /** A node that was started again has new connections. */
+  /** Closes the connection to a fake peer. Its pending requests resolve without a response. */
   hangUp(peer: NodeId): void {
     const connection = this.#connections.get(peer);
     this.#connections.delete(peer);
@@ -66,7 +69,7 @@ export class SimPeers implements PeerSimulator {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true;
+    this.#isDisposed = true;
     this.hangUpAll();
     return Promise.resolve();
   }
@@ -77,7 +80,10 @@ export class SimPeers implements PeerSimulator {
     return found;
   }
 
-  /** A line of a peer comes to the node, unless their connection has ended. */
+  /**
+   * Delivers a line from a fake peer to the node after the network delay, unless the connection has closed by
+   * then.
+   */
   #arrive(from: NodeId, connection: Connection, line: object): void {
     this.#time.after(delayMs * nsPerMs, () => {
       if (this.#connections.get(from) !== connection || !this.#node.isUp) return;
@@ -85,8 +91,8 @@ export class SimPeers implements PeerSimulator {
     });
   }
 
-  #heard(to: NodeId, connection: Connection, text: string): void {
-    if (this.#isOver || this.#connections.get(to) !== connection) return;
+  #receiveFromNode(to: NodeId, connection: Connection, text: string): void {
+    if (this.#isDisposed || this.#connections.get(to) !== connection) return;
     this.#time.settled();
     try {
       const line = readRpcLine(text);
@@ -94,8 +100,8 @@ export class SimPeers implements PeerSimulator {
         connection.open.get(line.re)?.(line.answer);
         connection.open.delete(line.re);
       } else if (line.kind === 'call') {
-        this.#events.onCall(to, line.call, (answer) =>
-          this.#arrive(to, connection, { re: line.id, ...answer }),
+        this.#events.onCall(to, line.call, (response) =>
+          this.#arrive(to, connection, { re: line.id, ...response }),
         );
       }
     } catch (error) {

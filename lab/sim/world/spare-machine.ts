@@ -1,28 +1,28 @@
 /**
- * A machine beside the plan's nodes that loses its disk now and then. It comes back under a new name each
- * time, as the contract has it: a node that has forgotten its votes and its log must not be taken for the one
- * that gave them.
+ * An extra machine, not part of the plan, that periodically loses its disk. As the node contract requires, it
+ * rejoins under a new name each time, because a node that has lost its votes and its log must not keep its
+ * identity.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { drawDelayMs } from './conditions.ts';
+import { randomDelayMs } from './conditions.ts';
 import type { SimNode } from './sim-node.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 import { nsPerMs } from './virtual-time.ts';
 
-/** The number of its names; with the last one it keeps its disk. */
+/** Number of names that the spare machine can use. Under the last one, its disk is no longer wiped. */
 const namesMax = 8;
 
 export const spareNames: readonly string[] = Array.from({ length: namesMax }, (_, i) => `s${i + 1}`);
 
 export class SpareMachine {
-  readonly #world: Surroundings;
+  readonly #world: SimContext;
   readonly #random: Random;
   readonly #names: readonly SimNode[];
-  #present = 0;
-  #calm = false;
+  #current = 0;
+  #faultsStopped = false;
 
-  /** @param names its names, one after the other. */
-  constructor(world: Surroundings, names: readonly SimNode[], everyMs: number) {
+  /** @param names one node per name, in the order of use */
+  constructor(world: SimContext, names: readonly SimNode[], everyMs: number) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'spare'));
     this.#names = names;
@@ -30,19 +30,19 @@ export class SpareMachine {
     this.#wipeLater(everyMs);
   }
 
-  /** The machine under its present name. */
+  /** The node for the machine's current name. */
   get node(): SimNode | undefined {
-    return this.#names[this.#present];
+    return this.#names[this.#current];
   }
 
-  /** From here on it keeps its disk. */
-  calm(): void {
-    this.#calm = true;
+  /** Stops wiping the disk. */
+  stopFaults(): void {
+    this.#faultsStopped = true;
   }
 
   #wipeLater(everyMs: number): void {
-    this.#world.time.after(drawDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
-      if (this.#calm || this.#present === this.#names.length - 1) return;
+    this.#world.time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
+      if (this.#faultsStopped || this.#current === this.#names.length - 1) return;
       this.#wipe();
       this.#wipeLater(everyMs);
     });
@@ -54,7 +54,7 @@ export class SpareMachine {
     this.#world.counts.wipes += 1;
     if (node !== undefined && status?.voters.includes(node.id) === true) this.#world.counts.votersWiped += 1;
     node?.end('loses its disk');
-    this.#present += 1;
+    this.#current += 1;
     this.node?.start(() => undefined);
   }
 }

@@ -3,12 +3,12 @@ import type { Conditions } from './conditions.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import type { WorldEvent } from './world-event.ts';
 
-/** All parts of a simulated cluster share these: links, network, disks and nodes. */
-export interface Surroundings {
+/** The context that the links, network, disks and nodes of a simulated cluster share. */
+export interface SimContext {
   readonly seed: number;
   readonly time: VirtualTime;
   readonly conditions: Conditions;
   readonly counts: Counts;
-  /** Tells the listeners an event that happens now. */
-  readonly tell: (event: WorldEvent) => void;
+  /** Emits an event to the listeners, at the current virtual time. */
+  readonly emit: (event: WorldEvent) => void;
 }

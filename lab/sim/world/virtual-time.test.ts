@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { nsPerMs, VirtualTime } from './virtual-time.ts';
 
-test('jumps from event to event, and an hour takes no time', async () => {
+test('runs events in time order, and skips the idle time between them', async () => {
   const time = new VirtualTime();
   const seen: string[] = [];
   time.after(2 * nsPerMs, () => seen.push(`second at ${time.nowNs() / nsPerMs}`));
@@ -11,7 +11,7 @@ test('jumps from event to event, and an hour takes no time', async () => {
   expect(time.nowNs()).toBe(3_600_000 * nsPerMs);
 });
 
-test('does first what is to happen soon, and each time it is asked', async () => {
+test('runs `soon` callbacks before other events, including nested ones', async () => {
   const time = new VirtualTime();
   const seen: string[] = [];
   time.after(1, () => {
@@ -26,12 +26,12 @@ test('does first what is to happen soon, and each time it is asked', async () =>
   expect(seen).toEqual(['now', 'soon', 'soon after', 'later']);
 });
 
-test('stands still until everything that waited for a promise has run', async () => {
+test('does not advance until all promise continuations have run', async () => {
   const time = new VirtualTime();
   const seen: string[] = [];
   const sleeper = async (): Promise<void> => {
     await time.sleep(1);
-    // Many promises later it is still the same moment.
+    // The time is unchanged after a long chain of promises.
     for (let left = 50; left > 0; left -= 1) await Promise.resolve();
     seen.push(`sleeper at ${time.nowNs() / nsPerMs}`);
   };
@@ -42,7 +42,7 @@ test('stands still until everything that waited for a promise has run', async ()
   expect(seen).toEqual(['sleeper at 1', 'event right after']);
 });
 
-test('breaks off a sleep with the reason of its signal', async () => {
+test('rejects an aborted sleep with the reason of its signal', async () => {
   const time = new VirtualTime();
   const reason = new Error('enough');
   await expect(time.sleep(1, AbortSignal.abort(reason))).rejects.toBe(reason);
@@ -52,7 +52,7 @@ test('breaks off a sleep with the reason of its signal', async () => {
   expect(time.nowNs()).toBe(nsPerMs);
 });
 
-test('does nothing more once it is stopped', async () => {
+test('runs no events after `stop`', async () => {
   const time = new VirtualTime();
   let events = 0;
   time.after(nsPerMs, () => {
@@ -64,7 +64,7 @@ test('does nothing more once it is stopped', async () => {
   expect(events).toBe(1);
 });
 
-test('runs to an instant, stands there, and goes on from it', async () => {
+test('`runTo` pauses the clock at the given time, and a later call continues from there', async () => {
   const time = new VirtualTime();
   const seen: string[] = [];
   const note = (what: string) => seen.push(`${what} at ${time.nowNs() / nsPerMs}`);
@@ -78,9 +78,9 @@ test('runs to an instant, stands there, and goes on from it', async () => {
   await time.runTo(25 * nsPerMs);
   expect(seen).toEqual(['first at 10', 'second at 20']);
   expect(time.nowNs()).toBe(25 * nsPerMs);
-  time.after(0, () => note('by hand'));
+  time.after(0, () => note('manual'));
   await time.runTo(30 * nsPerMs);
-  expect(seen.slice(2)).toEqual(['by hand at 25', 'third at 30']);
+  expect(seen.slice(2)).toEqual(['manual at 25', 'third at 30']);
   await working;
   await time.runTo(Infinity);
   await time.sleep(1);

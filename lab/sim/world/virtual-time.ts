@@ -1,13 +1,13 @@
 /**
- * A clock that jumps from event to event. Events are plain calls; when one of them has settled a promise, the
- * clock stands still until everything that waited for it has run, so that the order is the same in every run.
+ * A discrete-event clock that jumps from one event to the next. Events are synchronous callbacks. When one
+ * settles a promise, the clock waits until all continuations have run, which keeps the order deterministic.
  */
 import type { Clock } from '../../cluster/cluster.ts';
 import { EventQueue, type ScheduledEvent } from './event-queue.ts';
 
 /**
- * The most events without a turn of the real event loop, so that signals and messages of the host get
- * through.
+ * Maximum number of events before yielding to the real event loop, so that signals and messages are still
+ * handled.
  */
 const maxEventsPerTurn = 2_000;
 
@@ -15,12 +15,12 @@ export const nsPerMs = 1e6;
 
 export class VirtualTime implements Clock {
   readonly #queue = new EventQueue();
-  /** Work that is done right after the present event. */
+  /** Callbacks that run directly after the current event. */
   readonly #soon: ScheduledEvent[] = [];
   #nowNs = 0;
-  /** Time goes on by itself up to here. */
+  /** The clock does not advance beyond this time. */
   #untilNs = Infinity;
-  /** Resolves when nothing is left to happen until then. */
+  /** The running event loop, if any. Resolves when no event is left up to `#untilNs`. */
   #running: Promise<void> | null = null;
   #settled = false;
   #stopped = false;
@@ -29,23 +29,22 @@ export class VirtualTime implements Clock {
     return this.#nowNs;
   }
 
-  /** Calls `run` when `delayNs` have gone by. */
+  /** Schedules `run` after `delayNs` of virtual time. */
   after(delayNs: number, run: () => void): ScheduledEvent {
     const event = this.#queue.add(this.#nowNs + Math.max(0, Math.round(delayNs)), run);
     if (event.atNs <= this.#untilNs) this.#running ??= this.#run();
     return event;
   }
 
-  /** Calls `run` right after the present event, before any other. */
+  /** Schedules `run` directly after the current event, ahead of all timed events. */
   soon(run: () => void): void {
     this.#soon.push({ atNs: this.#nowNs, sequence: 0, run });
     this.#running ??= this.#run();
   }
 
   /**
-   * Lets time go on until `untilNs` and no further, until it is called again. Without it time goes on as long
-   * as there are events. Resolves when everything that happens until then has happened; later events wait
-   * with the clock.
+   * Runs all events up to `untilNs`, and then pauses the clock until the next call. If this method is never
+   * called, the clock runs as long as there are events.
    */
   async runTo(untilNs: number): Promise<void> {
     this.#untilNs = untilNs;
@@ -54,8 +53,7 @@ export class VirtualTime implements Clock {
   }
 
   /**
-   * Somebody outside was told something through a promise, and gets to act on it before anything else
-   * happens.
+   * Signals that the current event has settled a promise. Its continuations then run before the next event.
    */
   settled(): void {
     this.#settled = true;
@@ -68,30 +66,30 @@ export class VirtualTime implements Clock {
         return;
       }
       const wake = this.after(ms * nsPerMs, () => {
-        signal?.removeEventListener('abort', breakOff);
+        signal?.removeEventListener('abort', onAbort);
         this.#settled = true;
         resolve();
       });
-      const breakOff = (): void => {
+      const onAbort = (): void => {
         wake.run = null;
         reject(signal?.reason as Error);
       };
-      signal?.addEventListener('abort', breakOff, { once: true });
+      signal?.addEventListener('abort', onAbort, { once: true });
     });
   }
 
-  /** Nothing more happens. */
+  /** Stops the clock for good. No further event runs. */
   stop(): void {
     this.#stopped = true;
   }
 
-  /** The next event that is due; undefined, too, if code that awaits a promise has to run first. */
+  /** Returns the next due event, or undefined if there is none or promise continuations must run first. */
   #next(): ScheduledEvent | undefined {
     if (this.#settled || this.#stopped) return undefined;
     return this.#soon.shift() ?? this.#queue.take(this.#untilNs);
   }
 
-  /** Goes on until everything has run that waits for a promise, and no event is left that is due. */
+  /** Runs until no event is due and no promise continuation is pending. */
   async #run(): Promise<void> {
     let left = 0;
     let isQuiet = false;
@@ -121,15 +119,17 @@ export class VirtualTime implements Clock {
 const inNode = 'process' in globalThis;
 
 /**
- * Resolves when everything that waits for a settled promise has run, with all its consequences. Call it from
- * a continuation of a promise: after one of those Node empties its queue of microtasks before it looks for a
- * next tick, which costs a tenth of a turn of the event loop.
+ * Resolves once the microtask queue is empty. It must be called from a promise continuation, because Node
+ * then drains the microtask queue before it runs `nextTick` callbacks. This costs a tenth of a full turn of
+ * the event loop.
  */
 function microtasksDone(): Promise<void> {
   return inNode ? new Promise((resolve) => process.nextTick(resolve)) : nextTurn();
 }
 
-/** Resolves in another turn of the event loop: signals, messages and timers get theirs before. */
+/**
+ * Resolves in a later turn of the event loop, so that pending signals, messages and timers are handled first.
+ */
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     if (inNode) setImmediate(resolve);
@@ -137,10 +137,10 @@ function nextTurn(): Promise<void> {
   });
 }
 
-/** A browser delays timers that follow on each other, and messages never: each message brings one turn. */
+/** Browsers throttle nested timers but not messages, so a message channel is used to yield for one turn. */
 const { port1, port2 } = new MessageChannel();
 const waiting: (() => void)[] = [];
-// In Node a port that listens would keep the program from ending.
+// In Node, a listening port would prevent the process from exiting.
 if (!inNode) {
   port1.addEventListener('message', () => waiting.shift()?.());
   port1.start();

@@ -1,6 +1,6 @@
 /**
- * The events of a simulated world, told as they happen: enough to draw the cluster at any moment without
- * asking its nodes.
+ * The events that the simulator emits. They are sufficient to reconstruct the cluster's state at any time
+ * without querying the nodes.
  */
 import type { AppendEffect } from '@raft-lab/node/core/effects.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -12,15 +12,15 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 
 /**
- * Why a message does not arrive: the network drops it, its link is cut, or its receiver does not run or was
- * started again since.
+ * Why a message was lost: the network dropped it, its link was cut, or its receiver was down or had
+ * restarted.
  */
 export type LossReason = 'network' | 'link' | 'receiver';
 
 export type ProcessState = 'down' | 'starting' | 'up' | 'paused';
 
 export type WorldEvent =
-  /** A message between two nodes leaves; each copy of a repeated one has an id of its own. */
+  /** A node sent a message to a peer. Each copy of a duplicated message has its own id. */
   | {
       readonly kind: 'sent';
       readonly id: number;
@@ -29,8 +29,8 @@ export type WorldEvent =
       readonly message: Message;
     }
   /**
-   * When a message will arrive, unless something happens to its link. A message that a link holds back has no
-   * arrival time yet.
+   * A message is scheduled to arrive at `atNs`, unless a link fault intervenes. Not emitted while a link
+   * holds the message back.
    */
   | { readonly kind: 'due'; readonly id: number; readonly atNs: number }
   | {
@@ -42,18 +42,18 @@ export type WorldEvent =
     }
   | { readonly kind: 'lost'; readonly id: number; readonly reason: LossReason }
   | { readonly kind: 'state'; readonly node: NodeId; readonly state: ProcessState }
-  /** The content that a starting node finds on its disk. */
+  /** The state that a starting node read from its disk. */
   | { readonly kind: 'recovered'; readonly node: NodeId; readonly recovered: RecoveredState }
-  /** Role, term, commit index and the rest, if any of it has changed. */
+  /** A field of the node's status changed, such as its role, term or commit index. */
   | { readonly kind: 'status'; readonly node: NodeId; readonly status: RaftStatus }
-  /** How long a node waits from now on before it calls an election, and how long it may wait at most. */
+  /** The node reset its election timer. Gives the chosen timeout and the maximum possible one. */
   | {
       readonly kind: 'timer';
       readonly node: NodeId;
       readonly timeoutNs: number;
       readonly timeoutNsMax: number;
     }
-  /** A node's log changes, and the change is on its way to the disk. */
+  /** The node changed its log and started writing the change to disk. */
   | { readonly kind: 'wrote'; readonly node: NodeId; readonly write: AppendEffect }
   /** Every write up to this sequence number is on disk. */
   | { readonly kind: 'flushed'; readonly node: NodeId; readonly sequence: number }
@@ -65,14 +65,14 @@ export type WorldEvent =
       /** The registers that may have changed. */
       readonly values: readonly (readonly [key: string, value: string | null])[];
     }
-  /** The trace lines of a node, if it is asked for them. */
-  | { readonly kind: 'told'; readonly node: NodeId; readonly lines: readonly TraceLine[] }
-  /** The ways between two nodes on which nothing gets through, now that some were cut or healed. */
+  /** Trace lines that the node printed. Emitted only if tracing is enabled. */
+  | { readonly kind: 'trace'; readonly node: NodeId; readonly lines: readonly TraceLine[] }
+  /** Link faults changed. Lists all flows that are now cut. */
   | { readonly kind: 'cut'; readonly flows: readonly Flow[] }
   | {
-      readonly kind: 'law-broken';
+      readonly kind: 'violation';
       readonly node: NodeId;
-      readonly law: InvariantName;
+      readonly rule: InvariantName;
       readonly message: string;
     };
 

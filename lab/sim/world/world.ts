@@ -1,4 +1,4 @@
-/** All that a simulated node needs of its cluster. */
+/** The services and settings that a simulated node gets from its cluster. */
 import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -6,33 +6,33 @@ import type { Leader, ReportViolation } from '../../check/invariants/full-view/c
 import type { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { SimContext } from './surroundings.ts';
 
-export interface World extends Surroundings {
+export interface World extends SimContext {
   readonly invariants: SimInvariants;
   readonly network: PeerNetwork;
-  /** Every node that may ever take part. */
+  /** All nodes that can ever join, including the names of the spare machine. */
   readonly nodes: readonly NodeId[];
   readonly voters: readonly NodeId[];
   readonly settings: Omit<NodeOptions['settings'], 'id'>;
   readonly tickMs: number;
-  /** How long new voters may take to catch up. */
+  /** Time that new voters get to catch up before a membership change is abandoned. */
   readonly catchUpTicks: number;
   readonly mutant: Mutant | undefined;
-  /** Whether the laws look at every step. */
+  /** Whether the invariants are checked after every step. */
   readonly checksInvariants: boolean;
   /** Whether the nodes print their traces. */
   readonly isTraced: boolean;
-  /** The names of all registers that were ever written. */
+  /** The keys of all registers that have been written. */
   readonly keys: Set<string>;
-  /** The rules of every node, looked up whenever one is asked. */
+  /** The rules that all cores share. They are looked up on each use, so they can be replaced during a run. */
   readonly rules: Rules;
-  /** The nodes that lead now, as far as they know, with their logs. */
+  /** Returns the running nodes that currently consider themselves leader, with their logs. */
   readonly leaders: () => Iterable<Leader>;
-  /** Whether a change of the configuration is under way anywhere. */
+  /** Returns whether any node has a membership change in progress. */
   readonly isChanging: () => boolean;
-  /** Takes each broken law; throws if that ends the node. */
+  /** Reports an invariant violation. Throws, and so crashes the node, unless `keepGoing` is set. */
   readonly report: ReportViolation;
-  /** A node cannot go on: a law is broken, or its core gave up. */
+  /** Called when a node crashes because of an invariant violation or an internal error. */
   readonly failed: (node: NodeId, error: unknown) => void;
 }

@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: they owe somebody an answer, and give none or a wrong one. */
+/** Mutants based on public bug reports in which a node withholds a response, or sends an incorrect one. */
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
@@ -7,7 +7,7 @@ import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { keyOf } from './key-of.ts';
 
-/** Remembers its vote until somebody leads, also in later terms. */
+/** Carries its vote over into later terms, until a leader is elected. */
 class KeepsItsVote extends Raft {
   readonly #id: NodeId;
   readonly #vote: { given: NodeId | null };
@@ -37,7 +37,7 @@ class KeepsItsVote extends Raft {
   }
 }
 
-/** Tells all followers that ask while a question is open the index of the first of them. */
+/** While one read index request is pending, gives all later ones the index of that first request. */
 class SharesReadIndex extends Raft {
   #batch: { readonly first: string; readonly index: LogIndex } | null = null;
   readonly #indexes = new Map<string, LogIndex>();
@@ -46,10 +46,10 @@ class SharesReadIndex extends Raft {
     if (input.kind === 'message' && input.message.kind === 'read-index') {
       const { role, term, commitIndex } = this.status;
       const { incarnation, attempt } = input.message;
-      const question = `${input.from} ${incarnation} ${attempt}`;
+      const requestKey = `${input.from} ${incarnation} ${attempt}`;
       if (role === 'leader' && this.snapshotPoint.base.term === term) {
-        this.#batch ??= { first: question, index: commitIndex };
-        this.#indexes.set(question, this.#batch.index);
+        this.#batch ??= { first: requestKey, index: commitIndex };
+        this.#indexes.set(requestKey, this.#batch.index);
       }
     }
     super.step(input, nowMs);
@@ -58,10 +58,10 @@ class SharesReadIndex extends Raft {
   override takeEffects(): Effects {
     const effects = withMessages(super.takeEffects(), ({ to, message }) => {
       if (message.kind !== 'read-index-answer') return { to, message };
-      const question = `${to} ${message.incarnation} ${message.attempt}`;
-      const index = this.#indexes.get(question) ?? message.index;
-      this.#indexes.delete(question);
-      if (this.#batch?.first === question) this.#batch = null;
+      const requestKey = `${to} ${message.incarnation} ${message.attempt}`;
+      const index = this.#indexes.get(requestKey) ?? message.index;
+      this.#indexes.delete(requestKey);
+      if (this.#batch?.first === requestKey) this.#batch = null;
       return { to, message: { ...message, index } };
     });
     if (this.status.role !== 'leader') {
@@ -73,17 +73,17 @@ class SharesReadIndex extends Raft {
 }
 
 /**
- * Puts a repeated request aside if the first one, of an earlier leader, is not applied yet, and does not come
- * back to it.
+ * Defers a retried request if the original, appended by an earlier leader, is not applied yet, and never
+ * resumes it.
  */
-class PutsRepetitionsAside extends Raft {
-  /** Entries with a request's key that are not applied yet. */
+class DefersRetries extends Raft {
+  /** Unapplied entries that have an idempotency key. */
   readonly #open = new Map<LogIndex, { readonly term: Term; readonly key: string }>();
-  readonly #aside = new Set<string>();
+  readonly #deferred = new Set<string>();
 
   override step(input: Input, nowMs?: number): void {
     const { role, term } = this.status;
-    if (role !== 'leader') this.#aside.clear();
+    if (role !== 'leader') this.#deferred.clear();
     const command =
       input.kind === 'propose'
         ? input.command
@@ -93,8 +93,8 @@ class PutsRepetitionsAside extends Raft {
     const key = command === null ? null : keyOf(command);
     if (role === 'leader' && key !== null) {
       const isOpen = [...this.#open.values()].some((entry) => entry.key === key && entry.term < term);
-      if (isOpen) this.#aside.add(key);
-      if (this.#aside.has(key)) return;
+      if (isOpen) this.#deferred.add(key);
+      if (this.#deferred.has(key)) return;
     }
     super.step(input, nowMs);
   }
@@ -117,31 +117,31 @@ class PutsRepetitionsAside extends Raft {
   }
 }
 
-export const answers: Mutations = {
+export const responses: Mutations = {
   /**
-   * A candidate does not answer pre-votes of nodes whose term is not later than its own. rabbitmq/ra#439. It shows
-   * when a leader crashes under load, and the node with the shorter log campaigns first: nobody is ever elected.
+   * A candidate ignores pre-votes from nodes whose term is not higher than its own (rabbitmq/ra#439). If the
+   * leader crashes under load and the node with the shorter log campaigns first, no leader is ever elected.
    */
   'ignores-pre-votes-as-candidate': {
     parts: hears((message, { status }) => {
       if (message.kind !== 'vote-request' || !message.pre || status.role !== 'candidate') return message;
-      // A pre-vote asks about the term after that of its sender.
+      // A pre-vote carries the sender's term plus one.
       return message.term - 1 > status.term ? message : null;
     }),
   },
   /**
-   * A node that has voted when nobody was elected votes for nobody else in later terms. butaneprotocol/oracles#18.
-   * It shows when the leader is gone and the votes of the others are split: they never elect anyone.
+   * A node that voted in a failed election votes for no other candidate in later terms
+   * (butaneprotocol/oracles#18). If the leader is lost and the vote is split, no leader is ever elected.
    */
   'keeps-its-vote-until-somebody-leads': { parts: withCore(KeepsItsVote) },
   /**
-   * A leader answers all questions for a read index that come while one is open with the index of the first.
-   * tikv/tikv#7995. It shows when followers are read and written at once: a read misses an acknowledged write.
+   * While one read index request is pending, the leader gives all later ones the index of the first
+   * (tikv/tikv#7995). With concurrent writes and follower reads, a read misses an acknowledged write.
    */
   'gives-later-reads-the-index-of-the-first': { parts: withCore(SharesReadIndex) },
   /**
-   * Followers that hear the leader refuse the node that it hands over to; only the old leader votes for it.
-   * baidu/braft#262. It shows in a transfer among five voters: the chosen node is not elected.
+   * Followers with a live leader reject the target of a leadership transfer, so only the old leader votes for
+   * it (baidu/braft#262). With five voters, the target is not elected.
    */
   'refuses-the-chosen-successor-as-follower': {
     parts: hears((message, { status }) =>
@@ -149,8 +149,9 @@ export const answers: Mutations = {
     ),
   },
   /**
-   * A new leader puts a repeated request aside until the first one is applied, and then never answers it.
-   * atomix/atomix#466. It shows when a client repeats a request, by its key, right after its leader crashed.
+   * A new leader defers a retried request until the original is applied, and then never responds
+   * (atomix/atomix#466). Triggered when a client retries with the same idempotency key just after the leader
+   * crashed.
    */
-  'never-answers-requests-put-aside': { parts: withCore(PutsRepetitionsAside) },
+  'never-answers-requests-put-aside': { parts: withCore(DefersRetries) },
 };

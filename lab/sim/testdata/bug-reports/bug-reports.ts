@@ -1,5 +1,8 @@
-/** Wrong nodes after public bug reports of other implementations of Raft, each found by one question. */
-import { answers } from './answers.ts';
+/**
+ * Mutants that reproduce publicly reported bugs of other Raft implementations. One conformance test case
+ * detects each.
+ */
+import { responses } from './answers.ts';
 import { handovers } from './handovers.ts';
 import { interrupted } from './interrupted.ts';
 import { latecomers } from './latecomers.ts';
@@ -8,4 +11,4 @@ import { restarts } from './restarts.ts';
 import { state } from './state.ts';
 import { terms } from './terms.ts';
 
-export const bugReports = { ...state, ...interrupted, ...logs, ...terms, ...answers, ...handovers, ...restarts, ...latecomers };
+export const bugReports = { ...state, ...interrupted, ...logs, ...terms, ...responses, ...handovers, ...restarts, ...latecomers };

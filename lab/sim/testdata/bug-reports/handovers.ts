@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: they err when they hand over. */
+/** Mutants based on public bug reports about leadership transfer. */
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
@@ -32,18 +32,18 @@ class JoinsOpenRound extends OpenRaft {
 
 export const handovers: Mutations = {
   /**
-   * A leader that hands over lets a read share a round of heartbeats that has left already (tikv/tikv#4680). It shows
-   * when the answers to that round are late.
+   * During a transfer, the leader confirms a read with a heartbeat round that it sent before the read arrived
+   * (tikv/tikv#4680). Triggered when the responses to that round are delayed.
    */
   'shares-an-open-round-while-handing-over': { parts: withCore(JoinsOpenRound) },
   /**
-   * A leader appends writes while it hands over (hashicorp/raft#487). It shows when a client writes then: the
-   * successor's log is too old for the others.
+   * The leader keeps appending writes during a transfer (hashicorp/raft#487). If a client writes then, the
+   * target's log is too old to win the election.
    */
   'writes-while-handing-over': { parts: withCore(WritesWhileHandingOver) },
   /**
-   * A leader does not vote for the node that it has told to lead (canonical/raft#139). It shows when that vote
-   * is needed for a majority.
+   * The leader does not vote for the target of its own transfer (canonical/raft#139). Triggered when the
+   * target needs that vote for a majority.
    */
   'refuses-its-successor': {
     parts: hears((message, { status }) =>

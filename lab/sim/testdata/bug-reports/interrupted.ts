@@ -1,4 +1,7 @@
-/** Wrong nodes after public bug reports: something that was lost or broken off leaves its mark on them. */
+/**
+ * Mutants based on public bug reports in which a lost message or an interrupted operation leaves stale state
+ * behind.
+ */
 import type { Effects, Input, Refusal } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import type { Message, Outgoing, RefusalReason } from '@raft-lab/node/core/messages.ts';
@@ -9,27 +12,27 @@ import { heldBy, inEachHalf, majorityOf } from '@raft-lab/node/mutants/quorums.t
 import { follows, says, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { keyOf } from './key-of.ts';
 
-/** Whether only a leader sends this to its followers. */
-const isLeaders = ({ kind }: Message): boolean =>
+/** Returns whether only a leader sends this kind of message. */
+const isFromLeader = ({ kind }: Message): boolean =>
   kind === 'append' || kind === 'heartbeat' || kind === 'snapshot-chunk';
 
 const sent = ({ send, append }: Effects): readonly Outgoing[] => [...send, ...(append?.then ?? [])];
 
-/** Clears its vote, in memory and on disk, whenever it learns who leads the term. */
+/** Clears its vote, in memory and on disk, whenever it learns the leader of the term. */
 class ForgetsVoteOnceLed extends Raft {
-  /** The term of the latest request for a vote, and the one whose vote was cleared. */
-  readonly #terms: { asked: Term; cleared: Term };
+  /** The term of the latest vote request, and the term whose vote was cleared. */
+  readonly #terms: { requested: Term; cleared: Term };
 
   constructor(options: RaftOptions) {
-    const terms = { asked: 0, cleared: 0 };
+    const terms = { requested: 0, cleared: 0 };
     const { mayVote } = options.rules;
     super({
       ...options,
       rules: {
         ...options.rules,
         mayVote: (votedFor, candidate) => {
-          const may = mayVote(terms.asked === terms.cleared ? null : votedFor, candidate);
-          // The new vote stands until a leader is heard again.
+          const may = mayVote(terms.requested === terms.cleared ? null : votedFor, candidate);
+          // The new vote is valid until the next message from a leader.
           if (may) terms.cleared = 0;
           return may;
         },
@@ -40,9 +43,9 @@ class ForgetsVoteOnceLed extends Raft {
 
   override step(input: Input, nowMs?: number): void {
     const message = input.kind === 'message' ? input.message : null;
-    if (message?.kind === 'vote-request') this.#terms.asked = message.term;
+    if (message?.kind === 'vote-request') this.#terms.requested = message.term;
     super.step(input, nowMs);
-    if (message !== null && isLeaders(message)) this.#clear(message.term);
+    if (message !== null && isFromLeader(message)) this.#clear(message.term);
   }
 
   override takeEffects(): Effects {
@@ -59,7 +62,9 @@ class ForgetsVoteOnceLed extends Raft {
   }
 }
 
-/** Keeps the last index that its log ever had, also when a new leader cuts the log, and votes by it. */
+/**
+ * Votes and campaigns with the highest last index that its log ever had, even after the log was truncated.
+ */
 class KeepsLastIndex extends Raft {
   readonly #kept: { last: LogIndex };
 
@@ -97,9 +102,9 @@ class KeepsLastIndex extends Raft {
   }
 }
 
-/** Sends lost entries again only when there is something new to send. */
+/** Retransmits lost entries only when it has new entries to send. */
 class RetriesWithNewEntriesOnly extends Raft {
-  /** The end of the log when a peer first said that it missed something. */
+  /** The leader's last log index at the time when each peer first reported missing entries. */
   readonly #missedAt = new Map<NodeId, LogIndex>();
 
   override step(input: Input, nowMs?: number): void {
@@ -117,12 +122,12 @@ class RetriesWithNewEntriesOnly extends Raft {
   }
 }
 
-/** Counts what is on disk by index alone, also after entries were cut and others took their places. */
+/** Tracks durability by index alone, so entries that replace truncated ones count as already on disk. */
 class TakesCutEntriesForWritten extends Raft {
-  /** The end of the log in each write under way. */
+  /** The last log index of each pending write, by sequence number. */
   readonly #writes = new Map<number, LogIndex>();
   #written: LogIndex;
-  /** The last entry of this log that the leader of the term was told of. */
+  /** The last entry that this node acknowledged, and the term in which it did. */
   #verified: { readonly term: Term; readonly index: LogIndex } = { term: 0, index: 0 };
 
   constructor(options: RaftOptions) {
@@ -160,9 +165,9 @@ class TakesCutEntriesForWritten extends Raft {
   }
 }
 
-/** Learns from acknowledgements of entries alone what is replicated, and not from answers to heartbeats. */
+/** Advances a peer's match index only on append responses, and not on heartbeat responses. */
 class CommitsByAppendAcksOnly extends Raft {
-  /** Peers that have acknowledged entries in this term, since they were started. */
+  /** Peers that have acknowledged entries in this term since their last restart. */
   readonly #known = new Set<NodeId>();
 
   override step(input: Input, nowMs?: number): void {
@@ -179,13 +184,13 @@ class CommitsByAppendAcksOnly extends Raft {
   }
 }
 
-/** Sends a peer nothing but heartbeats after a part of a snapshot, until that is answered. */
+/** After sending a snapshot chunk, sends the peer only heartbeats until the chunk is acknowledged. */
 class WaitsForSnapshotForEver extends Raft {
-  /** The last part sent to each peer that has not installed the whole. */
-  readonly #parts = new Map<NodeId, { readonly index: LogIndex; isAnswered: boolean }>();
+  /** The last chunk sent to each peer that has not installed the snapshot yet. */
+  readonly #parts = new Map<NodeId, { readonly index: LogIndex; isAcknowledged: boolean }>();
 
   override step(input: Input, nowMs?: number): void {
-    if (input.kind === 'message') this.#hear(input.from, input.message);
+    if (input.kind === 'message') this.#onMessage(input.from, input.message);
     super.step(input, nowMs);
     if (this.status.role !== 'leader') this.#parts.clear();
   }
@@ -196,23 +201,23 @@ class WaitsForSnapshotForEver extends Raft {
       const part = this.#parts.get(to);
       if (message.kind === 'append') return part === undefined ? outgoing : null;
       if (message.kind !== 'snapshot-chunk') return outgoing;
-      if (part?.isAnswered === false) return null;
-      this.#parts.set(to, { index: message.base.index, isAnswered: false });
+      if (part?.isAcknowledged === false) return null;
+      this.#parts.set(to, { index: message.base.index, isAcknowledged: false });
       return outgoing;
     });
   }
 
-  #hear(from: NodeId, message: Message): void {
+  #onMessage(from: NodeId, message: Message): void {
     const part = this.#parts.get(from);
     if (part === undefined) return;
-    if (message.kind === 'snapshot-ack') part.isAnswered = true;
+    if (message.kind === 'snapshot-ack') part.isAcknowledged = true;
     const isAck = message.kind === 'append-ack' || message.kind === 'heartbeat-ack';
-    // The peer has installed it.
+    // The peer has installed the snapshot.
     if (isAck && message.matched >= part.index) this.#parts.delete(from);
   }
 }
 
-/** Takes no part of another snapshot, or of another leader's, once it has a part of one. */
+/** After receiving part of a snapshot, ignores chunks of any other snapshot or from any other leader. */
 class SticksToFirstSnapshot extends Raft {
   #begun: { readonly leader: NodeId; readonly index: LogIndex } | null = null;
 
@@ -222,7 +227,7 @@ class SticksToFirstSnapshot extends Raft {
       const { index } = message.base;
       const begun = this.#begun;
       if (begun !== null && (begun.leader !== leader || begun.index !== index)) return;
-      // A leader of an earlier term is not heard.
+      // Chunks from a leader of an earlier term do not count.
       if (message.term >= this.status.term) this.#begun = { leader, index };
     }
     super.step(input, nowMs);
@@ -231,10 +236,10 @@ class SticksToFirstSnapshot extends Raft {
   }
 }
 
-/** Refuses some of the commands that it would append as a leader. */
+/** Base class for leaders that reject some of the commands that they should append. */
 abstract class Refuser extends Raft {
   #refused: Refusal[] = [];
-  #answers: Outgoing[] = [];
+  #responses: Outgoing[] = [];
 
   protected abstract refuses(command: Uint8Array): boolean;
 
@@ -252,18 +257,18 @@ abstract class Refuser extends Raft {
       const { incarnation, attempt } = input.message;
       const { term } = this.status;
       const message: Message = { kind: 'forward-refused', term, incarnation, attempt, reason };
-      this.#answers.push({ to: input.from, message });
+      this.#responses.push({ to: input.from, message });
     } else super.step(input, nowMs);
   }
 
   override takeEffects(): Effects {
     const effects = super.takeEffects();
     const refused = [...effects.refused, ...this.#refused.splice(0)];
-    return { ...effects, refused, send: [...effects.send, ...this.#answers.splice(0)] };
+    return { ...effects, refused, send: [...effects.send, ...this.#responses.splice(0)] };
   }
 }
 
-/** Takes a transfer for still under way that ended with its leadership, before the target was asked. */
+/** Treats a transfer as still in progress if it lost leadership before sending TimeoutNow to the target. */
 class RemembersBrokenOffTransfer extends Refuser {
   readonly #id: NodeId;
   readonly #transferTicks: number;
@@ -304,7 +309,7 @@ class RemembersBrokenOffTransfer extends Refuser {
   }
 }
 
-/** Remembers, by their sessions, the requests that it refused as a leader, and refuses them again. */
+/** Remembers the idempotency keys of requests that it rejected as leader, and rejects their retries. */
 class RemembersRefusals extends Refuser {
   readonly #refusals = new Set<string>();
   #isFull = false;
@@ -332,32 +337,32 @@ class RemembersRefusals extends Refuser {
 
 export const interrupted: Mutations = {
   /**
-   * A node clears its vote when it learns who leads the term (camunda/camunda#5356). It shows when the leader
-   * is lost after its first heartbeat, before its first entry comes, and a second candidate of that term asks
-   * late: it gets a vote too.
+   * A node clears its vote when it learns the leader of the term (camunda/camunda#5356). If the leader is
+   * lost between its first heartbeat and its first entry, a late candidate of the same term gets a second
+   * vote.
    */
   'forgets-vote-once-led': { parts: withCore(ForgetsVoteOnceLed) },
   /**
-   * A node whose log was cut by a new leader goes on to vote and campaign with its earlier last index
-   * (microsoft/CCF#519). It shows when such a node campaigns with fewer entries than others have of the same
-   * term: it is elected, and committed entries are lost.
+   * A node whose log was truncated by a new leader still votes and campaigns with its old last index
+   * (microsoft/CCF#519). It can be elected with fewer entries of a term than other nodes have, and committed
+   * entries are lost.
    */
   'campaigns-with-cut-entries': { parts: withCore(KeepsLastIndex) },
   /**
-   * A leader sends lost entries again only when it has new ones (etcd-io/etcd#13951). It shows when the last
-   * entries before a quiet time are lost on their way: a follower, or the write itself, waits for the next.
+   * A leader retransmits lost entries only when it has new ones (etcd-io/etcd#13951). If the last entries
+   * before an idle period are lost, a follower, or the write itself, has to wait for the next write.
    */
   'retries-with-new-entries-only': { parts: withCore(RetriesWithNewEntriesOnly) },
   /**
-   * A leader learns what is replicated from acknowledgements of entries, and not from answers to heartbeats
-   * (camunda/camunda#8324). It shows when followers have the last entry and their acknowledgements are lost: it
-   * is not committed before there is another.
+   * A leader advances match indexes only on append responses, and not on heartbeat responses
+   * (camunda/camunda#8324). If the acknowledgements of the last entry are lost, it is not committed until
+   * there is another entry.
    */
   'commits-by-append-acks-only': { parts: withCore(CommitsByAppendAcksOnly) },
   /**
-   * A leader that is no voter of a configuration counts itself towards its majority all the same
-   * (RedisLabs/raft#5). It shows when a joint configuration replaces the leader and most of the new voters
-   * cannot be reached: entries are committed that the new half does not hold.
+   * A leader counts itself towards the majority of a configuration in which it is not a voter
+   * (RedisLabs/raft#5). If a joint configuration replaces the leader and most new voters are unreachable,
+   * entries commit without a majority of the new voters.
    */
   'commits-with-itself-as-no-voter': {
     parts: follows(({ id }) => ({
@@ -367,27 +372,26 @@ export const interrupted: Mutations = {
     })),
   },
   /**
-   * A follower that replaces entries tells the leader that the new ones are on disk because the old ones were
-   * (rabbitmq/ra#637). It shows when its disk is slow after a conflict and the power fails: a committed entry
-   * is on too few disks.
+   * A follower reports replacement entries as durable because the entries that they replaced were
+   * (rabbitmq/ra#637). With a slow disk and a power cut after a conflict, a committed entry is on too few
+   * disks.
    */
   'takes-cut-entries-for-written': { parts: withCore(TakesCutEntriesForWritten) },
   /**
-   * A leader that has sent a part of a snapshot sends nothing more until it is answered (dgraph-io/dgraph#2707).
-   * It shows when the part is lost, or the follower is killed before it has installed the snapshot: it gets no
-   * entries as long as this node leads.
+   * A leader that has sent a snapshot chunk sends nothing more until it gets a response
+   * (dgraph-io/dgraph#2707). If the chunk is lost, or the follower is killed before installing the snapshot,
+   * the follower gets no more entries from this leader.
    */
   'waits-for-snapshot-for-ever': { parts: withCore(WaitsForSnapshotForEver) },
   /**
-   * A follower that has a part of one leader's snapshot takes no other snapshot (vesoft-inc/nebula#4019). It
-   * shows when the leader changes, or takes a new snapshot, while it sends a large one: the follower never
-   * catches up.
+   * A follower that has received part of a snapshot accepts no other snapshot (vesoft-inc/nebula#4019). If
+   * the leader changes or takes a new snapshot while sending a large one, the follower never catches up.
    */
   'sticks-to-first-snapshot': { parts: withCore(SticksToFirstSnapshot) },
   /**
-   * A candidate that is a voter of the old half only does not count its own vote (scylladb/scylladb#10618). It
-   * shows in a joint configuration that it leaves, when its vote is needed in the old half and only it has the
-   * whole log: nobody is ever elected.
+   * In a joint configuration, a candidate that is only among the old voters does not count its own vote
+   * (scylladb/scylladb#10618). If that vote is needed and no other node has the whole log, no leader is ever
+   * elected.
    */
   'denies-itself-its-vote': {
     parts: follows(({ id, rules }) => ({
@@ -398,8 +402,8 @@ export const interrupted: Mutations = {
     })),
   },
   /**
-   * A leader that is the only voter does not answer the reads that learners pass on (etcd-io/etcd#10589). It
-   * shows in a cluster of one voter and learners: each read at a learner fails.
+   * A leader that is the only voter does not respond to reads that learners forward (etcd-io/etcd#10589). In
+   * a cluster with one voter, every read on a learner fails.
    */
   'answers-no-learners-as-only-voter': {
     parts: says((outgoing, { status: { voters, outgoing: left } }) => {
@@ -408,14 +412,13 @@ export const interrupted: Mutations = {
     }),
   },
   /**
-   * A leader that loses its leadership while it brings the target of a transfer up to date takes the transfer
-   * for still under way when it leads again (hashicorp/raft#696). It shows then: it refuses all writes.
+   * A leader that is deposed while catching up the target of a transfer never clears the transfer
+   * (hashicorp/raft#696). When it is elected again, it rejects all writes.
    */
   'remembers-broken-off-transfer': { parts: withCore(RemembersBrokenOffTransfer) },
   /**
-   * A leader remembers a request that it refused, and refuses it whenever it comes again (apache/ratis#1339).
-   * It shows when a write with an idempotency key comes during a transfer that then fails: repeating it never
-   * helps.
+   * A leader caches the rejection of a request, and rejects every retry (apache/ratis#1339). If a write with
+   * an idempotency key arrives during a transfer that then fails, retrying it never succeeds.
    */
   'remembers-refusals': { parts: withCore(RemembersRefusals) },
 };

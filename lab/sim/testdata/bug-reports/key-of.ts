@@ -1,6 +1,6 @@
 import { decodeCommand } from '@raft-lab/node/registers/command.ts';
 
-/** The idempotency key of a command, or null if it has none. */
+/** Returns the idempotency key of a command, or null if it has none. */
 export function keyOf(command: Uint8Array): string | null {
   const { session } = decodeCommand(command);
   return session && `${session.client}/${session.number}`;

@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: a node has missed something, and never catches up. */
+/** Mutants based on public bug reports in which a lagging node never catches up. */
 import { isMember, isVoter } from '@raft-lab/node/core/configuration.ts';
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex } from '@raft-lab/node/core/ids.ts';
@@ -13,7 +13,7 @@ class DiesOfMiddleChunks extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     if (input.kind === 'message' && input.message.kind === 'snapshot-chunk') {
       this.#hasBegun ||= input.message.offset === 0;
-      if (!this.#hasBegun) throw new Error('The beginning of this snapshot is missing.');
+      if (!this.#hasBegun) throw new Error('The first chunk of this snapshot is missing.');
     }
     super.step(input, nowMs);
   }
@@ -32,7 +32,10 @@ class TakesOldConfigurationForRemoval extends OpenRaft {
 }
 
 class JamsItsPipeline extends OpenRaft {
-  /** The place that the latest append with entries follows on. Both go with the leadership. */
+  /**
+   * The previous log index of the latest non-empty append to each peer. Keyed by `Progress`, so it resets
+   * with each leadership.
+   */
   readonly #latest = new WeakMap<Progress, LogIndex>();
   readonly #jammed = new WeakSet<Progress>();
 
@@ -72,22 +75,37 @@ class StaysCandidateInSnapshot extends OpenRaft {
 }
 
 export const latecomers: Mutations = {
-  /** A leader sends a follower nothing more once it refuses one of several appends under way (hashicorp/raft#612). */
+  /**
+   * A leader stops replicating to a follower that rejects one of several pipelined appends
+   * (hashicorp/raft#612).
+   */
   'jams-its-pipeline-at-a-rejection': { parts: withCore(JamsItsPipeline) },
-  /** A follower that times out between two pieces of a snapshot hears its leader no more (vesoft-inc/nebula#1769). */
+  /**
+   * A follower that times out between two snapshot chunks ignores its leader from then on
+   * (vesoft-inc/nebula#1769).
+   */
   'stays-candidate-in-a-snapshot': { parts: withCore(StaysCandidateInSnapshot) },
-  /** A refused pre-vote does not tell it the later term (databendlabs/openraft#1796). It shows when nobody leads. */
+  /**
+   * A node does not adopt the higher term of a pre-vote rejection (databendlabs/openraft#1796). Triggered
+   * when there is no leader.
+   */
   'learns-no-term-from-refused-pre-votes': {
     parts: hears((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
   },
-  /** It ends at a piece from the middle of a snapshot (logcabin/logcabin#174). It shows after a restart. */
+  /**
+   * A node crashes on a chunk from the middle of a snapshot (logcabin/logcabin#174). Triggered by a restart
+   * during the transfer.
+   */
   'dies-of-a-resumed-snapshot': { parts: withCore(DiesOfMiddleChunks) },
-  /** A voter ignores a snapshot in which it is a learner (etcd-io/etcd#10864). It shows when it missed that change. */
+  /**
+   * A voter ignores a snapshot in which it is a learner (etcd-io/etcd#10864). Triggered when it missed its
+   * demotion.
+   */
   'refuses-snapshots-that-demote-it': {
     parts: hears((message, { status }) =>
       message.kind === 'snapshot-chunk' && !isVoter(message.configuration, status.id) ? null : message,
     ),
   },
-  /** A newcomer takes a configuration from before its time for its removal (eBay/NuRaft#78). */
+  /** A new node treats a configuration from before it joined as its removal (eBay/NuRaft#78). */
   'takes-an-old-configuration-for-its-removal': { parts: withCore(TakesOldConfigurationForRemoval) },
 };

@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: they mistake the log, or what clients and candidates did before. */
+/** Mutants based on public bug reports about log truncation, pre-votes and client sessions. */
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { LogIndex } from '@raft-lab/node/core/ids.ts';
@@ -16,9 +16,9 @@ import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
-/** A core that may cut its log where it should not. */
+/** Base class for mutants that truncate their log incorrectly. */
 class Cutting extends OpenRaft {
-  /** Forgets the entries from `from` on, none of which is committed. */
+  /** Truncates the log from index `from`. The removed entries must be uncommitted. */
   protected cut(from: LogIndex): void {
     const { log, durability, role } = this.state;
     if (from > log.lastIndex) return;
@@ -28,8 +28,8 @@ class Cutting extends OpenRaft {
   }
 }
 
-/** Follows rules that depend on all that the node knows. */
-const knowing =
+/** Overrides rules of the core with ones that can read its internal state. */
+const withStatefulRules =
   (rulesOf: (state: () => State) => Partial<Rules>): ChangeParts =>
   () => ({
     createRaft: (options) => {
@@ -43,11 +43,11 @@ const knowing =
 
 const messageOf = (input: Input): Message | null => (input.kind === 'message' ? input.message : null);
 
-class RenewsPatience extends OpenRaft {
+class ResetsTimerOnPreVote extends OpenRaft {
   override takeEffects(): Effects {
     const effects = super.takeEffects();
-    const said: readonly Outgoing[] = [...effects.send, ...(effects.append?.then ?? [])];
-    const granted = said.some(({ message }) => message.kind === 'vote' && message.pre && message.granted);
+    const sent: readonly Outgoing[] = [...effects.send, ...(effects.append?.then ?? [])];
+    const granted = sent.some(({ message }) => message.kind === 'vote' && message.pre && message.granted);
     if (granted && this.state.role.kind === 'follower') resetElectionTimer(this.state);
     return effects;
   }
@@ -81,16 +81,16 @@ class CutsAtSnapshot extends Cutting {
   }
 }
 
-/** Stands for the answer of a request that was made before the client's latest one. */
-const unknownAnswer = '\0unknown';
+/** Placeholder for the cached result of a request that is older than the client's latest one. */
+const unknownResult = '\0unknown';
 
 class SetsNumberBack extends Registers {
   override apply(entry: Entry): AppliedCommand | null {
     const applied = super.apply(entry);
     if (applied?.command.session == null) return applied;
-    const { command, answer } = applied;
-    if (answer.kind === 'superseded') this.#setBack(applied.command.session);
-    const isUnknown = answer.kind === 'not-swapped' && answer.value === unknownAnswer;
+    const { command, answer: result } = applied;
+    if (result.kind === 'superseded') this.#setBack(applied.command.session);
+    const isUnknown = result.kind === 'not-swapped' && result.value === unknownResult;
     return isUnknown ? { command, answer: { kind: 'superseded' } } : applied;
   }
 
@@ -103,7 +103,7 @@ class SetsNumberBack extends Registers {
     writer.u32(registers);
     for (let texts = 2 * registers; texts > 0; texts -= 1) writer.text(reader.text());
     const sessions = Sessions.read(reader);
-    sessions.remember(session, { kind: 'not-swapped', value: unknownAnswer });
+    sessions.remember(session, { kind: 'not-swapped', value: unknownResult });
     sessions.write(writer);
     this.restore(writer.finish());
   }
@@ -111,17 +111,16 @@ class SetsNumberBack extends Registers {
 
 export const logs: Mutations = {
   /**
-   * Granting a pre-vote sets the election timer anew, as if a leader had been heard (hashicorp/raft#609). It
-   * shows when a node that cannot win asks again and again: those that it asks do not campaign.
+   * Granting a pre-vote resets the election timer, as a message from a leader would (hashicorp/raft#609). A
+   * node that cannot win but keeps requesting pre-votes stops the other nodes from campaigning.
    */
-  'waits-anew-after-a-pre-vote': { parts: withCore(RenewsPatience) },
+  'waits-anew-after-a-pre-vote': { parts: withCore(ResetsTimerOnPreVote) },
   /**
-   * A voter whose log is compacted as a whole takes 0 for the term of its last entry (eBay/NuRaft#668). It
-   * shows when it was started again right after a snapshot, or has just installed one, and a node asks that
-   * lacks committed entries: it gets the vote.
+   * A voter with a fully compacted log uses 0 as its last log term (eBay/NuRaft#668). Just after installing a
+   * snapshot, or restarting from one, it votes for a candidate that is missing committed entries.
    */
   'votes-as-if-a-snapshot-had-no-term': {
-    parts: knowing((state) => ({
+    parts: withStatefulRules((state) => ({
       isUpToDate: (candidate, voter) => {
         const { log } = state();
         const isCompacted = log.lastIndex === log.base.index;
@@ -130,9 +129,8 @@ export const logs: Mutations = {
     })),
   },
   /**
-   * A pre-vote is granted whenever no leader is heard, also to a node whose log lacks entries
-   * (ClickHouse/NuRaft#134). It shows when a node that is behind times out first: it raises the term, again and
-   * again, and cannot win.
+   * A node without a live leader grants pre-votes regardless of the candidate's log (ClickHouse/NuRaft#134).
+   * A lagging node that times out first keeps raising the term, but cannot win.
    */
   'grants-pre-votes-to-any-log': {
     parts: hears((message) =>
@@ -142,23 +140,21 @@ export const logs: Mutations = {
     ),
   },
   /**
-   * A follower that finds a conflict with the leader's log cuts its own down to its commit index, not to the
-   * conflict (vesoft-inc/nebula#2483). It shows when entries before the conflict are committed, and the
-   * follower does not know it yet: it loses its copy of them.
+   * On a conflict, a follower truncates its log back to its commit index instead of the conflicting entry
+   * (vesoft-inc/nebula#2483). It loses earlier entries that are committed without its knowledge.
    */
   'cuts-more-than-the-conflict': { parts: withCore(CutsToCommit) },
   /**
-   * A follower that installs a snapshot cuts the entries after it too, although its log goes on from there
-   * (camunda/camunda#6092). It shows when the snapshot describes the beginning of its log: entries that it
-   * has acknowledged are gone.
+   * A follower that installs a snapshot also discards the matching entries after it (camunda/camunda#6092).
+   * If the snapshot covers only a prefix of its log, it loses entries that it has acknowledged.
    */
   'cuts-its-log-at-a-snapshot': {
     rules: { isNews: (base, commit) => base.index > commit },
     parts: withCore(CutsAtSnapshot),
   },
   /**
-   * A late request sets its client's request number back (atomix/atomix#1044). It shows when an old request
-   * arrives after a newer one, and the newer one is then repeated: it takes effect twice.
+   * A delayed request lowers the sequence number of its client's session (atomix/atomix#1044). If an old
+   * request arrives after a newer one, a retry of the newer one is applied twice.
    */
   'sets-request-numbers-back': { parts: () => ({ createRegisters: () => new SetsNumberBack() }) },
 };

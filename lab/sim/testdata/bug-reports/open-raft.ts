@@ -1,4 +1,4 @@
-/** The right core, whose record is open to its subclasses. */
+/** The reference core with its internal state exposed, so that mutants can modify it. */
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions, State } from '@raft-lab/node/core/state.ts';
 
@@ -10,13 +10,14 @@ export class OpenRaft extends Raft {
     const { random } = options;
     super({
       ...options,
-      // The core calls it as a part of its record, first of all when it is made.
+      // The core calls `random` as a method of its state, first in its constructor, so `this` reveals the
+      // state.
       random: function (this: State): number {
         seen.state ??= this;
         return random();
       },
     });
-    if (seen.state === undefined) throw new Error('A core draws its first time-out when it is made.');
+    if (seen.state === undefined) throw new Error('The core did not call `random` in its constructor, so its state is not accessible.');
     this.state = seen.state;
   }
 }

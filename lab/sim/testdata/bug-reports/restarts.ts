@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: they are not the same when they are started again. */
+/** Mutants based on public bug reports about recovery after a restart. */
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry, HardState } from '@raft-lab/node/core/entry.ts';
 import { isVoter, members, votersOnly } from '@raft-lab/node/core/configuration.ts';
@@ -21,7 +21,7 @@ class CampaignsWithoutSaving extends OpenRaft {
     const { id, log } = this.state;
     const { votedFor, commit } = append.hardState;
     if (votedFor !== id) this.#saved = append.hardState;
-    // A log is never ahead of the term on disk.
+    // Keep the term on disk at least as high as the term of the last entry.
     else if (log.last.term > this.#saved.term)
       this.#saved = { term: log.last.term, votedFor: null, commit };
     return { ...effects, append: { ...append, hardState: { ...this.#saved, commit } } };
@@ -62,7 +62,7 @@ function addsVoter({ entries, configuration }: RecoveredState): boolean {
 }
 
 class WaitsForWriteToReplay extends Raft {
-  /** The end of the log on disk, until something is written after it. */
+  /** The last recovered log index, or 0 once the node has stopped delaying the replay. */
   #recovered: LogIndex;
   #waiting: readonly Entry[] = [];
 
@@ -98,13 +98,17 @@ class ResumesLeadership extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(this.#withinLog(input), nowMs);
     const { state } = this;
-    // A candidate that lost remembers who won, so that it does not take itself for the leader later.
+    // A candidate that lost records the winner as its vote, so that it does not resume leadership after a
+    // restart.
     if (state.role.kind === 'follower' && state.leader !== null && state.votedFor === state.id) {
       state.votedFor = state.leader;
     }
   }
 
-  /** Followers may have entries of this term that it has lost. */
+  /**
+   * Caps acknowledged indexes at the end of the log, since followers may have entries that this node lost in
+   * the restart.
+   */
   #withinLog(input: Input): Input {
     const { log, role } = this.state;
     if (input.kind !== 'message' || role.kind !== 'leader') return input;
@@ -116,20 +120,20 @@ class ResumesLeadership extends OpenRaft {
 
 export const restarts: Mutations = {
   /**
-   * A candidate does not write its new term, and its vote for itself, to disk (wenweihu86/raft-java#57). It
-   * shows when it is started again and another candidate of that term asks: it votes twice.
+   * A candidate does not persist its new term and its own vote (wenweihu86/raft-java#57). After a restart, it
+   * votes again for another candidate of that term.
    */
   'campaigns-without-saving': { parts: withCore(CampaignsWithoutSaving) },
   /**
-   * A node that finds an added voter in its log takes itself for the only one until it hears a leader
-   * (nats-io/nats-server#7850). It shows when it is started again and cut off: it elects itself.
+   * A node that finds an added voter in its log assumes that it is the only voter until a leader contacts it
+   * (nats-io/nats-server#7850). If it restarts while partitioned, it elects itself.
    */
   'begins-alone': { parts: withCore(BeginsAlone) },
   /**
-   * The only voter of a cluster applies its log only when it is written to (databendlabs/openraft#1246). It
-   * shows when it is started again and read first.
+   * A single voter does not replay its log until the next write (databendlabs/openraft#1246). Triggered when
+   * the first request after a restart is a read.
    */
   'waits-for-a-write-to-replay': { parts: withCore(WaitsForWriteToReplay) },
-  /** A leader that is started again leads on at once, without an election (databendlabs/openraft#1771). */
+  /** A restarted leader resumes leadership without an election (databendlabs/openraft#1771). */
   'resumes-leadership': { parts: withCore(ResumesLeadership) },
 };

@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: their state is not that of their log. */
+/** Mutants based on public bug reports in which a node's state does not match its log. */
 import type { Configuration } from '@raft-lab/node/core/configuration.ts';
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry, Snapshot } from '@raft-lab/node/core/entry.ts';
@@ -11,7 +11,10 @@ import { withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { OpenRaft } from './open-raft.ts';
 
-/** Answers others' reads with the commit index that it last wrote, while that is of its predecessor's term. */
+/**
+ * Serves followers' reads with its last persisted commit index, as long as that index is from an earlier
+ * term.
+ */
 class ReadsSavedCommit extends Raft {
   #saved: LogIndex;
   #firstOfTerm = 0;
@@ -36,7 +39,9 @@ class ReadsSavedCommit extends Raft {
   }
 }
 
-/** A snapshot's configuration is noted with the first one, and only its place afterwards. */
+/**
+ * Reuses the configuration of its first snapshot in later snapshots, and updates only their index and term.
+ */
 class KeepsFirstConfiguration extends Raft {
   #noted: Configuration | null;
 
@@ -57,7 +62,9 @@ class KeepsFirstConfiguration extends Raft {
   }
 }
 
-/** Begins with the last configuration in the log, committed or not, and goes back to none before it. */
+/**
+ * Starts with the last configuration in its log, even if uncommitted, and never reverts to an earlier one.
+ */
 class BeginsWithLastConfiguration extends Raft {
   constructor(options: RaftOptions) {
     const { recovered, rules } = options;
@@ -77,7 +84,7 @@ function configurationIn({ index, payload }: Entry): Configuration[] {
   return payload.kind === 'configuration' ? [{ ...payload.configuration, index }] : [];
 }
 
-/** A configuration in the log that was not committed outlives the log, which a snapshot replaces. */
+/** Keeps using an uncommitted configuration after a snapshot has replaced the log that contained it. */
 class KeepsReplacedConfiguration extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { log, configuration: before } = this.state;
@@ -88,8 +95,11 @@ class KeepsReplacedConfiguration extends OpenRaft {
   }
 }
 
-/** Asked to take over, it asks for pre-votes first, which a message of the leader still ends. */
-class AsksBeforeTakingOver extends Raft {
+/**
+ * Starts a pre-vote instead of an election on TimeoutNow, so a message from the old leader can still cancel
+ * the transfer.
+ */
+class PreVotesOnTransfer extends Raft {
   readonly #electionTicksMax: number;
   #takesOver = false;
   #votes: Outgoing[] = [];
@@ -115,7 +125,7 @@ class AsksBeforeTakingOver extends Raft {
       message.term > term &&
       message.last.index >= lastLogIndex
     ) {
-      // Voters agree although they hear the leader: it wants this election.
+      // Voters grant the pre-vote despite having a live leader, because the leader requested the transfer.
       const committed = this.snapshotPoint.base;
       this.#votes.push({
         to: input.from,
@@ -138,7 +148,7 @@ class AsksBeforeTakingOver extends Raft {
   }
 }
 
-/** A snapshot from elsewhere moves the applied index, and leaves everything else as it was. */
+/** Installing a received snapshot advances the applied index, but leaves the registers unchanged. */
 class InstallsIndexAlone extends Registers {
   override restore(bytes: Uint8Array): void {
     if (this.appliedIndex === 0) {
@@ -146,42 +156,42 @@ class InstallsIndexAlone extends Registers {
       return;
     }
     const state = this.snapshot().slice();
-    // The applied index comes first, in six bytes.
+    // The applied index is the first six bytes of a snapshot.
     state.set(bytes.subarray(0, 6));
     super.restore(state);
   }
 }
 
 export const state: Mutations = {
-  // tikv#9208: A new leader checked the term of its latest commit index, but answered followers' reads with the one in
-  // its storage, which was older. It does so here, until it writes a commit index of its own term.
+  // A new leader checks the term of its current commit index, but serves followers' reads with the older,
+  // persisted one (tikv#9208). This mutant does so until it persists a commit index of its own term.
   'answers-reads-with-the-saved-commit': {
     parts: withCore(ReadsSavedCommit),
   },
-  // pikiwidb-raft#385: The description of a snapshot got a new index when it was used, but kept the members of the time when it
-  // was made, so that a node which began with it did not know the change between. This node's is kept, too.
+  // Snapshot metadata gets a new index but keeps the old members (pikiwidb-raft#385). A node that starts from
+  // the snapshot misses the membership changes in between.
   'snapshots-with-old-members': {
     rules: { isFor: () => true },
     parts: withCore(KeepsFirstConfiguration),
   },
-  // nodedb#162: Installing a snapshot moved the commit and applied indices on, but none of the data was taken over. The
-  // registers here keep their old values in the same way.
+  // Installing a snapshot advances the commit and applied indexes without loading the data (nodedb#162), so
+  // the registers keep their old values.
   'installs-the-index-alone': {
     parts: () => ({ createRegisters: () => new InstallsIndexAlone() }),
   },
-  // canonical/raft#250: A server began with the most recent configuration in its log, though it was not committed, and could not
-  // go back when that entry was cut off. This node begins with the same one, and does not go back either.
+  // A node starts with the latest configuration in its log although it is uncommitted, and cannot revert when
+  // that entry is truncated (canonical/raft#250).
   'begins-with-an-uncommitted-configuration': {
     parts: withCore(BeginsWithLastConfiguration),
   },
-  // databendlabs/openraft#1808: A configuration that was never committed stayed in force when a snapshot took the place of its
-  // entry.
+  // An uncommitted configuration stays active after a snapshot replaces its entry
+  // (databendlabs/openraft#1808).
   'keeps-a-replaced-configuration': {
     parts: withCore(KeepsReplacedConfiguration),
   },
-  // canonical/raft#203: The target of a transfer asked for pre-votes in its old term, and a heartbeat of the old leader made it a
-  // follower again. The target here does not begin a term at once either.
+  // The target of a transfer requests pre-votes in its old term instead of starting a new term, so a
+  // heartbeat from the old leader makes it a follower again (canonical/raft#203).
   'asks-before-taking-over': {
-    parts: withCore(AsksBeforeTakingOver),
+    parts: withCore(PreVotesOnTransfer),
   },
 };

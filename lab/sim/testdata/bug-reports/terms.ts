@@ -1,4 +1,4 @@
-/** Wrong nodes after public bug reports: they mistake terms, or those who were away. */
+/** Mutants based on public bug reports, mostly about term handling and about nodes that were down. */
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { NodeId, Term } from '@raft-lab/node/core/ids.ts';
@@ -11,7 +11,7 @@ import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { follows, hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
-/** Leads no more when another leader's append arrives, even if that one's term is over. */
+/** Steps down on any append from another leader, even one with a stale term. */
 class YieldsToOldLeaders extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
@@ -22,7 +22,7 @@ class YieldsToOldLeaders extends OpenRaft {
   }
 }
 
-/** A candidate that hears a leader of an earlier term is its follower again, in that term. */
+/** As a candidate, reverts to follower in the old term when its previous leader contacts it. */
 class ReturnsToOldLeaders extends OpenRaft {
   #ledTerm: Term = 0;
 
@@ -36,7 +36,7 @@ class ReturnsToOldLeaders extends OpenRaft {
   }
 }
 
-/** Takes the term of a later leader's heartbeat at once, and notices that it leads no more after the next write. */
+/** Adopts the higher term of another leader's heartbeat at once, but steps down only after the next write. */
 class LeadsUntilNextWrite extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { state } = this;
@@ -55,7 +55,7 @@ class TakesTermOfSnapshot extends OpenRaft {
   }
 }
 
-/** Begins to send to learners when it is elected, and never to those that are not there then. */
+/** Stops replicating to learners that do not respond within an election timeout after it is elected. */
 class MissesAbsentLearners extends OpenRaft {
   #term: Term = 0;
   #learners: readonly NodeId[] = [];
@@ -80,7 +80,7 @@ class MissesAbsentLearners extends OpenRaft {
   }
 }
 
-/** Answers a compare-and-set that is sent again as if it had swapped, although it had not. */
+/** Reports a retried compare-and-set as successful although the original failed. */
 class RepeatsAsSuccess extends Registers {
   #known = new Sessions();
 
@@ -107,51 +107,46 @@ class RepeatsAsSuccess extends Registers {
 
 export const terms: Mutations = {
   /**
-   * A leader steps down when an append of an earlier term arrives.
-   * Report: nats-io/nats-server#5314.
-   * Shows when a deposed leader that was paused or cut off goes on sending: the new one leads no more.
+   * A leader steps down on an append with a stale term (nats-io/nats-server#5314). A deposed leader that was
+   * paused or partitioned and keeps sending can so depose the new leader.
    */
   'yields-to-old-leaders': { parts: withCore(YieldsToOldLeaders) },
   /**
-   * A candidate goes back to the term of a leader that it followed before.
-   * Report: vesoft-inc/nebula#685.
-   * Shows when a leader is late, and not gone: two terms go on side by side.
+   * A candidate reverts to the term of the leader that it last followed (vesoft-inc/nebula#685). If that
+   * leader is only slow, two terms are active at the same time.
    */
   'returns-to-old-leaders': { parts: withCore(ReturnsToOldLeaders) },
   /**
-   * A leader takes the later term of a heartbeat at once, and leaves its role only after the next write.
-   * Report: hashicorp/raft#695.
-   * Shows when a write comes in between: two leaders have made an entry of one term, at the same place.
+   * A leader adopts the higher term of a heartbeat at once, but steps down only after the next write
+   * (hashicorp/raft#695). If a write arrives in between, two leaders create entries with the same index and
+   * term.
    */
   'leads-until-next-write': { parts: withCore(LeadsUntilNextWrite) },
   /**
-   * A follower that installs a snapshot takes the term of its last entry for the current one.
-   * Report: jgroups-extras/jgroups-raft#23.
-   * Shows when no entry follows: the node is in an earlier term than it has told others.
+   * A follower that installs a snapshot sets its current term to the snapshot's last term
+   * (jgroups-extras/jgroups-raft#23). If no entry follows, its term is lower than one that it has already
+   * sent to other nodes.
    */
   'takes-the-term-of-a-snapshot': { parts: withCore(TakesTermOfSnapshot) },
   /**
-   * A leader ignores answers of a later term, as if they were of an earlier one.
-   * Report: uwplse/verdi-raft#29.
-   * Shows when a follower is in a later term whose election came to nothing: the leader leads on, and
-   * this follower refuses all that it sends.
+   * A leader ignores responses with a higher term, as if they were stale (uwplse/verdi-raft#29). If a
+   * follower has a higher term from a failed election, the leader never steps down, and the follower rejects
+   * all its requests.
    */
   'ignores-answers-of-later-terms': {
     parts: hears((message, { status }) => {
       const { kind, term } = message;
-      const isAnswer =
+      const isResponse =
         kind === 'append-ack' ||
         kind === 'append-reject' ||
         kind === 'heartbeat-ack' ||
         kind === 'snapshot-ack' ||
         kind === 'stale';
-      return isAnswer && status.role === 'leader' && term > status.term ? null : message;
+      return isResponse && status.role === 'leader' && term > status.term ? null : message;
     }),
   },
   /**
-   * An only voter that is started again with its state stays a candidate.
-   * Report: async-raft/async-raft#29.
-   * Shows when a cluster of one voter is started again: it never has a leader.
+   * A single voter that restarts from persisted state stays a candidate forever (async-raft/async-raft#29).
    */
   'stays-candidate-alone': {
     parts: follows(({ recovered, rules }) => ({
@@ -162,15 +157,13 @@ export const terms: Mutations = {
     })),
   },
   /**
-   * A leader never sends anything to a learner that was not there when it was elected.
-   * Report: sofastack/sofa-jraft#385.
-   * Shows when a learner is down during an election and comes back: it stays behind.
+   * A leader never replicates to a learner that was down during its election (sofastack/sofa-jraft#385), so
+   * the learner does not catch up when it returns.
    */
   'misses-absent-learners': { parts: withCore(MissesAbsentLearners) },
   /**
-   * The remembered answer of a compare-and-set that failed is given as a success.
-   * Report: cockroachdb/cockroach#1506.
-   * Shows when the first answer, "not swapped", is lost and the client sends the request again.
+   * The cached result of a failed compare-and-set is returned as a success (cockroachdb/cockroach#1506).
+   * Triggered when the first response is lost and the client retries.
    */
   'repeats-refusals-as-successes': { parts: () => ({ createRegisters: () => new RepeatsAsSuccess() }) },
 };

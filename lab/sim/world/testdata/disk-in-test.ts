@@ -1,11 +1,11 @@
-/** A simulated disk with a clock of its own, and the processes that use it one after another. */
+/** A test fixture: a simulated disk with its own clock, used by one process at a time. */
 import type { Disk } from '@raft-lab/node/storage/disk.ts';
 import { zeroCounts, type Counts } from '../../counters.ts';
 import { realConditions } from '../conditions.ts';
 import { SimDisk } from '../sim-disk.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
-export class DiskInTest {
+export class DiskFixture {
   readonly time = new VirtualTime();
   readonly counts: Counts = zeroCounts();
   readonly disk: SimDisk;
@@ -15,10 +15,10 @@ export class DiskInTest {
     const disk = { keepsPower: 3 / 4, flushMs: [1, 1], slow: 0, slowMsMax: 0, snapshotMsMax: 0, logFileBytesMax: 2 ** 24 } as const;
     const { time, counts } = this;
     const conditions = { ...realConditions, disk };
-    this.disk = new SimDisk({ time, seed, conditions, counts, tell: () => undefined }, 'n1');
+    this.disk = new SimDisk({ time, seed, conditions, counts, emit: () => undefined }, 'n1');
   }
 
-  /** A process begins to use the disk; the one before it does so no more. */
+  /** Mounts the disk for a new process. Operations of the previous process no longer complete. */
   start(): Disk {
     this.#processes += 1;
     const process = this.#processes;
