@@ -10,7 +10,7 @@ import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
 import { minePlans, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
 import { mutantTable } from '../sim/campaign/mutant-table.ts';
-import { measureDiagnosis } from '../sim/campaign/named-rules.ts';
+import { measureDiagnosis } from '../sim/campaign/diagnosis-accuracy.ts';
 import { outOfReach } from '../sim/campaign/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
 import { rulesPower } from '../sim/campaign/rules-power.ts';

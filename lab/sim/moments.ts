@@ -16,7 +16,7 @@ import {
   type Stretch,
 } from '../results/diagram/moment.ts';
 import { Standings } from '../results/diagram/standings.ts';
-import { describeEntry, describeMessage } from './in-words.ts';
+import { describeEntry, describeMessage } from './describe-message.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
 /** Number of events between two checkpoints. */

@@ -1,6 +1,6 @@
 /** The Raft rules of the reference node that can be disabled while the cluster is running. */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import { mutantImplementations } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../mutant-implementations.ts';
 
 /**
  * Grouped by theme. Mutants that replace other parts of the node are excluded, because they can be chosen

@@ -8,7 +8,7 @@ import type { LinkRule } from '../../cluster/network/links.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { mutantImplementations } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../mutant-implementations.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { Clients } from '../../run/clients.ts';

@@ -9,7 +9,7 @@ import type { LogWrite } from '@raft-lab/node/core/effects.ts';
 import type { Entry, HardState, Position } from '@raft-lab/node/core/entry.ts';
 import { openFileLog } from '@raft-lab/node/storage/file-log.ts';
 import type { OpenedStorage } from '@raft-lab/node/storage/storage.ts';
-import { DiskFixture } from './testdata/disk-in-test.ts';
+import { DiskFixture } from './testdata/disk-fixture.ts';
 
 const configuration = votersOnly(['n1']);
 const crashes = 10;

@@ -9,7 +9,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { randomDelayMs, randomFraction } from './conditions.ts';
 import type { Packet, SendResult } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 import { nsPerMs } from './virtual-time.ts';
 import type { LossReason } from './world-event.ts';
 

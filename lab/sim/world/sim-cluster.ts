@@ -25,9 +25,9 @@ import { SimLinks } from './sim-links.ts';
 import { SimNode } from './sim-node.ts';
 import { SimPeers } from './sim-peers.ts';
 import { spareNames, SpareMachine } from './spare-machine.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 import { nsPerMs, VirtualTime } from './virtual-time.ts';
-import { mutantImplementations } from '../wrong-nodes.ts';
+import { mutantImplementations } from '../mutant-implementations.ts';
 import type { World } from './world.ts';
 import type { WorldEvent, WorldListener } from './world-event.ts';
 

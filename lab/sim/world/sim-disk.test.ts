@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Disk } from '@raft-lab/node/storage/disk.ts';
 import { describeDisk } from '@raft-lab/node/storage/testing/disk.conformance.ts';
-import { DiskFixture } from './testdata/disk-in-test.ts';
+import { DiskFixture } from './testdata/disk-fixture.ts';
 
 describeDisk('a simulated disk', (work) => work(new DiskFixture(1).start(), ''));
 

@@ -10,7 +10,7 @@ import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { randomDelayMs, randomFraction } from './conditions.ts';
 import { DurableLog } from './durable-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 import { nsPerMs } from './virtual-time.ts';
 
 /** Writes in this directory take up to `snapshotMsMax` longer. */

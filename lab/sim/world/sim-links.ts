@@ -3,7 +3,7 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../support/lab-error.ts';
 import type { LinkEnd, LinkRule, Links } from '../../cluster/network/links.ts';
 import { SimFlow } from './sim-flow.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 
 export class SimLinks implements Links {
   /** Indexed by source, then by destination. */

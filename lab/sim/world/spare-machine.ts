@@ -6,7 +6,7 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { randomDelayMs } from './conditions.ts';
 import type { SimNode } from './sim-node.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 import { nsPerMs } from './virtual-time.ts';
 
 /** Number of names that the spare machine can use. Under the last one, its disk is no longer wiped. */

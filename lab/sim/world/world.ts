@@ -6,7 +6,7 @@ import type { Leader, ReportViolation } from '../../check/invariants/full-view/c
 import type { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';
-import type { SimContext } from './surroundings.ts';
+import type { SimContext } from './sim-context.ts';
 
 export interface World extends SimContext {
   readonly invariants: SimInvariants;

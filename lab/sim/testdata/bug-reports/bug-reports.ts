@@ -2,10 +2,10 @@
  * Mutants that reproduce publicly reported bugs of other Raft implementations. One conformance test case
  * detects each.
  */
-import { responses } from './answers.ts';
-import { handovers } from './handovers.ts';
+import { responses } from './responses.ts';
+import { handovers } from './transfers.ts';
 import { interrupted } from './interrupted.ts';
-import { latecomers } from './latecomers.ts';
+import { latecomers } from './lagging-nodes.ts';
 import { logs } from './logs.ts';
 import { restarts } from './restarts.ts';
 import { state } from './state.ts';
