@@ -6,7 +6,7 @@ import { drawPlan } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
 import { timelineData } from '../results/report/timeline-data.ts';
-import { ManualDriver } from '../run/hand-driver.ts';
+import { ManualDriver } from '../run/hand-conductor.ts';
 import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';

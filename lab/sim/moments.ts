@@ -148,7 +148,8 @@ export class Moments {
   #frameBefore(count: number): Frame {
     const from = Math.floor(count / checkpointInterval);
     const frame = copied(this.#checkpoints[from] ?? this.#present);
-    for (const { event, atNs } of this.#events.slice(from * checkpointInterval, count)) advance(frame, event, atNs);
+    for (const { event, atNs } of this.#events.slice(from * checkpointInterval, count))
+      advance(frame, event, atNs);
     return frame;
   }
 

@@ -75,8 +75,8 @@ export async function simulate(
     // These are the same lines that a real process prints, but they skip serialization and parsing.
     for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   });
-  const overheard = new Overheard();
-  if (options.overheard === true) cluster.onEvent((event, atNs) => overheard.see(event, atNs));
+  const capture = new Overheard();
+  if (options.overheard === true) cluster.onEvent((event, atNs) => capture.see(event, atNs));
   const stopping = new AbortController();
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({
@@ -98,7 +98,7 @@ export async function simulate(
   // An invariant violation takes precedence, since the runner may have failed only because the violating node
   // crashed.
   if (failure !== undefined && violation === undefined) throw failure;
-  const judgement = judge({ plan, history, traces, messages: overheard.passed, brokenLaw: violation });
+  const judgement = judge({ plan, history, traces, messages: capture.passed, brokenLaw: violation });
   const { verdict, exitCode } = judgement;
   const virtualSeconds = cluster.clock.nowNs() / nsPerSecond;
   return {

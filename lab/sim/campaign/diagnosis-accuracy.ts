@@ -4,7 +4,7 @@
  */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { raftRules } from '../../check/invariants/catalogue.ts';
+import { describeRule, raftRules } from '../../check/invariants/catalogue.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
 import { unseenBy } from './out-of-reach.ts';
 import type { SeedSummary } from './seed-summary.ts';

@@ -4,7 +4,15 @@
  */
 import type { FirstFinding } from '../sim-run.ts';
 import { outOfReach } from './out-of-reach.ts';
-import { hasFailed, withConsecutiveSeeds, mutantsOf, sayOf, Workers, type ManyRuns, type ResultFile } from './workers.ts';
+import {
+  hasFailed,
+  withConsecutiveSeeds,
+  mutantsOf,
+  sayOf,
+  Workers,
+  type ManyRuns,
+  type ResultFile,
+} from './workers.ts';
 
 /** The result of searching for the first failing seed of a mutant or of the reference node. */
 interface Search {

@@ -68,7 +68,10 @@ export class Workers implements AsyncDisposable {
    * @param onRun called after each run. Once it returns true, no new run starts.
    * @throws LabError with the seed, if a run throws an exception.
    */
-  async run(tasks: Iterable<RunRequest>, onRun?: (run: FinishedRun) => unknown): Promise<readonly FinishedRun[]> {
+  async run(
+    tasks: Iterable<RunRequest>,
+    onRun?: (run: FinishedRun) => unknown,
+  ): Promise<readonly FinishedRun[]> {
     const { nodes, durationMs, rate, signal } = this.#runs;
     const left = Iterator.from(tasks);
     const finished: FinishedRun[] = [];

@@ -68,7 +68,9 @@ export class Churn {
   #sendRandomRequest(): void {
     const leader = this.#leader();
     const node =
-      leader === undefined || this.#random.chance(strayChance) ? this.#random.pick(this.#currentNodes()) : leader;
+      leader === undefined || this.#random.chance(strayChance)
+        ? this.#random.pick(this.#currentNodes())
+        : leader;
     if (node.running === null) return;
     const { cluster } = node.running.node;
     if (this.#random.chance(changeChance)) this.#change(node);
@@ -83,7 +85,9 @@ export class Churn {
     const names = this.#currentNodes().map(({ id }) => id);
     const sampled = this.#random.sample(names, this.#random.int(1, names.length));
     const voters =
-      sampled.length < votersMinWithSpare ? sampled.filter((name) => name !== this.#spare?.node?.id) : sampled;
+      sampled.length < votersMinWithSpare
+        ? sampled.filter((name) => name !== this.#spare?.node?.id)
+        : sampled;
     const rest = names.filter((name) => !voters.includes(name));
     const learners = this.#random.sample(rest, this.#random.int(0, rest.length));
     void running?.node.cluster.change({ voters, learners }, running.node.status.configIndex);

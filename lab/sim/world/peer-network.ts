@@ -83,7 +83,10 @@ export class PeerNetwork {
     }
     const transmit = (delayMs: number, overtakes: boolean): SendResult =>
       this.#transmit(from, to, receiver, cut, { bytes, delayMs, overtakes });
-    const sent = transmit(overtakes ? delayMs + randomFraction(this.#random) * extraDelayMsMax : delayMs, overtakes);
+    const sent = transmit(
+      overtakes ? delayMs + randomFraction(this.#random) * extraDelayMsMax : delayMs,
+      overtakes,
+    );
     if (overtakes && sent === 'sent') counts.messagesOvertaken += 1;
     if (faulty && sent === 'sent' && this.#random.chance(duplicated) && mayDuplicate(message)) {
       counts.messagesRepeated += 1;
@@ -153,7 +156,8 @@ export class PeerNetwork {
    */
   #limitEntries(message: Message): Message {
     const { appendEntriesMax } = this.#world.conditions.network;
-    if (this.#faultsStopped || message.kind !== 'append' || message.entries.length <= appendEntriesMax) return message;
+    if (this.#faultsStopped || message.kind !== 'append' || message.entries.length <= appendEntriesMax)
+      return message;
     return { ...message, entries: message.entries.slice(0, appendEntriesMax) };
   }
 

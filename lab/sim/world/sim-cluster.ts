@@ -266,7 +266,9 @@ export class SimCluster implements Cluster {
         resolve();
       };
       const [, typicalMs] = this.#options.conditions.disk.flushMs;
-      found.disk.onNextWrite(() => this.clock.after(randomFraction(this.#random) * 2 * typicalMs * nsPerMs, end));
+      found.disk.onNextWrite(() =>
+        this.clock.after(randomFraction(this.#random) * 2 * typicalMs * nsPerMs, end),
+      );
       this.clock.after(killWithinMs * nsPerMs, end);
     });
   }

@@ -83,10 +83,11 @@ export class SimEndpoint implements Endpoint {
   }
 }
 
-const errorMessages: Readonly<Record<EndpointErrorCode, (node: string, request: EndpointRequest) => string>> = {
-  'not-sent': (node, { method, path }) => `${node} is not running, so ${method} ${path} was not sent.`,
-  closed: (node, { method, path }) =>
-    `The connection to ${node} closed before the response to ${method} ${path} arrived.`,
-  timeout: (node, { method, path, timeoutMs }) =>
-    `${node} did not respond to ${method} ${path} within ${timeoutMs} ms.`,
-};
+const errorMessages: Readonly<Record<EndpointErrorCode, (node: string, request: EndpointRequest) => string>> =
+  {
+    'not-sent': (node, { method, path }) => `${node} is not running, so ${method} ${path} was not sent.`,
+    closed: (node, { method, path }) =>
+      `The connection to ${node} closed before the response to ${method} ${path} arrived.`,
+    timeout: (node, { method, path, timeoutMs }) =>
+      `${node} did not respond to ${method} ${path} within ${timeoutMs} ms.`,
+  };

@@ -28,7 +28,7 @@ export type Reply<Result = EndpointResponse> = (
   cluster: FaultyCluster,
 ) => Promise<Result> | Result;
 
-type TraceFields = Extract<WorldEvent, { readonly kind: 'told' }>['lines'][number];
+type TraceFields = Extract<WorldEvent, { readonly kind: 'trace' }>['lines'][number];
 
 /** One deviation from the contract. */
 export interface Fault {
@@ -131,7 +131,7 @@ export class FaultyCluster extends SimCluster {
       if (event.state === 'down') this.running.delete(event.node);
       else this.running.add(event.node);
       if (event.state === 'starting') this.#print(event.node, incarnationMark);
-    } else if (event.kind === 'told') {
+    } else if (event.kind === 'trace') {
       if (event.lines.some(({ raft }) => raft === 'leader')) this.leader = event.node;
       const { rewriteTrace = (line: TraceFields) => line } = this.#fault;
       const lines = event.lines.map(rewriteTrace).filter((line) => line !== undefined);

@@ -405,7 +405,7 @@ export const interrupted: Mutations = {
    * A leader that is the only voter does not respond to reads that learners forward (etcd-io/etcd#10589). In
    * a cluster with one voter, every read on a learner fails.
    */
-  'answers-no-learners-as-only-voter': {
+  'ignores-learner-reads-as-only-voter': {
     parts: says((outgoing, { status: { voters, outgoing: left } }) => {
       const isAlone = voters.length === 1 && left.length === 0;
       return isAlone && outgoing.message.kind === 'read-index-answer' ? null : outgoing;

@@ -114,7 +114,7 @@ export const logs: Mutations = {
    * Granting a pre-vote resets the election timer, as a message from a leader would (hashicorp/raft#609). A
    * node that cannot win but keeps requesting pre-votes stops the other nodes from campaigning.
    */
-  'waits-anew-after-a-pre-vote': { parts: withCore(ResetsTimerOnPreVote) },
+  'resets-timer-on-pre-vote': { parts: withCore(ResetsTimerOnPreVote) },
   /**
    * A voter with a fully compacted log uses 0 as its last log term (eBay/NuRaft#668). Just after installing a
    * snapshot, or restarting from one, it votes for a candidate that is missing committed entries.

@@ -153,5 +153,5 @@ export const responses: Mutations = {
    * (atomix/atomix#466). Triggered when a client retries with the same idempotency key just after the leader
    * crashed.
    */
-  'never-answers-requests-put-aside': { parts: withCore(DefersRetries) },
+  'drops-deferred-retries': { parts: withCore(DefersRetries) },
 };

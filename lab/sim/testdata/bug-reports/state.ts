@@ -165,7 +165,7 @@ class InstallsIndexAlone extends Registers {
 export const state: Mutations = {
   // A new leader checks the term of its current commit index, but serves followers' reads with the older,
   // persisted one (tikv#9208). This mutant does so until it persists a commit index of its own term.
-  'answers-reads-with-the-saved-commit': {
+  'reads-with-the-saved-commit': {
     parts: withCore(ReadsSavedCommit),
   },
   // Snapshot metadata gets a new index but keeps the old members (pikiwidb-raft#385). A node that starts from
@@ -191,7 +191,7 @@ export const state: Mutations = {
   },
   // The target of a transfer requests pre-votes in its old term instead of starting a new term, so a
   // heartbeat from the old leader makes it a follower again (canonical/raft#203).
-  'asks-before-taking-over': {
+  'pre-votes-on-transfer': {
     parts: withCore(PreVotesOnTransfer),
   },
 };

@@ -133,7 +133,7 @@ export const terms: Mutations = {
    * follower has a higher term from a failed election, the leader never steps down, and the follower rejects
    * all its requests.
    */
-  'ignores-answers-of-later-terms': {
+  'ignores-responses-of-later-terms': {
     parts: hears((message, { status }) => {
       const { kind, term } = message;
       const isResponse =
