@@ -1,4 +1,5 @@
 /** A model of the etcd API: ranges, transactions, leases and compactions, with their revisions. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import { contradict } from './etcd/contradict.ts';
@@ -11,7 +12,7 @@ import { between } from './etcd/sorted-map.ts';
 
 /** The store starts empty. It is not partitioned, since transactions and revisions span all keys. */
 export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
-  return {
+  return withDeprecatedNames({
     name: 'etcd',
     knows: ['range', 'txn', 'leaseGrant', 'leaseRevoke', 'compact', 'defragment'],
     isValidOutput,
@@ -27,7 +28,7 @@ export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
     describeOperation,
     describeState: ({ revision, keys }) =>
       `revision ${revision}: ${formatValue(Object.fromEntries([...between(keys)].map(([key, { value }]) => [key, value])))}`,
-  };
+  });
 }
 
 function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined): EtcdState | undefined {

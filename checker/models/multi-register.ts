@@ -1,4 +1,5 @@
 /** Several registers that transactions read and write atomically. The history is not partitioned by key. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import { type RegisterValue, sameValue } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
@@ -34,7 +35,7 @@ export function multiRegister<Value extends RegisterValue = string>({
     readOnly: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) => formatValue(output?.value ?? input.value),
   } satisfies Partial<Model<never, MultiRegisterInput<Value>, MultiRegisterOutput<Value>>>;
-  return {
+  return withDeprecatedNames({
     ...common,
     init: () => atFirst,
     step: (state, input, output) => {
@@ -55,7 +56,7 @@ export function multiRegister<Value extends RegisterValue = string>({
       equal: (a, b) => (a as Registers<Value>).equals(b as Registers<Value>),
       hash: (state) => (state as Registers<Value>).hash,
     },
-  };
+  });
 }
 
 /** Whether the reads in the response match the state. A pending transaction always matches. */

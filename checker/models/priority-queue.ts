@@ -1,4 +1,5 @@
 /** Priority queues, one per key. The smallest number is extracted first. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { priorityQueueRules } from '../containers/decide-priority-queue.ts';
 import type { Model } from '../model.ts';
@@ -17,7 +18,7 @@ export interface PriorityQueueOutput {
 
 /** The state is the numbers in ascending order. */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, PriorityQueueOutput> {
-  return {
+  return withDeprecatedNames({
     ...containerModel(priorityQueueRules),
     name: 'priority-queue',
     knows: ['insert', 'extract'],
@@ -29,5 +30,5 @@ export function priorityQueue(): Model<readonly number[], PriorityQueueInput, Pr
       const [smallest = null] = state;
       return output === undefined || output.value === smallest ? state.slice(1) : undefined;
     },
-  };
+  });
 }

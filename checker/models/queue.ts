@@ -1,4 +1,5 @@
 /** First-in-first-out queues, one for each key. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { queueRules } from '../containers/decide-queue.ts';
 import { pairUp } from '../containers/pair-up.ts';
@@ -21,7 +22,7 @@ export interface QueueOutput {
 
 export function queue(): Model<readonly ListValue[], QueueInput, QueueOutput> {
   const container = containerModel(queueRules);
-  return {
+  return withDeprecatedNames({
     ...container,
     name: 'queue',
     knows: ['enqueue', 'dequeue', 'peek', 'size'],
@@ -29,7 +30,7 @@ export function queue(): Model<readonly ListValue[], QueueInput, QueueOutput> {
     decide: (operations) => container.decide(operations) ?? pairUp(operations),
     compact: counted as Model<ModelState, QueueInput, QueueOutput>,
     step,
-  };
+  });
 }
 
 function step(

@@ -1,4 +1,5 @@
 /** Sets, one per key, with add, remove, a membership test, and a read of all elements. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { decideSet } from '../containers/decide-set.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
@@ -15,7 +16,7 @@ export interface SetOutput {
 }
 
 export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
-  return {
+  return withDeprecatedNames({
     name: 'set',
     knows: ['add', 'remove', 'contains', 'read'],
     isValidOutput: (input, output) => {
@@ -45,7 +46,7 @@ export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
       const response = input.f === 'contains' ? ` → ${output?.contains ?? '?'}` : '';
       return `${input.f} ${formatValue(input.value)}${response}`;
     },
-  };
+  });
 }
 
 function without(state: ReadonlySet<ListValue>, element: ListValue): ReadonlySet<ListValue> {

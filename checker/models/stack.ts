@@ -1,4 +1,5 @@
 /** Last-in-first-out stacks, one for each key. */
+import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { stackRules } from '../containers/decide-stack.ts';
 import type { Model } from '../model.ts';
@@ -16,7 +17,7 @@ export interface StackOutput {
 }
 
 export function stack(): Model<readonly ListValue[], StackInput, StackOutput> {
-  return {
+  return withDeprecatedNames({
     ...containerModel(stackRules),
     name: 'stack',
     knows: ['push', 'pop', 'peek'],
@@ -27,5 +28,5 @@ export function stack(): Model<readonly ListValue[], StackInput, StackOutput> {
       if (output !== undefined && output.value !== top) return undefined;
       return input.f === 'pop' ? state.slice(0, -1) : state;
     },
-  };
+  });
 }
