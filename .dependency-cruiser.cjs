@@ -19,6 +19,7 @@ const layers = [
 /** The same for the parts of a layer whose order matters. */
 const sublayers = {
   formats: ['plan', 'history'],
+  conformance: ['api', 'harness', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink', 'fuzz'],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
   sim: ['world', 'campaign', 'playground'],
 };

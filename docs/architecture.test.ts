@@ -47,6 +47,7 @@ const otherFiles: Record<string, string> = {
   'lab/index.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
+  'lab/conformance/fuzz/main.ts': '',
   'lab/sim/playground/main.ts': '',
   'node/index.ts': '',
   'node/registers/map.ts': '',

@@ -117,17 +117,14 @@ export function resultIfNotRunnable<Rule extends CheckName>(
  * Resolves with undefined as soon as `signal` is aborted. The work itself continues, since other runs share
  * it.
  */
-async function unlessAborted<T>(
-  remainOperational: Promise<T>,
-  signal: AbortSignal | undefined,
-): Promise<T | undefined> {
+async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T | undefined> {
   let onAbort = (): void => undefined;
   const aborted = new Promise<undefined>((resolve) => {
     onAbort = () => resolve(undefined);
   });
   signal?.addEventListener('abort', onAbort);
   try {
-    return await Promise.race([remainOperational, aborted]);
+    return await Promise.race([work, aborted]);
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }
