@@ -1,6 +1,6 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { alive } from './properties/alive.ts';
-import { answers } from './properties/answers.ts';
+import { responseFormat } from './properties/answers.ts';
 import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
 import { bypassed, findBypass, withBypass } from './bypass.ts';
@@ -18,7 +18,7 @@ import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
-import { statusPromises } from './properties/status/status-promises.ts';
+import { statusInvariants } from './properties/status/status-promises.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
@@ -60,9 +60,9 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
     'No message between the nodes violates a Raft rule, such as one vote per term, or a majority for elections and commits.',
   ],
   alive: [alive, 'A node starts successfully, and keeps running until it is stopped.'],
-  answers: [answers, 'Every response has the format that the node contract specifies.'],
+  answers: [responseFormat, 'Every response has the format that the node contract specifies.'],
   'status-promises': [
-    statusPromises,
+    statusInvariants,
     'Node statuses show one leader per term, no decreasing term or index, equal hashes at equal indexes, and every committed entry applied.',
   ],
   recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],

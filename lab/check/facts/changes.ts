@@ -1,36 +1,39 @@
-/** The changes of the configuration that a run saw committed, by the requests and their answers. */
+/** Derives the committed membership changes of a run from the lab's requests and the nodes' responses. */
 import { isSameMembership, votersChanged } from '../../formats/history/configurations.ts';
 import type { ChangeEvent, HistoryEvent, Membership, NodeId } from '../../formats/history/history.ts';
 import type { Span } from './periods.ts';
 
-/** `remove-leader`: the removed node led; it counts as `remove`, too. `joint`: several voters at once. */
+/**
+ * `remove-leader`: the removed node was the leader; this also counts as `remove`.
+ * `joint`: several voters changed at once.
+ */
 export type ChangeKind = 'add' | 'remove' | 'remove-leader' | 'demote' | 'promote' | 'joint';
 
-/** All tries for one change, in order. */
-export interface Goal {
+/** One intended membership change, with all the requests that attempted it, in order. */
+export interface RequestedChange {
   readonly step: string;
-  readonly tries: readonly Try[];
+  readonly tries: readonly ChangeAttempt[];
 }
 
-export interface Try {
+export interface ChangeAttempt {
   readonly invoke: ChangeEvent;
-  /** Undefined if the history ends before the answer. */
+  /** Undefined if the history ends before the response. */
   readonly completion: ChangeEvent | undefined;
 }
 
-/** From the first request to the answer that it is in force. */
+/** A committed membership change. Its span lasts from the first request to the successful response. */
 export interface CommittedChange extends Span {
   readonly kinds: readonly ChangeKind[];
-  /** New voters that were not even learners before. */
+  /** The new voters, excluding promoted learners. */
   readonly come: readonly NodeId[];
 }
 
-export function goalsOf(history: readonly HistoryEvent[]): Goal[] {
-  const found = new Map<number, { step: string; tries: Map<number, Try> }>();
+export function requestedChangesOf(history: readonly HistoryEvent[]): RequestedChange[] {
+  const found = new Map<number, { step: string; tries: Map<number, ChangeAttempt> }>();
   for (const event of history) {
     if (event.f !== 'change-membership') continue;
     const { step, goal, request } = event.value;
-    const tries = found.get(goal)?.tries ?? new Map<number, Try>();
+    const tries = found.get(goal)?.tries ?? new Map<number, ChangeAttempt>();
     found.set(goal, { step, tries });
     const open = tries.get(request);
     tries.set(
@@ -41,40 +44,43 @@ export function goalsOf(history: readonly HistoryEvent[]): Goal[] {
   return [...found.values()].map(({ step, tries }) => ({ step, tries: [...tries.values()] }));
 }
 
-export function committedChanges(goals: readonly Goal[]): CommittedChange[] {
+export function committedChanges(goals: readonly RequestedChange[]): CommittedChange[] {
   return goals.flatMap(({ tries }) => {
-    const granted = tries.find(({ completion }) => completion?.type === 'ok');
-    // An earlier try may have made the change already, so compare the first configuration with the last one.
+    const succeeded = tries.find(({ completion }) => completion?.type === 'ok');
+    // An earlier attempt may already have made the change, so compare the configuration before the first
+    // attempt with the one that the successful attempt requested.
     const { invoke: first } = tries[0] ?? {};
-    if (granted?.completion === undefined || first === undefined) return [];
-    const { to } = granted.invoke.value;
+    if (succeeded?.completion === undefined || first === undefined) return [];
+    const { to } = succeeded.invoke.value;
     const { from } = first.value;
     if (isSameMembership(from, to)) return [];
-    const come = to.voters.filter((node) => !from.voters.includes(node) && !from.learners.includes(node));
-    const kinds = kindsOf(broughtAbout(tries, granted), from);
-    return [{ kinds, come, fromNs: first.time, toNs: granted.completion.time }];
+    const newVoters = to.voters.filter(
+      (node) => !from.voters.includes(node) && !from.learners.includes(node),
+    );
+    const kinds = kindsOf(causingRequest(tries, succeeded), from);
+    return [{ kinds, come: newVoters, fromNs: first.time, toNs: succeeded.completion.time }];
   });
 }
 
 /**
- * The request that led to the change. If the granted one found it in force already, the last one of unknown
- * outcome has made it: a leader that removes itself may not answer any more.
+ * Returns the request that caused the change. If the successful request found the change already applied, the
+ * cause is the last request with an unknown outcome: a leader that removes itself may never respond.
  */
-function broughtAbout(tries: readonly Try[], granted: Try): ChangeEvent {
-  const { from, to } = granted.invoke.value;
-  if (!isSameMembership(from, to)) return granted.invoke;
+function causingRequest(tries: readonly ChangeAttempt[], succeeded: ChangeAttempt): ChangeEvent {
+  const { from, to } = succeeded.invoke.value;
+  if (!isSameMembership(from, to)) return succeeded.invoke;
   const unknown = tries.findLast(
     ({ invoke, completion }) => completion?.type === 'info' && isSameMembership(invoke.value.to, to),
   );
-  return unknown?.invoke ?? granted.invoke;
+  return unknown?.invoke ?? succeeded.invoke;
 }
 
 function kindsOf({ node: leader, value: { to } }: ChangeEvent, from: Membership): ChangeKind[] {
   if (votersChanged(from, to) > 1) return ['joint'];
-  const gone = from.voters.find((node) => !to.voters.includes(node));
-  const come = to.voters.find((node) => !from.voters.includes(node));
-  if (gone !== undefined && to.learners.includes(gone)) return ['demote'];
-  if (gone !== undefined) return gone === leader ? ['remove', 'remove-leader'] : ['remove'];
-  if (come === undefined) return [];
-  return from.learners.includes(come) ? ['promote'] : ['add'];
+  const removed = from.voters.find((node) => !to.voters.includes(node));
+  const added = to.voters.find((node) => !from.voters.includes(node));
+  if (removed !== undefined && to.learners.includes(removed)) return ['demote'];
+  if (removed !== undefined) return removed === leader ? ['remove', 'remove-leader'] : ['remove'];
+  if (added === undefined) return [];
+  return from.learners.includes(added) ? ['promote'] : ['add'];
 }

@@ -1,4 +1,4 @@
-/** The facts of a run, worked out once from its plan and history for all properties and reports. */
+/** Derives the facts of a run from its plan and history. All properties and reports share the result. */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
 import { delaysOf, type Delays } from '../../formats/history/hold-ups.ts';
@@ -10,26 +10,34 @@ import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { InvariantName } from '../invariants/violation.ts';
-import { calmTimes, settledTimes, type SettledTime } from './calm.ts';
-import { committedChanges, goalsOf, type CommittedChange, type Goal, type Try } from './changes.ts';
-import { lifeSpans, pollsOf, type Uptime, type Poll } from './polls.ts';
+import { faultFreeIntervals, stableIntervals, type StableInterval } from './calm.ts';
+import {
+  committedChanges,
+  requestedChangesOf,
+  type CommittedChange,
+  type RequestedChange,
+  type ChangeAttempt,
+} from './changes.ts';
+import { uptimesOf, pollsOf, type Uptime, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
 
 export interface Run {
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
-  /** The traces of nodes with the feature `trace`. Users of the library give them to `judge` by this name. */
+  /**
+   * The traces of the nodes that have the `trace` feature. Library users pass them to `judge` in this field.
+   */
   readonly traces?: Traces | undefined;
-  /** The output of nodes that print more than these lines. */
+  /** The output of the nodes that print more than trace lines. */
   readonly logs?: NodeLogs | undefined;
-  /** The messages between the nodes, if the lab understood them. */
+  /** The captured messages between the nodes, if the lab could decode them. */
   readonly messages?: readonly MessageLine[] | undefined;
-  /** Nodes that the caller plays itself: their messages are not judged. */
+  /** Fake peers that the caller simulates. Their messages are not checked. */
   readonly played?: readonly NodeId[] | undefined;
-  /** The end of a long history, which could not be kept. */
+  /** The tail of a history that was too long to keep in memory. */
   readonly rest?: Rest | undefined;
-  /** Records of the run that are there and cannot be read, each with the reason. */
+  /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
   /** The first violation that the simulator observed. `message` is a complete sentence. */
   readonly brokenLaw?:
@@ -38,47 +46,50 @@ export interface Run {
 }
 
 export interface Facts extends Run, Delays, RunSetup {
-  /** The time of the last line. */
+  /** The time of the last history event. */
   readonly endNs: number;
   readonly operations: readonly Operation[];
-  /** The phases that the run came to, in order; the last one ends with the run. */
+  /** The phases that the run reached, in order. The last one lasts until the end of the run. */
   readonly phases: ReadonlyMap<Phase, PhaseSpan>;
   readonly lives: ReadonlyMap<NodeId, readonly Uptime[]>;
-  /** The nodes' answers to `GET /status`, in the order in which they arrived. */
+  /** The nodes' responses to `GET /status`, in order of arrival. */
   readonly polls: readonly Poll[];
   readonly pollsByNode: ReadonlyMap<NodeId, readonly Poll[]>;
-  /** Every feature that any node ever listed. */
+  /** The features that at least one node reported. */
   readonly features: ReadonlySet<string>;
-  /** Each step of the plan that the run came to, in order. */
+  /** The steps of the plan that the run reached, in order. */
   readonly steps: readonly StepTimes[];
-  /** The changes of the configuration that the lab asked for, each with all its tries. */
-  readonly goals: readonly Goal[];
-  /** The tries of all these. */
-  readonly tries: readonly Try[];
+  /** The membership changes that the lab requested, each with its attempts. */
+  readonly goals: readonly RequestedChange[];
+  /** The attempts of all membership changes in `goals`. */
+  readonly tries: readonly ChangeAttempt[];
   readonly committed: readonly CommittedChange[];
-  /** From one change of the conditions to the next. */
+  /** The run, split wherever the phase, the running nodes, the faults or the configuration change. */
   readonly periods: readonly Period[];
+  /** The intervals in which no fault was active and every started node was running. */
   readonly calm: readonly Span[];
-  readonly settled: readonly SettledTime[];
-  /** The configurations that may be in force at the end, for which the contract has promises. */
+  readonly settled: readonly StableInterval[];
+  /** The configurations that may be in effect at the end of the run. The final checks apply to them. */
   readonly finalConfigurations: readonly Membership[];
-  /** The nodes that certainly vote then. */
+  /** The nodes that are voters in every one of `finalConfigurations`. */
   readonly finalVoters: readonly NodeId[];
 }
 
 export interface PhaseSpan extends Span {
-  /** The history line that began it. */
+  /** The index of the history event that started the phase. */
   readonly index: number;
 }
 
-/** @throws LabError `store` if no lab can have written these operations */
+/**
+ * @throws LabError `store` if the history's operations are inconsistent, so the lab cannot have recorded them
+ */
 export function factsOf(run: Run): Facts {
   const { plan, history } = run;
   const endNs = history.at(-1)?.time ?? 0;
   const phases = phasesOf(history);
-  const lives = lifeSpans(history);
+  const lives = uptimesOf(history);
   const polls = pollsOf(history, lives);
-  const goals = goalsOf(history);
+  const goals = requestedChangesOf(history);
   const periods = periodsOf(plan, history);
   const finalConfigurations = possibleAt(periods, phases.get('final-reads')?.fromNs ?? Infinity);
   const setup = setupOf(history);
@@ -97,8 +108,8 @@ export function factsOf(run: Run): Facts {
     tries: goals.flatMap(({ tries }) => tries),
     committed: committedChanges(goals),
     periods,
-    calm: calmTimes(periods),
-    settled: settledTimes(periods),
+    calm: faultFreeIntervals(periods),
+    settled: stableIntervals(periods),
     ...delaysOf(history),
     finalConfigurations,
     finalVoters: certainVoters(finalConfigurations),
@@ -116,12 +127,12 @@ export function phasesOf(history: readonly HistoryEvent[]): Map<Phase, PhaseSpan
   );
 }
 
-/** Every node whose vote may have counted at a time. */
+/** Returns every node that may have been a voter at the given time. */
 export function votersAt({ periods }: Facts, atNs: number): readonly NodeId[] {
   return possibleVoters(possibleAt(periods, atNs));
 }
 
-/** Every configuration that may have been in force at some time between these two. */
+/** Returns every configuration that may have been in effect between `fromNs` and `toNs`. */
 export function configurationsBetween(
   { periods }: Facts,
   fromNs: number,

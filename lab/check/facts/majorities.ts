@@ -1,47 +1,47 @@
 /**
- * When there was a running majority, of every configuration that may be in force, that Raft promises to serve
- * through: fully connected, undisturbed, reachable for clients, and cut off in both directions from every
- * other node that runs. A time in which anything is uncertain (a fault being put in force or lifted, a cut in
- * one direction, a bridge) does not count.
+ * Finds the intervals in which Raft guarantees availability. That takes a running majority of every possible
+ * configuration that is fully connected, free of faults, reachable by clients, and partitioned in both
+ * directions from all other running nodes. Ambiguous intervals are excluded: while a fault is being injected
+ * or healed, and during one-way or bridge partitions.
  */
 import { holdsUp } from '../../formats/plan/plan.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
-import { faultsInForce, isCut, stretches, type Period, type Span } from './periods.ts';
+import { activeFaultsOf, isCut, mergePeriods, type Period, type Span } from './periods.ts';
 
 interface Majority {
   readonly nodes: readonly NodeId[];
-  /** The possible voters among them. */
+  /** The members of `nodes` that may be voters. */
   readonly voters: readonly NodeId[];
 }
 
-/** A time during which the same nodes, a majority among them, could serve. */
-export type Serving = Majority & Span;
+/** An interval in which the same majority was able to serve requests. */
+export type ServingInterval = Majority & Span;
 
-/** The stretches of the phase in which clients and faults run, in order. */
-export function servingStretches({ periods }: Facts): Serving[] {
+/** Returns the intervals of the `faults` phase in which a majority was able to serve requests, in order. */
+export function servingIntervals({ periods }: Facts): ServingInterval[] {
   const working = periods.filter(({ phase }) => phase === 'faults');
   const isSame = (one: Majority, other: Majority): boolean =>
     one.nodes.join() === other.nodes.join() && one.voters.join() === other.voters.join();
-  return stretches(working, servingMajority, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
+  return mergePeriods(working, servingMajority, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
 }
 
-/** How one direction of a link is: free, cut whole, or anything between. */
-type FlowState = 'clean' | 'cut' | 'murky';
+/** The state of one direction of a link. `degraded` is any fault short of a full cut, such as latency. */
+type FlowState = 'clean' | 'cut' | 'degraded';
 
 function servingMajority(period: Period): Majority | undefined {
-  const faults = faultsInForce(period);
+  const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();
-  const troubled = new Set(faults.flatMap(({ fault, nodes }) => (holdsUp(fault) ? nodes : [])));
+  const impaired = new Set(faults.flatMap(({ fault, nodes }) => (holdsUp(fault) ? nodes : [])));
   for (const rule of faults.flatMap(({ rules }) => rules)) {
     const { flow } = rule;
     const name = flowName(flow.from, flow.to);
-    if (flow.from === 'clients') troubled.add(flow.to);
-    else if (flow.to === 'clients') troubled.add(flow.from);
+    if (flow.from === 'clients') impaired.add(flow.to);
+    else if (flow.to === 'clients') impaired.add(flow.from);
     else if (isCut(rule)) flows.set(name, 'cut');
-    else if (flows.get(name) !== 'cut') flows.set(name, 'murky');
+    else if (flows.get(name) !== 'cut') flows.set(name, 'degraded');
   }
   const between = (from: NodeId, to: NodeId): FlowState => flows.get(flowName(from, to)) ?? 'clean';
   const apart = (a: NodeId, b: NodeId): boolean => between(a, b) === 'cut' && between(b, a) === 'cut';
@@ -50,7 +50,7 @@ function servingMajority(period: Period): Majority | undefined {
   const majority = groups([...period.up], apart).find((group) =>
     isQuorum(possible, (node) => group.includes(node)),
   );
-  if (majority === undefined || majority.some((node) => troubled.has(node))) return undefined;
+  if (majority === undefined || majority.some((node) => impaired.has(node))) return undefined;
   const isConnected = majority.every((a) => majority.every((b) => a === b || between(a, b) === 'clean'));
   if (!isConnected) return undefined;
   const voters = possibleVoters(possible);
@@ -61,7 +61,7 @@ function flowName(from: string, to: string): string {
   return `${from}>${to}`;
 }
 
-/** Splits the nodes into groups, between which all are apart. */
+/** Returns the connected components of the nodes. Two nodes are connected unless `apart` returns true. */
 export function groups(nodes: readonly NodeId[], apart: (a: NodeId, b: NodeId) => boolean): NodeId[][] {
   const found: NodeId[][] = [];
   const left = new Set(nodes);

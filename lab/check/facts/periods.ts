@@ -1,4 +1,4 @@
-/** The conditions of a run from one change to the next: running nodes, faults, configurations. */
+/** Splits a run into periods in which the running nodes, active faults and configurations are constant. */
 import { Configurations } from '../../formats/history/configurations.ts';
 import type {
   HistoryEvent,
@@ -17,32 +17,35 @@ export interface Span {
 
 interface Conditions {
   readonly phase: Phase | undefined;
-  /** By step, the last line of each fault in force, but for those that take nothing from the nodes. */
+  /**
+   * The latest nemesis event of each active fault, by step. Omits steps that impair no node, such as
+   * membership changes.
+   */
   readonly faults: ReadonlyMap<string, NemesisEvent['value']>;
-  /** Nodes that certainly ran. */
+  /** The nodes that were definitely running. */
   readonly up: ReadonlySet<NodeId>;
-  /** Nodes that were started, and ran no longer or did not come up. */
+  /** The nodes that had been started, but were no longer running or had failed to start. */
   readonly down: ReadonlySet<NodeId>;
-  /** Nodes that the lab may have started, although no line says so yet. */
+  /** The nodes that the lab may have started, although the history does not show them as up yet. */
   readonly starting: ReadonlySet<NodeId>;
-  /** Nodes that were paused and neither resumed nor restarted since, whichever of several steps did that. */
+  /** The nodes that had been paused, and not yet resumed or restarted by any step. */
   readonly paused: ReadonlySet<NodeId>;
-  /** Nodes that had not sent one byte to another node since the run began. */
+  /** The nodes that had sent no bytes to any peer since the start of the run. */
   readonly silent: ReadonlySet<NodeId>;
-  /** Whether a voter was cut off for the final reads. */
+  /** Whether a voter was isolated for the final reads. */
   readonly isCutOff: boolean;
-  /** The lab's requests as the cluster's operator that had no answer yet. */
+  /** The IDs of the pending membership change and leadership transfer requests. */
   readonly requests: ReadonlySet<number>;
-  /** Configurations that may have been in force. */
+  /** The configurations that may have been in effect. */
   readonly possible: readonly Membership[];
 }
 
 export interface Period extends Conditions, Span {
-  /** The first line of the history that is no longer part of it. */
+  /** The index of the first history event after the period. */
   readonly endIndex: number;
 }
 
-/** In order; the last one has no last line. */
+/** Returns the periods in order. The `endIndex` of the last one is `Infinity`. */
 export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[] {
   const configurations = new Configurations(plan.voters);
   const silentUntil = silentNodes(history);
@@ -77,9 +80,9 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
 }
 
 /**
- * The nodes that were counted as having sent no byte to another node, each with the line of the history up to
- * which that is certain: bytes are counted some time before the line that tells them is written, but never
- * before the line of the count before.
+ * Returns, for each node with a sent-bytes count of zero, the history index up to which it definitely sent
+ * nothing to its peers. That is the index of the previous `usage` event, because a count is sampled at an
+ * unknown time between the previous event and its own.
  */
 function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, number> {
   const silentUntil = new Map<NodeId, number>();
@@ -96,13 +99,13 @@ function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, numb
   return silentUntil;
 }
 
-/** The conditions after an event: the same object if it changed none. */
+/** Returns the conditions after an event, or the same object if the event changes nothing. */
 function after(conditions: Conditions, event: HistoryEvent, nodes: readonly NodeId[]): Conditions {
   const { up, down, starting, paused, requests } = conditions;
   if (event.process === 'nemesis') return afterStage(conditions, event.value);
   switch (event.f) {
     case 'phase':
-      // Nodes that are down still when the lab heals are started then, without a step that says so.
+      // The heal phase restarts all nodes that are still down, without recording a step for it.
       return {
         ...conditions,
         phase: event.value,
@@ -112,24 +115,24 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
       const { node, value } = event;
       const settled = { starting: without(starting, node), paused: without(paused, node) };
       return value.state === 'up'
-        ? { ...conditions, ...settled, up: having(up, node), down: without(down, node) }
-        : { ...conditions, ...settled, up: without(up, node), down: having(down, node) };
+        ? { ...conditions, ...settled, up: withItem(up, node), down: without(down, node) }
+        : { ...conditions, ...settled, up: without(up, node), down: withItem(down, node) };
     }
     case 'exit':
       return {
         ...conditions,
         up: without(up, event.node),
         starting: without(starting, event.node),
-        down: having(down, event.node),
+        down: withItem(down, event.node),
       };
     case 'start-failed':
-      return { ...conditions, down: having(down, event.node) };
+      return { ...conditions, down: withItem(down, event.node) };
     case 'cut-off':
       return { ...conditions, isCutOff: event.value.cut.length > 0 };
     case 'change-membership':
     case 'transfer-leadership': {
       const { request } = event.value;
-      const open = event.type === 'invoke' ? having(requests, request) : without(requests, request);
+      const open = event.type === 'invoke' ? withItem(requests, request) : without(requests, request);
       return { ...conditions, requests: open };
     }
     default:
@@ -140,7 +143,8 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
 function afterStage(conditions: Conditions, value: NemesisEvent['value']): Conditions {
   const { step, stage, fault, nodes } = value;
   if (!disturbs(fault)) {
-    // A spare that a change brings in is started after this line, and runs before its first answer.
+    // A spare node that a membership change adds is started after this event, and may be running before the
+    // history shows it as up.
     if (fault.kind !== 'membership' || stage !== 'begins') return conditions;
     return { ...conditions, starting: conditions.starting.union(new Set(nodes)) };
   }
@@ -148,16 +152,16 @@ function afterStage(conditions: Conditions, value: NemesisEvent['value']): Condi
   if (stage === 'over' || stage === 'skipped') faults.delete(step);
   else faults.set(step, value);
   if (fault.kind !== 'pause') return { ...conditions, faults };
-  const struck = new Set(nodes);
+  const targets = new Set(nodes);
   const { paused } = conditions;
   return {
     ...conditions,
     faults,
-    paused: stage === 'in-force' ? paused.union(struck) : paused.difference(struck),
+    paused: stage === 'in-force' ? paused.union(targets) : paused.difference(targets),
   };
 }
 
-function having<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
+function withItem<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
   return set.has(item) ? set : new Set([...set, item]);
 }
 
@@ -165,13 +169,16 @@ function without<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
   return set.has(item) ? set.difference(new Set([item])) : set;
 }
 
-/** The faults in force; undefined while one is put in force or lifted, since nothing is certain then. */
-export function faultsInForce({ faults }: Conditions): readonly NemesisEvent['value'][] | undefined {
+/**
+ * Returns the active faults, or undefined while a fault is being injected or healed and its effect is
+ * unknown.
+ */
+export function activeFaultsOf({ faults }: Conditions): readonly NemesisEvent['value'][] | undefined {
   const all = [...faults.values()];
   return all.every(({ stage }) => stage === 'in-force') ? all : undefined;
 }
 
-/** The ways between nodes on which these faults let nothing through. */
+/** Returns the directed links between nodes that these faults block completely. */
 export function cutsBy(faults: readonly NemesisEvent['value'][]): readonly LinkRule['flow'][] {
   return faults
     .flatMap(({ rules }) => rules)
@@ -179,23 +186,24 @@ export function cutsBy(faults: readonly NemesisEvent['value'][]): readonly LinkR
     .map(({ flow }) => flow);
 }
 
-/** Whether nothing comes through. */
+/** Whether the rule blocks all traffic. */
 export function isCut({ effect: { kind } }: LinkRule): boolean {
   return kind === 'close' || kind === 'black-hole' || kind === 'hold';
 }
 
-type Stretch = Pick<Period, 'fromNs' | 'toNs' | 'endIndex'>;
+type Interval = Pick<Period, 'fromNs' | 'toNs' | 'endIndex'>;
 
 /**
- * Joins successive periods as long as `of` returns something, and keeps its result for the first one.
- * @param isSame returns false if a new stretch begins although `of` goes on
+ * Merges consecutive periods for which `of` returns a value. Each merged interval keeps the value of its
+ * first period.
+ * @param isSame returns false to start a new interval although `of` still returns a value
  */
-export function stretches<S extends object>(
+export function mergePeriods<S extends object>(
   periods: readonly Period[],
   of: (period: Period) => S | undefined,
   isSame: (before: S, now: S) => boolean = () => true,
-): (S & Stretch)[] {
-  const found: (S & Stretch)[] = [];
+): (S & Interval)[] {
+  const found: (S & Interval)[] = [];
   let isOpen = false;
   for (const period of periods) {
     const { fromNs, toNs, endIndex } = period;

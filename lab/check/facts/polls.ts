@@ -1,13 +1,13 @@
-/** The lives of each node, and its statuses. */
+/** Extracts each node's incarnations and its responses to `GET /status` from the history. */
 import type { HistoryEvent, NodeId, Status } from '../../formats/history/history.ts';
 import type { Span } from './periods.ts';
 
-/** A time during which a node certainly ran, by the lines of the history; `Infinity` if nothing ended it. */
+/** An interval in which a node was definitely running. `toNs` is `Infinity` if the node never went down. */
 export interface Uptime extends Span {
   readonly life: number;
 }
 
-export function lifeSpans(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, readonly Uptime[]> {
+export function uptimesOf(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, readonly Uptime[]> {
   const spans = new Map<NodeId, Uptime[]>();
   for (const event of history) {
     if (event.f !== 'life' && event.f !== 'exit') continue;
@@ -21,14 +21,16 @@ export function lifeSpans(history: readonly HistoryEvent[]): ReadonlyMap<NodeId,
   return spans;
 }
 
-/** One answer to `GET /status`. The picture it gives was true at some moment between the two times. */
+/**
+ * One response to `GET /status`. The status was true at some instant between the request and the response.
+ */
 export interface Poll {
   readonly index: number;
   readonly node: NodeId;
   readonly askedNs: number;
   readonly answeredNs: number;
   readonly status: Status;
-  /** The life that gave the answer; undefined if the node was restarted during the poll. */
+  /** The incarnation that responded. Undefined if the node was restarted during the poll. */
   readonly life: number | undefined;
 }
 
@@ -47,7 +49,7 @@ export function pollsOf(
   });
 }
 
-/** Each of a node's answers with the next one, if both are certainly of one life. */
+/** Returns the pairs of consecutive responses of one node that definitely come from the same incarnation. */
 export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])[] {
   return polls.flatMap((poll, at) => {
     const next = polls[at + 1];
@@ -56,8 +58,8 @@ export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])
 }
 
 /**
- * The configuration of a status, if the node calls it committed: until then another leader may still replace it.
- * A node that waits to be added knows no voters, and has no configuration yet.
+ * Returns the configuration in a status if the node reports it as committed; an uncommitted one may still be
+ * overwritten by another leader. A node that is waiting to be added has no voters, and so no configuration.
  */
 export function committedConfiguration({ voters = [], configIndex, commitIndex }: Status) {
   if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) return undefined;

@@ -1,35 +1,35 @@
-/** Which nodes can have reached which others through the lab's links, period by period. */
+/** Computes, for each period, which nodes may have been able to reach each other over the lab's links. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
-import { cutsBy, faultsInForce, stretches, type Period } from './periods.ts';
+import { cutsBy, activeFaultsOf, mergePeriods, type Period } from './periods.ts';
 
 /**
- * The nodes that could have told each other something at a time. `majorities.ts` finds those that
- * certainly could. Here an uncertain link or node (a fault that is being put in force or lifted, a node that
- * is being started) counts as working, so that no node is accused for it.
+ * An upper bound on the connectivity during an interval (`majorities.ts` computes a lower bound). A link or
+ * node in an unknown state, such as a node that is starting or a link whose fault is being injected or
+ * healed, counts as working, so that uncertainty never causes a failure.
  */
 export interface Reach extends Pick<Period, 'possible' | 'silent' | 'fromNs' | 'toNs' | 'endIndex'> {
-  /** Every node that may ever take part. */
+  /** All nodes of the plan, including spares. */
   readonly nodes: readonly NodeId[];
-  /** Nodes that certainly did not run. */
+  /** The nodes that were definitely not running. */
   readonly down: ReadonlySet<NodeId>;
-  /** Nodes that certainly stood still. */
+  /** The nodes that were definitely paused. */
   readonly paused: ReadonlySet<NodeId>;
-  /** By node, the nodes to which nothing came through from it. */
+  /** For each sender, the nodes to which its traffic was blocked. */
   readonly cuts: ReadonlyMap<NodeId, readonly NodeId[]>;
 }
 
-/** @param also conditions beside the links and the nodes' state whose change begins another time */
+/** @param also further conditions, besides links and node states, whose change starts a new interval */
 export function reachesOf({ plan: { nodes }, periods }: Facts, also: readonly 'possible'[]): Reach[] {
   const conditions = ['faults', 'up', 'starting', 'paused', 'silent', ...also] as const;
   const isSame = (one: Period, other: Period): boolean =>
     conditions.every((what) => one[what] === other[what]);
-  return stretches(periods, (period) => period, isSame).map((period) => {
+  return mergePeriods(periods, (period) => period, isSame).map((period) => {
     const { up, starting, possible, silent, fromNs, toNs, endIndex } = period;
-    // While one fault is put in force or lifted, the proxies may let through data that another one holds
-    // back: Toxiproxy hands on a held chunk when its chain changes, and a proxy that is stuck is made anew.
-    // So nothing counts as cut then.
-    const faults = faultsInForce(period);
+    // While a fault is being injected or healed, the proxies may release data that another fault is holding
+    // back: Toxiproxy forwards a held chunk when its chain of toxics changes, and a stuck proxy is recreated.
+    // So no link counts as cut during that time.
+    const faults = activeFaultsOf(period);
     const down = nodes.filter((node) => !up.has(node) && !starting.has(node));
     return {
       nodes,
@@ -50,18 +50,19 @@ export function reachesOf({ plan: { nodes }, periods }: Facts, also: readonly 'p
   });
 }
 
+/** Returns the nodes that are reachable from `start` in any number of hops. */
 export function reached(
   { nodes }: Reach,
   start: readonly NodeId[],
-  leads: (from: NodeId, to: NodeId) => boolean,
+  hasLink: (from: NodeId, to: NodeId) => boolean,
 ): ReadonlySet<NodeId> {
   const found = new Set(start);
-  // A set that grows while it is walked is walked to its end.
-  for (const from of found) for (const to of nodes) if (!found.has(to) && leads(from, to)) found.add(to);
+  // Iterating over a Set also visits the elements that are added during the iteration.
+  for (const from of found) for (const to of nodes) if (!found.has(to) && hasLink(from, to)) found.add(to);
   return found;
 }
 
-/** Whether something that `from` learned may have reached `to`, on the links between the two. */
+/** Whether a message from `from` may have reached `to` over their direct link. */
 export function mayDeliver({ down, paused, silent, cuts }: Reach, from: NodeId, to: NodeId): boolean {
   if (silent.has(from) || cuts.get(from)?.includes(to) === true) return false;
   return [from, to].every((node) => !down.has(node) && !paused.has(node));

@@ -1,4 +1,4 @@
-/** The times and the nodes of each step of the plan. */
+/** Extracts the timing and the affected nodes of each step of the plan from the history. */
 import type { HistoryEvent, LinkRule, NemesisEvent, NodeId } from '../../formats/history/history.ts';
 import { concernsDisks, disturbs, type Fault } from '../../formats/plan/plan.ts';
 import type { Span } from './periods.ts';
@@ -9,17 +9,19 @@ export interface StepTimes {
   readonly nodes: readonly NodeId[];
   readonly rules: readonly LinkRule[];
   /**
-   * When the lab began to put the fault in force, when it was in force, when the lab began to lift it, and
-   * when it was lifted. The run's end stands for each time that did not come.
+   * When the injection of the fault started and completed, and when its healing started and completed. A
+   * stage that was never reached gets the end time of the run.
    */
-  readonly times: readonly [beginsNs: number, inForceNs: number, endsNs: number, overNs: number];
-  /** The time during which it struck; undefined if it never came in force. */
+  readonly times: readonly [beginsNs: number, activeNs: number, endsNs: number, overNs: number];
+  /** The interval in which the fault had an effect. Undefined if it was never injected. */
   readonly struck: Span | undefined;
-  /** The last line that tells of it. */
+  /** The last nemesis event of the step. */
   readonly last: NemesisEvent;
 }
 
-/** @param hasDiskFaults false if the cluster could not inject them, whatever the lines of their steps say */
+/**
+ * @param hasDiskFaults false if the cluster could not inject disk faults, even if their steps were recorded
+ */
 export function stepsOf(
   history: readonly HistoryEvent[],
   endNs: number,
@@ -29,29 +31,29 @@ export function stepsOf(
   return [...Map.groupBy(lines, ({ value }) => value.step)].flatMap(([step, events]) => {
     const at = (stage: NemesisEvent['value']['stage']): NemesisEvent | undefined =>
       events.find(({ value }) => value.stage === stage);
-    const [first, last, inForce] = [events[0], events.at(-1), at('in-force')];
+    const [first, last, active] = [events[0], events.at(-1), at('in-force')];
     if (first === undefined || last === undefined) return [];
-    const { fault, nodes, rules } = (inForce ?? last).value;
-    if (!hasDiskFaults && concernsDisks(fault) && inForce !== undefined) return [];
+    const { fault, nodes, rules } = (active ?? last).value;
+    if (!hasDiskFaults && concernsDisks(fault) && active !== undefined) return [];
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
-    const isDeadly = fault.kind === 'kill' || fault.kind === 'power-cut';
-    // A kill strikes before it is recorded as in force, and cuts open operations short: a dead node is asked
-    // no more. A request to the cluster is done by the time it is recorded.
-    const strikesNs = isDeadly || !disturbs(fault) ? first.time : timeOf(inForce);
+    const killsNodes = fault.kind === 'kill' || fault.kind === 'power-cut';
+    // A kill takes effect, and aborts open operations, before it is recorded as active; later requests avoid
+    // the dead node. Likewise, a membership change or transfer is already complete when it is recorded.
+    const effectiveFromNs = killsNodes || !disturbs(fault) ? first.time : timeOf(active);
     return {
       step,
       fault,
       nodes,
       rules,
-      times: [first.time, timeOf(inForce), endsNs, timeOf(at('over') ?? at('skipped'))],
-      struck: inForce && { fromNs: strikesNs, toNs: endsNs },
+      times: [first.time, timeOf(active), endsNs, timeOf(at('over') ?? at('skipped'))],
+      struck: active && { fromNs: effectiveFromNs, toNs: endsNs },
       last,
     };
   });
 }
 
-/** The steps that came in force, each with the time during which it struck. */
+/** Returns the steps whose fault was injected, each with the interval in which it had an effect. */
 export function strikes(steps: readonly StepTimes[]): (StepTimes & Span)[] {
   return steps.flatMap((step) => (step.struck === undefined ? [] : [{ ...step, ...step.struck }]));
 }

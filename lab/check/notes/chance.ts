@@ -1,6 +1,9 @@
-/** How likely some runs are to show a mistake, by how many of the measured ones did. */
+/** Estimates the probability that a number of runs detects a bug, from measured detection counts. */
 
-/** The chance that one of `runs` different ones of the measured runs is among those that caught it. */
+/**
+ * Returns the probability that a sample of `runs` of the `measured` runs, taken without replacement, includes
+ * at least one of the `caught` runs that detected the bug.
+ */
 export function chanceWithin(runs: number, caught: number, measured: number): number {
   let missesAll = 1;
   for (let run = 0; run < Math.min(runs, measured); run += 1)

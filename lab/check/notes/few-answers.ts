@@ -1,48 +1,53 @@
 /**
- * Clients wait for an answer before they ask again, so slow answers make a run of few operations, which shows
- * little. The best stretch counts in which nothing disturbed the nodes: faults cost time, and so does a
- * machine that is busy for a while.
+ * Warns about low throughput. Each client waits for a response before its next request, so slow responses
+ * mean few operations and a weak test. Only the best fault-free interval counts, because faults and brief
+ * overload of the machine also reduce throughput.
  */
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { nsPerMs } from '../words.ts';
 
-/** Far below the rate that was asked for. */
+/** Throughput is low if it is below this fraction of the plan's request rate. */
 const shareMin = 1 / 3;
-/** Shorter stretches are no measure, and neither are a few of them: nodes and clients have to warm up. */
-const stretchMsMin = 500;
-const allStretchesMsMin = 2_000;
-/** An acknowledgement waits up to 40 ms for other data; the rest is the answer's own time. */
+/** The minimum length of one interval, and of all together. Shorter samples are dominated by warm-up. */
+const intervalMsMin = 500;
+const totalMsMin = 2_000;
+/** The latency range that suggests delayed TCP ACKs: their 40 ms, plus the node's processing time. */
 const delayedAcknowledgementMs = [38, 60] as const;
 
-export function fewAnswers(facts: Facts): string | undefined {
-  const calms = workingCalms(facts);
-  if (calms.reduce((sum, calm) => sum + lengthMs(calm), 0) < allStretchesMsMin) return undefined;
+export function lowThroughput(facts: Facts): string | undefined {
+  const intervals = measuredIntervals(facts);
+  if (intervals.reduce((sum, interval) => sum + lengthMs(interval), 0) < totalMsMin) return undefined;
   const { rate } = facts.plan.workload;
-  const answered = facts.operations.filter(({ outcome }) => outcome === 'ok');
+  const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
   const best = Math.max(
-    ...calms.map((calm) => (answered.filter((one) => endsIn(one, calm)).length * 1_000) / lengthMs(calm)),
+    ...intervals.map(
+      (interval) =>
+        (succeeded.filter((operation) => endsIn(operation, interval)).length * 1_000) / lengthMs(interval),
+    ),
   );
   if (best >= rate * shareMin) return undefined;
-  const tookMs = answered
-    .filter((one) => calms.some((calm) => one.startNs >= calm.fromNs && endsIn(one, calm)))
+  const latenciesMs = succeeded
+    .filter((operation) =>
+      intervals.some((interval) => operation.startNs >= interval.fromNs && endsIn(operation, interval)),
+    )
     .map(({ startNs, endNs }) => (endNs - startNs) / nsPerMs)
     .toSorted((a, b) => a - b);
-  return `Few answers: while nothing disturbed the nodes, they gave at most ${Math.round(best)} a second where the plan asks for ${rate}. So few operations show little.${likelyCause(tookMs)}`;
+  return `Low throughput: with no fault active, the cluster completed at most ${Math.round(best)} operations per second, against a planned rate of ${rate}. A run with so few operations finds few bugs.${likelyCause(latenciesMs)}`;
 }
 
-function likelyCause(tookMs: readonly number[]): string {
-  const fastest = tookMs[Math.floor(tookMs.length / 10)];
-  const median = tookMs[Math.floor(tookMs.length / 2)];
+function likelyCause(latenciesMs: readonly number[]): string {
+  const fastest = latenciesMs[Math.floor(latenciesMs.length / 10)];
+  const median = latenciesMs[Math.floor(latenciesMs.length / 2)];
   if (fastest === undefined || median === undefined) return '';
-  const took = ` Half of the answers took ${median.toFixed(0)} ms or more`;
+  const took = ` The median latency was ${median.toFixed(0)} ms`;
   const [low, high] = delayedAcknowledgementMs;
   if (fastest < low || median > high) return `${took}.`;
-  return `${took}, and hardly one less than 40 ms: that is what Nagle’s algorithm costs together with delayed acknowledgements. Set TCP_NODELAY, or send the head and the body of an answer in one write.`;
+  return `${took}, and almost no response took less than 40 ms. This is typical of Nagle’s algorithm combined with delayed ACKs. Set TCP_NODELAY, or send the headers and the body of a response in one write.`;
 }
 
-function workingCalms({ calm, phases }: Facts): Span[] {
+function measuredIntervals({ calm, phases }: Facts): Span[] {
   const working = phases.get('faults');
   if (working === undefined) return [];
   return calm
@@ -50,7 +55,7 @@ function workingCalms({ calm, phases }: Facts): Span[] {
       fromNs: Math.max(fromNs, working.fromNs),
       toNs: Math.min(toNs, working.toNs),
     }))
-    .filter((span) => lengthMs(span) >= stretchMsMin);
+    .filter((span) => lengthMs(span) >= intervalMsMin);
 }
 
 function lengthMs({ fromNs, toNs }: Span): number {

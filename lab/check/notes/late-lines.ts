@@ -1,9 +1,9 @@
-/** Late lines are no use: a buffer dies with its process. */
+/** Warns about a node that buffers its trace lines. Buffered lines are lost when the process is killed. */
 import { lateNode } from '../diagnosis/trace-violations.ts';
 import type { Facts } from '../facts/facts.ts';
 
 export function lateLines(facts: Facts): string | undefined {
   const node = lateNode(facts);
   if (node === undefined) return undefined;
-  return `${node} prints its lines late or not all of them, so that they cannot say which rule is broken. Each has to leave the process at once (docs/trace.md).`;
+  return `${node} prints its trace lines late or omits some, so its trace cannot show which rule was violated. Flush each line immediately (docs/trace.md).`;
 }

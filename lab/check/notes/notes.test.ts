@@ -10,16 +10,16 @@ const workload = { name: 'registers', rate: 400, concurrency: 4, keys: 2, retrie
 const pause = { kind: 'pause', target: 'leader' } as const;
 
 interface Shape {
-  /** How long each answer takes, and how long while a leader is paused. */
-  readonly answerMs: number;
-  readonly disturbedMs?: number;
-  /** When another node is seen to lead. */
+  /** The latency of each response, normally and while the leader is paused. */
+  readonly latencyMs: number;
+  readonly pausedLatencyMs?: number;
+  /** The times at which a new leader is observed. */
   readonly elections?: readonly number[];
   readonly lags?: readonly number[];
 }
 
 /** Twenty seconds with four clients, and a pause of the leader from 8 s to 12 s. */
-function runOf({ answerMs, disturbedMs = answerMs, elections = [], lags = [] }: Shape): Facts {
+function runOf({ latencyMs, pausedLatencyMs = latencyMs, elections = [], lags = [] }: Shape): Facts {
   const run = new RunBuilder({ durationMs: 20_000, workload })
     .phase(0, 'start')
     .allUp(100)
@@ -30,8 +30,8 @@ function runOf({ answerMs, disturbedMs = answerMs, elections = [], lags = [] }: 
     .phase(21_000, 'stop');
   for (let process = 0; process < workload.concurrency; process += 1) {
     for (let from = 510 + process; from < 20_400;) {
-      const isDisturbed = from > 7_900 && from < 12_100;
-      const to = from + (isDisturbed ? disturbedMs : answerMs);
+      const isPaused = from > 7_900 && from < 12_100;
+      const to = from + (isPaused ? pausedLatencyMs : latencyMs);
       run.read(null, { process, from, to });
       from = to + 1;
     }
@@ -44,48 +44,48 @@ function runOf({ answerMs, disturbedMs = answerMs, elections = [], lags = [] }: 
   return run.build();
 }
 
-test('a run at its rate, with elections only after faults, has no remark', () => {
-  expect(notesOn(runOf({ answerMs: 8, disturbedMs: 900, elections: [8_300, 12_400] }))).toEqual([]);
+test('a run at the planned rate, with elections only after faults, gets no note', () => {
+  expect(notesOn(runOf({ latencyMs: 8, pausedLatencyMs: 900, elections: [8_300, 12_400] }))).toEqual([]);
 });
 
-test('slow answers are remarked upon, and faults do not count', () => {
-  const [remark, ...others] = notesOn(runOf({ answerMs: 140, disturbedMs: 10 }));
+test('slow responses get a note that measures only fault-free intervals', () => {
+  const [note, ...others] = notesOn(runOf({ latencyMs: 140, pausedLatencyMs: 10 }));
   expect(others).toEqual([]);
-  expect(remark).toMatch(mentioning(32, 400, '140 ms'));
-  expect(remark).not.toContain('Nagle');
+  expect(note).toMatch(mentioning(32, 400, '140 ms'));
+  expect(note).not.toContain('Nagle');
 });
 
-test('about 40 ms an answer has a likely cause', () => {
-  expect(notesOn(runOf({ answerMs: 43 }))).toEqual([expect.stringContaining('TCP_NODELAY')]);
+test('a latency of about 40 ms suggests TCP_NODELAY', () => {
+  expect(notesOn(runOf({ latencyMs: 43 }))).toEqual([expect.stringContaining('TCP_NODELAY')]);
 });
 
-test('elections without a fault are remarked upon, unless the machine stood still', () => {
+test('repeated elections without a fault get a note, unless the lab stalled', () => {
   const elections = [4_000, 5_000, 16_000, 17_000];
-  expect(notesOn(runOf({ answerMs: 8, elections }))).toEqual([
+  expect(notesOn(runOf({ latencyMs: 8, elections }))).toEqual([
     expect.stringMatching(mentioning('4 s', '5 s', '16 s')),
   ]);
-  expect(notesOn(runOf({ answerMs: 8, elections: [4_000] }))).toEqual([]);
-  expect(notesOn(runOf({ answerMs: 8, elections, lags: [4_000, 5_000, 16_000] }))).toEqual([]);
+  expect(notesOn(runOf({ latencyMs: 8, elections: [4_000] }))).toEqual([]);
+  expect(notesOn(runOf({ latencyMs: 8, elections, lags: [4_000, 5_000, 16_000] }))).toEqual([]);
 });
 
-test('a remark changes no verdict', () => {
-  const remarkable = runOf({ answerMs: 43, elections: [4_000, 5_000] });
-  expect(notesOn(remarkable)).toHaveLength(2);
-  const { verdict, exitCode } = judge(runOf({ answerMs: 8 }));
-  expect(judge(remarkable)).toMatchObject({ verdict, exitCode });
+test('notes do not change the verdict', () => {
+  const withNotes = runOf({ latencyMs: 43, elections: [4_000, 5_000] });
+  expect(notesOn(withNotes)).toHaveLength(2);
+  const { verdict, exitCode } = judge(runOf({ latencyMs: 8 }));
+  expect(judge(withNotes)).toMatchObject({ verdict, exitCode });
 });
 
-test('a node that stood still is remarked upon, with the line at which it waits, and changes no verdict', () => {
-  const run = runOf({ answerMs: 8 });
+test('a stalled node gets a note with the source line where it is blocked, and the verdict is unchanged', () => {
+  const run = runOf({ latencyMs: 8 });
   const log = `${stacksMark}\ngoroutine 7 gp=0x1 m=nil [chan send]:\nraft.apply()\n\t/home/ann/raft/raft.go:147 +0x1\n`;
-  const still = { ...run, logs: new Map([['n2', log]]) };
-  expect(notesOn(still)).toEqual([
+  const stalled = { ...run, logs: new Map([['n2', log]]) };
+  expect(notesOn(stalled)).toEqual([
     expect.stringMatching(mentioning('n2', '1 goroutine', '[chan send]', 'raft/raft.go:147')),
   ]);
-  expect(judge(still).properties).toEqual(judge(run).properties);
+  expect(judge(stalled).properties).toEqual(judge(run).properties);
 });
 
-test('a run that was broken off at once has no remark', () => {
+test('a run that was aborted immediately gets no note', () => {
   expect(notesOn(new RunBuilder().build())).toEqual([]);
   expect(notesOn(new RunBuilder().phase(0, 'start').allUp(100).phase(500, 'faults').build())).toEqual([]);
 });

@@ -4,29 +4,33 @@ import { drawPlan } from '../../formats/plan/draw-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
-import { expectedShown, isPowerEstimate, measuredPower, worthOf, worthwhileRuns } from './worth.ts';
+import { expectedShown, isPowerEstimate, measuredPower, powerEstimate, worthwhileRuns } from './worth.ts';
 import { expectWording, mentioning } from '../testdata/evidence.ts';
 
-test('the chance that some runs show the same mistake as others', () => {
+test('computes the probability that a sample of runs detects a bug', () => {
   expect(chanceWithin(1, 2, 4)).toBeCloseTo(1 / 2);
-  // All but one of the six pairs of runs have one that caught it.
+  // Five of the six possible pairs of runs include a run that detected the bug.
   expect(chanceWithin(2, 2, 4)).toBeCloseTo(5 / 6);
   expect(chanceWithin(3, 2, 4)).toBe(1);
   expect(chanceWithin(3, 0, 4)).toBe(0);
   expect(chanceWithin(9, 1, 4)).toBe(1);
 });
 
-test('more runs, and longer ones, show more', () => {
+test('more runs and longer runs detect more bugs', () => {
   expect(measuredPower.length).toBeGreaterThan(0);
   expect(expectedShown(1, 20)).toBeLessThan(expectedShown(1, 200));
   expect(expectedShown(1, 200)).toBeLessThan(expectedShown(2, 200));
   expect(worthwhileRuns()).toBeGreaterThanOrEqual(1);
 });
 
-const drawn = { seed: 4, nodes: 5, durationMs: 60_000, kinds: faultKinds, rate: 400 };
-/** A run whose faults last as planned, with this many responses a second during them. */
-function runOf(options: Partial<typeof drawn>, listed: readonly string[] = features, rate = 150): RunBuilder {
-  const run = new RunBuilder(drawPlan({ ...drawn, ...options }));
+const defaults = { seed: 4, nodes: 5, durationMs: 60_000, kinds: faultKinds, rate: 400 };
+/** Builds a run whose fault phase lasts as planned, with `rate` responses per second. */
+function runOf(
+  options: Partial<typeof defaults>,
+  listed: readonly string[] = features,
+  rate = 150,
+): RunBuilder {
+  const run = new RunBuilder(drawPlan({ ...defaults, ...options }));
   const { durationMs } = run.plan;
   for (let ms = 100; ms < durationMs; ms += 1_000 / rate)
     run.read(null, { process: 0, from: ms, to: ms + 1 });
@@ -36,41 +40,45 @@ function runOf(options: Partial<typeof drawn>, listed: readonly string[] = featu
     .phase(100, 'faults')
     .phase(durationMs + 100, 'heal');
 }
-const worthWith = (options: Partial<typeof drawn>, listed?: readonly string[]) =>
-  worthOf(
+const estimateWith = (options: Partial<typeof defaults>, listed?: readonly string[]) =>
+  powerEstimate(
     runOf({ durationMs: 5_000, ...options }, listed)
       .phase(12_000, 'stop')
       .build(),
   );
 
-test('a pass of a default run is told with its worth, and no other run', () => {
+test('only a run with the default plan and all features gets an estimate', () => {
   const shown = Math.round(expectedShown(1, 12));
-  expect(worthWith({})).toMatch(mentioning(measuredPower.length, shown));
-  expect(worthWith({ nodes: 3 })).toBeUndefined();
-  expect(worthWith({ kinds: ['kill'] })).toBeUndefined();
-  expect(worthWith({}, ['snapshot'])).toBeUndefined();
+  expect(estimateWith({})).toMatch(mentioning(measuredPower.length, shown));
+  expect(estimateWith({ nodes: 3 })).toBeUndefined();
+  expect(estimateWith({ kinds: ['kill'] })).toBeUndefined();
+  expect(estimateWith({}, ['snapshot'])).toBeUndefined();
 });
 
 const short = { durationMs: 5_000 };
 
-test('a run that took long to end claims no more than its faults can show', () => {
-  expect(worthOf(runOf(short).phase(70_000, 'stop').build())).toMatch(
+test('a slow shutdown does not raise the estimate', () => {
+  expect(powerEstimate(runOf(short).phase(70_000, 'stop').build())).toMatch(
     mentioning(Math.round(expectedShown(1, 15))),
   );
 });
 
-test('a run with few responses, or without disk faults, claims no figure', () => {
+test('a run with few responses, or without disk faults, gets a warning instead of a number', () => {
   const skippedDiskFaults = { reason: 'no root', remedy: 'Use sudo.', required: false };
   const weak = [
     runOf(short, features, 30),
     runOf(short).observe(2, { f: 'setup', value: { skippedDiskFaults } }),
   ];
-  const notes = weak.map((run) => worthOf(run.build()));
+  const notes = weak.map((run) => powerEstimate(run.build()));
   for (const note of notes) expect(note).not.toMatch(mentioning(measuredPower.length));
   expectWording('weak-runs', ...notes);
 });
 
 test('both forms of the estimate are recognised among stored notes', () => {
-  const notes = [worthWith({}), worthOf(runOf(short, features, 30).build()), 'The run was interrupted.'];
+  const notes = [
+    estimateWith({}),
+    powerEstimate(runOf(short, features, 30).build()),
+    'The run was interrupted.',
+  ];
   expect(notes.map((note) => isPowerEstimate(note ?? ''))).toEqual([true, true, false]);
 });

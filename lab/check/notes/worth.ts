@@ -1,4 +1,4 @@
-/** Tells how many known mistakes a run like this one shows, if runs of its kind were measured. */
+/** Estimates how many of the known bugs a run would detect, if runs with its kind of plan were measured. */
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
 import { drawPlan } from '../../formats/plan/draw-plan.ts';
@@ -8,20 +8,23 @@ import { responseTimesDuringFaults, starvation } from '../starvation.ts';
 import { chanceWithin } from './chance.ts';
 import figures from './measured-power.json' with { type: 'json' };
 
-/** By mutant, after how many seconds a default run caught it, if it did, with each seed. `make power` writes them. */
+/**
+ * For each mutant and seed, the seconds that a default run took to detect the mutant, or null if it did not.
+ * `make power` writes these figures.
+ */
 export const measuredPower: readonly (readonly [mutant: string, caughtAfter: readonly (number | null)[]])[] =
   Object.entries(figures);
 const votersMeasured = 5;
-/** A third of the rate of requests in the measured runs. Faults cost even a healthy cluster almost half. */
+/** A third of the request rate of the measured runs. Even a healthy cluster loses almost half to faults. */
 const responsesPerSecondMin = 400 / 3;
-/** In the measured runs, starting the nodes and the checks after the faults take this long at most. */
+/** The maximum time that the measured runs spent on starting the nodes and on the final checks. */
 const overheadSeconds = 10;
-/** These features change the reports, and not the mistakes that a run shows. */
-const ofNoMatter: readonly Feature[] = ['trace', 'rpc'];
-/** A further run is worth its minute if it shows this many more mistakes. */
-const worthwhile = 1;
+/** Features that improve the reports, but do not change which bugs a run detects. */
+const irrelevantFeatures: readonly Feature[] = ['trace', 'rpc'];
+/** Another run is worth its minute if it is expected to detect at least this many more bugs. */
+const extraBugsMin = 1;
 
-/** The average number of known mistakes that `runs` runs of this length show. */
+/** Returns the expected number of known bugs that `runs` runs of this length detect. */
 export function expectedShown(runs: number, seconds: number): number {
   return measuredPower.reduce((sum, [, caughtAfter]) => {
     const caught = caughtAfter.filter((after) => after !== null && after <= seconds).length;
@@ -29,51 +32,63 @@ export function expectedShown(runs: number, seconds: number): number {
   }, 0);
 }
 
-/** The number of runs after which another one shows next to nothing more, as far as was measured. */
+/**
+ * Returns the number of runs after which, according to the measurements, another run detects almost nothing
+ * new.
+ */
 export function worthwhileRuns(): number {
   const measured = Math.min(...measuredPower.map(([, caughtAfter]) => caughtAfter.length));
   let runs = 1;
-  while (runs < measured && expectedShown(runs + 1, Infinity) - expectedShown(runs, Infinity) >= worthwhile)
+  while (runs < measured && expectedShown(runs + 1, Infinity) - expectedShown(runs, Infinity) >= extraBugsMin)
     runs += 1;
   return runs;
 }
 
-export function worthOf(facts: Facts): string | undefined {
+export function powerEstimate(facts: Facts): string | undefined {
   const { plan, features: listed, endNs } = facts;
   if (
     measuredPower.length === 0 ||
-    !isDrawnByDefault(plan) ||
-    !features.every((one) => ofNoMatter.includes(one) || listed.has(one))
+    !isDefaultPlan(plan) ||
+    !features.every((feature) => irrelevantFeatures.includes(feature) || listed.has(feature))
   )
     return undefined;
   const weakness = weaknessOf(facts);
   if (weakness !== undefined) return `This run finds fewer bugs than docs/power.md reports: ${weakness}.`;
-  // A run that took longer than planned has injected no more faults.
-  const mistakesExpected = Math.round(
+  // A run that took longer than planned did not inject more faults, so the duration is capped.
+  const bugsExpected = Math.round(
     expectedShown(1, Math.min(endNs / 1e9, plan.durationMs / 1_000 + overheadSeconds)),
   );
-  return `Of ${measuredPower.length} known mistakes a run like this one shows about ${mistakesExpected} (docs/power.md). --thorough looks for more.`;
+  return `Of ${measuredPower.length} known bugs, a run like this one detects about ${bugsExpected} (docs/power.md). Use --thorough to detect more.`;
 }
 
-/** Whether a stored note is an estimate of detection power. Judging the run again replaces it. */
+/**
+ * Whether a stored note is an estimate of detection power, which is replaced when the run is checked again.
+ * The pattern also matches the wording of earlier releases.
+ */
 export function isPowerEstimate(note: string): boolean {
-  return /^(Of \d+ known mistakes|This run finds fewer bugs) /.test(note);
+  return /^(Of \d+ known|This run finds fewer bugs) /.test(note);
 }
 
-/** Why the measured figures do not apply to this run. */
+/** Returns why the measured figures do not apply to this run, or undefined if they do. */
 function weaknessOf(facts: Facts): string | undefined {
   const { fromNs, toNs } = facts.phases.get('faults') ?? { fromNs: 0, toNs: 0 };
   const seconds = Math.max((toNs - fromNs) / 1e9, facts.plan.durationMs / 1_000);
   const rate = responseTimesDuringFaults(facts).length / seconds;
   if (rate < responsesPerSecondMin)
-    return `only ${Math.round(rate)} operations a second succeeded during the faults`;
+    return `only ${Math.round(rate)} operations per second succeeded during the faults`;
   if (starvation(facts) !== undefined) return 'the cluster was unavailable for most of the faults';
-  return facts.skippedDiskFaults && 'without disk faults it cannot show, for example, a missing fsync';
+  return facts.skippedDiskFaults && 'without disk faults it cannot detect, for example, a missing fsync';
 }
 
-function isDrawnByDefault(plan: Plan): boolean {
+function isDefaultPlan(plan: Plan): boolean {
   const { seed, durationMs, workload, voters } = plan;
   if (voters.length !== votersMeasured) return false;
-  const drawn = drawPlan({ seed, nodes: votersMeasured, durationMs, kinds: faultKinds, rate: workload.rate });
-  return isDeepStrictEqual(drawn, plan);
+  const generated = drawPlan({
+    seed,
+    nodes: votersMeasured,
+    durationMs,
+    kinds: faultKinds,
+    rate: workload.rate,
+  });
+  return isDeepStrictEqual(generated, plan);
 }

@@ -11,7 +11,7 @@ const exit = {
 const failed = (reason: string) => ({
   f: 'start-failed',
   node: 'n2',
-  value: { reason, message: 'no answer from /status within 10 s', output: 'waiting' },
+  value: { reason, message: 'no response from /status within 10 s', output: 'waiting' },
 });
 
 describe('alive', () => {
@@ -20,7 +20,7 @@ describe('alive', () => {
     expect(alive(run)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a node that ends by itself fails, and its last words are the evidence', () => {
+  test('fails a node that exits on its own, with its last output as evidence', () => {
     const result = alive(new RunBuilder().allUp(1).observe(1234, exit).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(result).toHaveProperty('evidence', [
@@ -32,7 +32,7 @@ describe('alive', () => {
     ]);
   });
 
-  test('a node that broke a limit fails, and the limit is named', () => {
+  test('fails a node that exceeded a resource limit, and names the limit', () => {
     const limit = 'it kept more than 1024 MiB in RAFT_DATA';
     const ended = { ...exit, value: { code: 137, signal: 'SIGKILL', limit, output: '' } };
     expect(alive(new RunBuilder().allUp(1).observe(1234, ended).build())).toMatchObject({
@@ -42,14 +42,14 @@ describe('alive', () => {
     });
   });
 
-  test('how a node ends once the lab has announced its end does not count', () => {
+  test('ignores the exit of a node that the lab is stopping', () => {
     const killed = new RunBuilder().allUp(1).life(5, 'n2', 'down', 1).observe(6, exit).build();
     expect(alive(killed)).toMatchObject({ verdict: 'pass' });
     const stopped = new RunBuilder().allUp(1).phase(5, 'stop').observe(6, exit).build();
     expect(alive(stopped)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('an end after the restart counts again', () => {
+  test('fails a node that exits after its restart', () => {
     const run = new RunBuilder()
       .allUp(1)
       .life(5, 'n2', 'down', 1)
@@ -59,7 +59,7 @@ describe('alive', () => {
     expect(alive(run)).toMatchObject({ verdict: 'fail' });
   });
 
-  test('a node that ends or answers nonsense at its start breaks the contract; one that is late did not recover', () => {
+  test('an exit or an invalid status at startup is a safety failure, and a slow start is a liveness failure', () => {
     const verdictOf = (reason: string) =>
       alive(new RunBuilder().allUp(1).observe(20_000, failed(reason)).build());
     expect(verdictOf('exited')).toMatchObject({ verdict: 'fail', concern: 'safety' });
@@ -67,7 +67,7 @@ describe('alive', () => {
     expect(verdictOf('not-ready')).toMatchObject({ verdict: 'fail', concern: 'liveness' });
   });
 
-  test('a late start is undecided when the lab itself stood still meanwhile, a standstill before or after does not matter', () => {
+  test('a slow start is inconclusive only if the lab stalled during it', () => {
     const at = (lagMs: number) =>
       alive(new RunBuilder().allUp(1).lag(lagMs, 300).observe(20_000, failed('not-ready')).build());
     expect(at(15_000)).toMatchObject({ verdict: 'undecided' });
@@ -76,7 +76,7 @@ describe('alive', () => {
     expect(at(20_299)).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('a late start is undecided when the clock, which stands still with the lab, shows too little time for it', () => {
+  test('a slow start is inconclusive if the history shows less than the full time limit', () => {
     const run = new RunBuilder().allUp(1).life(15_000, 'n2', 'down', 1).observe(20_000, failed('not-ready'));
     expect(alive(run.build())).toMatchObject({ verdict: 'undecided' });
   });

@@ -1,4 +1,4 @@
-/** A node that ends without the lab's signal, or does not come up, has failed. */
+/** Checks that every node starts, and does not exit unless the lab stops it. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { parseExitOutput } from './exit-output.ts';
@@ -6,34 +6,34 @@ import { late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
-/** How long the contract gives a node until `/status` answers 200. */
+/** The contract's time limit for a started node to respond to `GET /status` with 200. */
 const readyWithinMs = 10_000;
 
 export const alive = property('alive', 'safety', (facts) => {
   const goingDown = new Set<NodeId>();
   /** The last time at which each node came up or went down. */
   const changedNs = new Map<NodeId, number>();
-  // From the last phase on the lab takes everything down.
+  // In the `stop` phase the lab shuts down all nodes, so later events are ignored.
   const findings = facts.history.slice(0, facts.phases.get('stop')?.index).flatMap((event): Finding[] => {
     if (event.f === 'life') {
       if (event.value.state === 'down') goingDown.add(event.node);
       else goingDown.delete(event.node);
       changedNs.set(event.node, event.time);
     }
-    // Once the lab has announced that it ends a node, how that node ends is the lab's doing.
+    // An exit is expected once the lab has recorded that it is stopping the node.
     if (event.f === 'exit' && !goingDown.has(event.node)) return [violation(exitEvidence(event))];
     if (event.f !== 'start-failed') return [];
     const { node, time, index, value } = event;
     const { crash, lines } = parseExitOutput(value.output);
     const why = [value.message, crash].filter((reason) => reason !== undefined).join(' ');
     const evidence = {
-      summary: `Expected ${node} to come up, but at ${seconds(time)} it had not: ${why}`,
+      summary: `Expected ${node} to start, but at ${seconds(time)} it was not ready: ${why}`,
       events: [index],
       details: lines,
     };
     if (value.reason !== 'not-ready') return [violation(evidence)];
-    // The lab has taken off waits for a processor before it gave the node up. A clock that stands still with
-    // the lab shows less time than the node had.
+    // CPU waits are ignored here, because the lab already allowed for them before it gave up on the node. If
+    // the clock stopped while the lab was stalled, the history shows less time than the node really had.
     const limitNs = readyWithinMs * nsPerMs;
     const fromNs = Math.max(time - limitNs, changedNs.get(node) ?? 0);
     return [late({ ...facts, processorWaits: [] }, { fromNs, toNs: time }, limitNs, evidence)];
@@ -44,11 +44,11 @@ export const alive = property('alive', 'safety', (facts) => {
 
 function exitEvidence({ node, time, index, value }: Extract<HistoryEvent, { f: 'exit' }>) {
   const { code, signal, limit, output } = value;
-  const byItself = `it ended by itself, ${signal === null ? `with exit code ${code}` : `by signal ${signal}`}`;
-  const how = limit === undefined ? byItself : `it was ended, since ${limit}`;
+  const byItself = `it exited on its own, ${signal === null ? `with exit code ${code}` : `with signal ${signal}`}`;
+  const how = limit === undefined ? byItself : `it was killed because ${limit}`;
   const { crash, lines } = parseExitOutput(output);
   return {
-    summary: `Expected ${node} to run until it is told to stop, but at ${seconds(time)} ${how}${crash === undefined ? '.' : `: ${crash}`}`,
+    summary: `Expected ${node} to run until the lab stops it, but at ${seconds(time)} ${how}${crash === undefined ? '.' : `: ${crash}`}`,
     events: [index],
     details: lines,
   };

@@ -1,23 +1,23 @@
-/** Every successful answer has the shape that the contract words: a bad one cannot be believed. */
+/** Checks that every successful response has the format that the node contract specifies. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import { allOf, property, violation, type Finding } from '../property.ts';
 import { nsPerMs, seconds } from '../words.ts';
 
-/** How much of a bad body is shown. */
+/** Limits how much of a malformed body is shown in the evidence. */
 const bodyCharactersMax = 300;
 
-type BadAnswer = Extract<HistoryEvent, { f: 'bad-status' | 'bad-answer' }>;
+type BadResponse = Extract<HistoryEvent, { f: 'bad-status' | 'bad-answer' }>;
 
-export const answers = property('answers', 'safety', (facts) => {
+export const responseFormat = property('answers', 'safety', (facts) => {
   const responses = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
   const nothing = (reason: string) => ({ reason, remedy: 'Check the node with "raft-lab doctor".' });
   return allOf(
     {
       status: {
         findings: malformed(facts, 'bad-status'),
-        ...conclude({ statuses: facts.polls.length }, nothing('no node answered GET /status')),
+        ...conclude({ statuses: facts.polls.length }, nothing('no node responded to GET /status')),
       },
       registers: {
         findings: malformed(facts, 'bad-answer'),
@@ -28,30 +28,33 @@ export const answers = property('answers', 'safety', (facts) => {
   );
 });
 
-function malformed(facts: Facts, kind: BadAnswer['f']): Finding[] {
+function malformed(facts: Facts, kind: BadResponse['f']): Finding[] {
   return facts.history
-    .filter((event): event is BadAnswer => event.f === kind)
-    .filter((event) => !isCutShort(event, facts))
+    .filter((event): event is BadResponse => event.f === kind)
+    .filter((event) => !mayBeTruncated(event, facts))
     .map(({ f, node, time, index, value }) => {
       const request = f === 'bad-status' ? 'GET /status' : value.request;
       return violation({
-        summary: `Expected ${node} to answer ${request} as the contract words it, but at ${seconds(time)}: ${value.problem}.`,
+        summary: `Expected ${node} to respond to ${request} in the format of the node contract, but its response at ${seconds(time)} was malformed: ${value.problem}.`,
         events: [index],
-        details: [`it answered: ${value.body.slice(0, bodyCharactersMax)}`],
+        details: [`response body: ${value.body.slice(0, bodyCharactersMax)}`],
       });
     });
 }
 
-/** A kill or a cut may shorten an answer without a length unseen: that is the lab's doing. */
-function isCutShort({ f, node, time }: BadAnswer, { plan, lives, steps }: Facts): boolean {
+/**
+ * Whether the lab may have truncated the response. A kill or a cut client link can truncate a response that
+ * has no Content-Length without causing an error.
+ */
+function mayBeTruncated({ f, node, time }: BadResponse, { plan, lives, steps }: Facts): boolean {
   const isUp = lives.get(node)?.some(({ fromNs, toNs }) => fromNs <= time && time <= toNs) === true;
   if (!isUp || f === 'bad-status') return !isUp;
-  const askedNs = time - plan.requestTimeoutMs * nsPerMs;
+  const sentNs = time - plan.requestTimeoutMs * nsPerMs;
   return steps.some(({ rules, times: [beginsNs, , , overNs] }) => {
     const isAtClients = rules.some(
       ({ flow }) =>
         (flow.from === 'clients' && flow.to === node) || (flow.to === 'clients' && flow.from === node),
     );
-    return isAtClients && beginsNs <= time && overNs >= askedNs;
+    return isAtClients && beginsNs <= time && overNs >= sentNs;
   });
 }

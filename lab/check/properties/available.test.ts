@@ -6,7 +6,7 @@ import { mentioning, summaryOf } from '../testdata/evidence.ts';
 const nodes = ['n1', 'n2', 'n3'];
 const endMs = 20_000;
 
-/** Three nodes, of which n1 is cut off from 1 s to 19 s. */
+/** Builds a run with three nodes, in which n1 is isolated from 1 s to 19 s. */
 function isolated(): RunBuilder {
   return new RunBuilder()
     .allUp(1)
@@ -24,7 +24,7 @@ function isolated(): RunBuilder {
     .phase(endMs, 'heal');
 }
 
-/** A read and a write at each of the nodes every 100 ms. */
+/** Adds a read and a write at each of the given nodes every 100 ms. */
 function load(
   run: RunBuilder,
   at: readonly string[],
@@ -42,32 +42,32 @@ function load(
 }
 
 describe('available', () => {
-  test('passes if the majority serves after an election', () => {
+  test('passes if the majority serves requests after an election', () => {
     const run = load(isolated(), nodes, 1_000, 5_000, 'fail');
     expect(available(load(run, ['n2'], 5_000, 19_000, 'ok').build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a majority that never serves fails', () => {
+  test('fails if the majority never serves a request', () => {
     const result = available(load(isolated(), nodes, 150, 19_000, 'fail').build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n2 and n3'));
   });
 
-  test('one that serves and then falls silent fails as well', () => {
+  test('fails if the majority stops serving requests', () => {
     const run = load(isolated(), ['n2', 'n3'], 1_100, 8_000, 'ok');
     const result = available(load(run, ['n2', 'n3'], 8_000, 19_000, 'fail').build());
     expect(result).toMatchObject({ verdict: 'fail' });
     expect(summaryOf(result)).toMatch(mentioning('7.92 s', '19 s'));
   });
 
-  test('answers of the minority do not count as service', () => {
+  test('does not count responses from the minority', () => {
     const run = load(isolated(), ['n1'], 1_100, 19_000, 'ok');
     expect(available(load(run, ['n2', 'n3'], 1_100, 19_000, 'fail').build())).toMatchObject({
       verdict: 'fail',
     });
   });
 
-  test('serving reads is not serving writes', () => {
+  test('fails if the majority serves reads but no writes', () => {
     const run = isolated();
     for (let ms = 1_100; ms < 19_000; ms += 100)
       for (const node of ['n2', 'n3']) {
@@ -81,16 +81,16 @@ describe('available', () => {
     expect(summaryOf(result)).not.toMatch(mentioning('read'));
   });
 
-  test('is not judged if a node of the majority was never asked: it might have led', () => {
+  test('is skipped if a node of the majority, which might be the leader, received no request', () => {
     expect(available(load(isolated(), ['n2'], 1_100, 19_000, 'fail').build())).toHaveProperty('notJudged');
   });
 
-  test('is not judged in stretches shorter than an election may take', () => {
+  test('is skipped if every interval is shorter than the grace period', () => {
     const run = new RunBuilder().allUp(1).phase(100, 'faults').phase(4_900, 'heal');
     expect(available(load(run, nodes, 150, 4_800, 'fail').build())).toHaveProperty('notJudged');
   });
 
-  test('a longer election timeout, or a longer limit for recovery, gives more grace', () => {
+  test('a longer election timeout or recovery limit extends the grace period', () => {
     const run = (plan: ConstructorParameters<typeof RunBuilder>[0]) =>
       load(
         new RunBuilder(plan).allUp(1).phase(100, 'faults').phase(endMs, 'heal'),
@@ -104,7 +104,7 @@ describe('available', () => {
     expect(available(run({ recoverWithinMs: 20_000 }).build())).toHaveProperty('notJudged');
   });
 
-  test('is undecided if the lab stood still meanwhile', () => {
+  test('is inconclusive if the lab stalled during the outage', () => {
     const run = load(isolated(), nodes, 1_100, 19_000, 'fail')
       .lag(6_000, 200)
       .lag(11_000, 200)
@@ -112,8 +112,8 @@ describe('available', () => {
     expect(available(run.build())).toMatchObject({ verdict: 'undecided' });
   });
 
-  describe('a run that goes on is stuck', () => {
-    /** Until the present moment all are asked, and n1 is cut off. */
+  describe('isStuck, for a run in progress', () => {
+    /** Builds an unfinished run in which n1 is isolated, and all nodes receive requests until the end. */
     const now = (from: number, outcome: 'ok' | 'fail') => {
       const rules = cutBetween(['n1'], ['n2', 'n3']);
       const fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'black-hole' } as const;
@@ -122,19 +122,19 @@ describe('available', () => {
       return load(load(run, nodes, 150, from, 'ok'), nodes, from, 12_000, outcome);
     };
 
-    test('as soon as a majority has certainly served nothing for too long', () => {
+    test('is true once a majority has served nothing for longer than the grace period', () => {
       expect(isStuck(now(6_500, 'fail').build())).toBe(true);
       expect(isStuck(now(7_500, 'fail').build())).toBe(false);
       expect(isStuck(now(6_500, 'ok').build())).toBe(false);
     });
 
-    test('but not while it still serves reads, or after it was held up', () => {
+    test('is false while reads succeed, or if the lab stalled', () => {
       const reading = now(6_500, 'fail').read('a', { process: 99, node: 'n2', from: 11_000, to: 11_010 });
       expect(isStuck(reading.build())).toBe(false);
       expect(isStuck(now(6_500, 'fail').lag(9_000, 200).build())).toBe(false);
     });
 
-    test('not because it was silent once', () => {
+    test('is false after an outage has ended', () => {
       const again = now(6_500, 'fail').write('z', { process: 99, node: 'n2', from: 11_900, to: 11_950 });
       again.read('z', { process: 98, node: 'n2', from: 11_960, to: 11_990 });
       expect(available(again.build())).toMatchObject({ verdict: 'fail' });
@@ -142,7 +142,7 @@ describe('available', () => {
     });
   });
 
-  describe('while the configuration may be another', () => {
+  describe('while the configuration is uncertain', () => {
     const both = (outcome: 'ok' | 'info') => {
       const run = new RunBuilder({ nodes: ['n1', 'n2', 'n3', 'n4'], voters: nodes });
       for (const node of nodes) run.life(1, node, 'up', 1);
@@ -150,19 +150,19 @@ describe('available', () => {
       return load(run.phase(endMs, 'heal'), nodes, 400, 19_000, 'fail');
     };
 
-    test('a majority of the one is not enough if the other may be in force', () => {
-      // n4, which the other one cannot do without, never ran.
+    test('is skipped without a running majority of every possible configuration', () => {
+      // The new configuration has no majority without n4, which was never started.
       expect(available(both('info').build())).toHaveProperty('notJudged');
       expect(available(both('ok').build())).toHaveProperty('notJudged');
     });
 
-    test('a majority of each has to serve', () => {
+    test('fails if a majority of every possible configuration receives requests and serves none', () => {
       expect(available(both('info').life(350, 'n4', 'up', 1).build())).toHaveProperty('notJudged');
-      const asked = load(both('info').life(350, 'n4', 'up', 1), ['n4'], 400, 19_000, 'fail');
-      expect(available(asked.build())).toMatchObject({ verdict: 'fail' });
+      const withRequests = load(both('info').life(350, 'n4', 'up', 1), ['n4'], 400, 19_000, 'fail');
+      expect(available(withRequests.build())).toMatchObject({ verdict: 'fail' });
     });
 
-    test('nodes outside need not be asked, and a change takes nothing away', () => {
+    test('needs no requests to non-members, and does not treat a membership change as a fault', () => {
       const run = new RunBuilder().allUp(1).phase(100, 'faults');
       run.change(200, 300, { from: nodes, to: ['n1', 'n2'] });
       run.step(150, 19_000, 'm', { kind: 'membership', change: 'remove', target: 'n3' }, { nodes: ['n3'] });

@@ -1,7 +1,7 @@
 /**
- * An undisturbed majority serves, after the time that an election may take. Judged only if Raft promises it
- * (`facts/majorities.ts`) and every node of the majority was asked, since one node may refuse a request that
- * another serves.
+ * Checks that a healthy majority serves requests after a grace period for an election. The check applies only
+ * while Raft guarantees availability (`facts/majorities.ts`), and only if every voter of the majority
+ * received a request, because one node may reject a request that another would serve.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -9,7 +9,7 @@ import type { Operation } from '../../formats/history/operations.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { servingStretches, type Serving } from '../facts/majorities.ts';
+import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
 import {
   allOf,
   late,
@@ -22,59 +22,61 @@ import {
 import { voterSetUnknown } from './skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../words.ts';
 
-const leastGraceMs = 5_000;
+const graceMsMin = 5_000;
 const electionsInGrace = 10;
 
 const kinds = ['read', 'write or compare-and-set'] as const;
 
-/** A stretch in which a majority had to serve, with the operations of one kind. */
+/** An interval in which a majority had to serve requests, with its operations of one kind. */
 interface Service {
   readonly kind: (typeof kinds)[number];
-  readonly stretch: Serving;
+  readonly interval: ServingInterval;
   readonly operations: readonly Operation[];
-  /** Whether operations succeeded throughout the stretch, with no gap longer than the grace. */
+  /** Whether operations succeeded throughout the interval, with no gap longer than the grace period. */
   readonly isServed: boolean;
-  /** Times longer than the grace without one served operation. */
-  readonly silences: readonly Span[];
+  /** The gaps longer than the grace period in which no operation succeeded. */
+  readonly outages: readonly Span[];
 }
 
 export const available = property('available', 'liveness', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const graceNs = graceMs(facts) * nsPerMs;
   const services = servicesIn(facts, graceNs);
-  const unasked = {
-    reason: `no undisturbed majority was asked for longer than ${seconds(graceNs)}, which is what an election may take`,
+  const noInterval = {
+    reason: `no healthy majority received requests for longer than ${seconds(graceNs)}, the time allowed for an election`,
     remedy: 'Run longer, or leave that much time between two faults of the plan.',
   };
   const checkOf = (kind: Service['kind'], unit: string): Check => {
     const ofKind = services.filter((service) => service.kind === kind);
     return {
       findings: ofKind.flatMap((service) => findingsOn(facts, service, graceNs)),
-      ...conclude({ [unit]: ofKind.filter(({ isServed }) => isServed).length }, unasked),
+      ...conclude({ [unit]: ofKind.filter(({ isServed }) => isServed).length }, noInterval),
     };
   };
-  const served = [...new Set(services.filter(({ isServed }) => isServed).map(({ stretch }) => stretch))];
+  const served = [...new Set(services.filter(({ isServed }) => isServed).map(({ interval }) => interval))];
   const servedNs = served.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
   return {
     ...allOf(
       { reads: checkOf(kinds[0], 'read intervals'), writes: checkOf(kinds[1], 'write intervals') },
-      unasked,
+      noInterval,
     ),
     skipKind: services.length === 0 ? 'not-applicable' : 'not-checked',
-    holds: `Undisturbed majorities served through ${served.length === 1 ? 'one stretch' : `${served.length} stretches`} longer than ${seconds(graceNs)}, ${seconds(servedNs)} in all.`,
+    holds: `A healthy majority served requests in ${served.length === 1 ? 'one interval' : `${served.length} intervals`} longer than ${seconds(graceNs)}, ${seconds(servedNs)} in total.`,
   };
 });
 
-/** Whether a majority that has to serve has served nothing for too long, up to the end of the history. */
+/**
+ * Whether the history ends with a healthy majority having served nothing for longer than the grace period.
+ */
 export function isStuck(facts: Facts): boolean {
   if (facts.plan.othersChangeVoters === true) return false;
   const graceNs = graceMs(facts) * nsPerMs;
   const now = servicesIn(facts, graceNs)
     .map((service) => ({
       ...service,
-      silences: service.silences.filter(({ toNs }) => toNs >= facts.endNs),
+      outages: service.outages.filter(({ toNs }) => toNs >= facts.endNs),
     }))
-    .filter(({ silences }) => silences.length > 0);
+    .filter(({ outages }) => outages.length > 0);
   return (
     now.length === kinds.length &&
     now.every((service) => findingsOn(facts, service, graceNs).every(({ verdict }) => verdict === 'fail'))
@@ -82,32 +84,30 @@ export function isStuck(facts: Facts): boolean {
 }
 
 function servicesIn(facts: Facts, graceNs: number): Service[] {
-  const stretches = servingStretches(facts).filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
-  return stretches.flatMap((stretch) => {
-    const through = facts.operations.filter(
-      ({ startNs, endNs }) => startNs <= stretch.toNs && endNs >= stretch.fromNs,
+  const intervals = servingIntervals(facts).filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
+  return intervals.flatMap((interval) => {
+    const overlapping = facts.operations.filter(
+      ({ startNs, endNs }) => startNs <= interval.toNs && endNs >= interval.fromNs,
     );
     return kinds.map((kind) => {
-      const operations = through.filter(({ f }) => (f === 'read') === (kind === 'read'));
-      const served = servedTimes(operations, stretch);
-      const gaps = silencesOf(stretch, served, graceNs);
-      const silences = gaps.filter((gap) => everyVoterAsked(stretch, gap, operations, graceNs));
-      return { kind, stretch, operations, isServed: gaps.length === 0, silences };
+      const operations = overlapping.filter(({ f }) => (f === 'read') === (kind === 'read'));
+      const served = servedTimes(operations, interval);
+      const gaps = outagesOf(interval, served, graceNs);
+      const outages = gaps.filter((gap) => everyVoterGotRequest(interval, gap, operations, graceNs));
+      return { kind, interval, operations, isServed: gaps.length === 0, outages };
     });
   });
 }
 
 function findingsOn(facts: Facts, service: Service, graceNs: number): Finding[] {
-  return service.silences.map((silence) =>
-    late(facts, silence, graceNs, evidenceOf(service, silence, graceNs)),
-  );
+  return service.outages.map((outage) => late(facts, outage, graceNs, evidenceOf(service, outage, graceNs)));
 }
 
 function graceMs({ plan }: Facts): number {
-  return Math.max(leastGraceMs, electionsInGrace * plan.electionMs[1], plan.recoverWithinMs);
+  return Math.max(graceMsMin, electionsInGrace * plan.electionMs[1], plan.recoverWithinMs);
 }
 
-function servedTimes(operations: readonly Operation[], { nodes, fromNs, toNs }: Serving): number[] {
+function servedTimes(operations: readonly Operation[], { nodes, fromNs, toNs }: ServingInterval): number[] {
   return operations
     .filter(({ completion }) => completion?.type === 'ok' && nodes.includes(completion.node))
     .map(({ endNs }) => endNs)
@@ -115,22 +115,22 @@ function servedTimes(operations: readonly Operation[], { nodes, fromNs, toNs }: 
     .toSorted((a, b) => a - b);
 }
 
-/** The times without one served operation that are longer than the grace. */
-function silencesOf(stretch: Span, served: readonly number[], graceNs: number): Span[] {
-  return [...served, stretch.toNs]
-    .map((toNs, at) => ({ fromNs: served[at - 1] ?? stretch.fromNs, toNs }))
+/** Returns the gaps between successful operations that are longer than the grace period. */
+function outagesOf(interval: Span, served: readonly number[], graceNs: number): Span[] {
+  return [...served, interval.toNs]
+    .map((toNs, at) => ({ fromNs: served[at - 1] ?? interval.fromNs, toNs }))
     .filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
 }
 
-/** Whether each voter was asked late enough to lead by then, and early enough to answer. */
-function everyVoterAsked(
-  { voters }: Serving,
-  silence: Span,
+/** Whether each voter received a request late enough to have been elected, and early enough to respond. */
+function everyVoterGotRequest(
+  { voters }: ServingInterval,
+  outage: Span,
   operations: readonly Operation[],
   graceNs: number,
 ): boolean {
-  const fromNs = silence.fromNs + graceNs / 2;
-  const toNs = Math.max(silence.fromNs + graceNs, silence.toNs - graceNs / 2);
+  const fromNs = outage.fromNs + graceNs / 2;
+  const toNs = Math.max(outage.fromNs + graceNs, outage.toNs - graceNs / 2);
   const targets = new Set<NodeId>(
     operations
       .flatMap(requestTargets)
@@ -141,16 +141,16 @@ function everyVoterAsked(
 }
 
 function evidenceOf(
-  { kind, stretch, operations }: Service,
+  { kind, interval, operations }: Service,
   { fromNs, toNs }: Span,
   graceNs: number,
 ): Evidence {
   const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs <= toNs);
-  const nodes = listed(stretch.nodes);
+  const nodes = listed(interval.nodes);
   return {
     summary:
-      `Expected ${nodes}, a majority that was connected, running and undisturbed from ${seconds(stretch.fromNs)} to ${seconds(stretch.toNs)}, ` +
-      `to serve within ${seconds(graceNs)}, but no ${kind} was served by ${nodes} from ${seconds(fromNs)} to ${seconds(toNs)}.`,
+      `Expected ${nodes}, a connected and healthy majority from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, ` +
+      `to serve requests within ${seconds(graceNs)}, but no ${kind} succeeded there from ${seconds(fromNs)} to ${seconds(toNs)}.`,
     events: attempts.slice(-3).map(lastLineOf),
     details: counted(attempts.map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`)),
   };

@@ -7,7 +7,7 @@ const usage = (peerBytesSent: Record<string, number>) => ({
   f: 'usage',
   value: { peerBytesSent, diskBytes: {} },
 });
-/** One second, ten answered operations: room for 10 × 32 KiB + 64 KiB. */
+/** Builds a run of one second with ten successful operations. Its budget is 10 × 32 KiB + 64 KiB. */
 const base = () => {
   const run = new RunBuilder().allUp(1).phase(1_000, 'stop');
   for (let i = 0; i < 10; i += 1) run.write(`v${i}`, { process: 0, from: 10 + i, to: 10.5 + i });
@@ -15,7 +15,7 @@ const base = () => {
 };
 
 describe('budget', () => {
-  test('passes within the bound and tells the node that sent most', () => {
+  test('passes within the budget, and names the node that sent the most', () => {
     expect(
       budget(
         base()
@@ -28,7 +28,7 @@ describe('budget', () => {
     });
   });
 
-  test('fails above it', () => {
+  test('fails above the budget', () => {
     const bytes = 384 * 1_024;
     expect(
       budget(
@@ -49,13 +49,13 @@ describe('budget', () => {
     });
   });
 
-  test('is undecided above it if processes waited for a processor', () => {
+  test('is inconclusive above the budget if processes waited for a CPU', () => {
     const run = base().observe(900, usage({ n1: 385 * 1_024 }));
     const busy = run.observe(950, { f: 'processor-wait', value: { ms: 400 } });
     expect(budget(busy.build())).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('a counter that begins anew with its node is added to the count before', () => {
+  test('adds up the counts from before and after a restart', () => {
     const run = base()
       .observe(100, usage({ n1: 500 }))
       .observe(200, usage({ n1: 20 }))
@@ -63,7 +63,7 @@ describe('budget', () => {
     expect(peerBytesSent(run.build())?.bytes.get('n1')).toBe(570);
   });
 
-  test('is undecided without usage, and not judged if the cluster counts no bytes', () => {
+  test('is inconclusive without usage events, and skipped if the cluster does not count bytes', () => {
     expect(budget(base().build())).toMatchObject({ verdict: 'undecided' });
     expect(budget(base().observe(900, usage({})).build())).toHaveProperty('notJudged');
   });

@@ -1,4 +1,6 @@
-/** Bounds each node's bytes so generously that only a node which repeats itself endlessly exceeds them. */
+/**
+ * Limits the bytes that each node sends. The budget is so generous that only endless resending exceeds it.
+ */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs } from '../../formats/history/hold-ups.ts';
@@ -6,9 +8,9 @@ import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 
-/** Room for each operation, at each node: some hundred times an entry with its acknowledgement. */
+/** Each node's budget per operation: a few hundred times the size of an entry and its acknowledgement. */
 const bytesPerOperation = 32 * 1_024;
-/** Room for heartbeats, elections and idle chatter, at each node. */
+/** Each node's budget per second, for heartbeats, elections and other idle traffic. */
 const bytesPerSecond = 64 * 1_024;
 
 export const budget = property('budget', 'safety', (facts) => {
@@ -17,7 +19,7 @@ export const budget = property('budget', 'safety', (facts) => {
     return [
       inconclusive(
         'safety',
-        'The lab recorded no usage, so the bytes are not known. A whole run would decide it.',
+        'The lab recorded no traffic counts, so the bytes sent are unknown. Let the run finish to check them.',
       ),
     ];
   if (sent.bytes.size === 0)
@@ -25,20 +27,22 @@ export const budget = property('budget', 'safety', (facts) => {
       reason: 'this cluster does not count the bytes between nodes',
       remedy: 'Run with --cluster process.',
     });
-  const answered = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
-  const bound = answered * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;
-  const tell = ([node, bytes]: readonly [NodeId, number]): string =>
-    `${node} sent ${kibibytes(bytes)} KiB to its peers, ${answered === 0 ? 'without one answered operation' : `${Math.round(bytes / answered)} bytes for each of ${answered} answered operations`}`;
+  const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
+  const bound = succeeded * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;
+  const describeTraffic = ([node, bytes]: readonly [NodeId, number]): string =>
+    `${node} sent ${kibibytes(bytes)} KiB to its peers, ${succeeded === 0 ? 'although no operation succeeded' : `${Math.round(bytes / succeeded)} bytes for each of ${succeeded} successful operations`}`;
   const over = [...sent.bytes].filter(([, bytes]) => bytes > bound);
   const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitReportIntervalMs), 0);
   // On an overloaded machine responses arrive late, so even a correct node sends its entries again.
   const wasBusy = wasOverloaded({ ms: facts.endNs / 1e6, cpuWaitMs: waitedMs, stalledMs: 0 });
-  const findings = over.map((one) => {
-    const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes an operation and ${bytesPerSecond} a second), but ${tell(one)}.`;
+  const findings = over.map((sender) => {
+    const summary = `Expected at most ${kibibytes(bound)} KiB (${bytesPerOperation} bytes per operation plus ${bytesPerSecond} per second), but ${describeTraffic(sender)}.`;
     return wasBusy
-      ? overloaded('safety', `${summary} But the machine was busy. Run again on one with less load.`, [
-          sent.index,
-        ])
+      ? overloaded(
+          'safety',
+          `${summary} However, the machine was overloaded. Run again on a machine with less load.`,
+          [sent.index],
+        )
       : violation({ summary, events: [sent.index] });
   });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
@@ -47,15 +51,18 @@ export const budget = property('budget', 'safety', (facts) => {
     findings,
     ...conclude(
       { bytes },
-      { reason: 'no node sent a byte to another', remedy: 'Run with two nodes or more.' },
+      { reason: 'no node sent any bytes to a peer', remedy: 'Run with two nodes or more.' },
     ),
     skipKind: facts.plan.nodes.length === 1 ? 'not-applicable' : 'not-checked',
-    holds: `${tell(most)}.`,
+    holds: `${describeTraffic(most)}.`,
     events: [sent.index],
   };
 });
 
-/** The bytes that each node has sent, and the last line about them. A restart resets a node's counter. */
+/**
+ * Returns the total bytes that each node sent, and the index of the last `usage` event. A restart resets a
+ * node's counter.
+ */
 export function peerBytesSent({
   history,
 }: Facts): { readonly bytes: ReadonlyMap<NodeId, number>; readonly index: number } | undefined {

@@ -3,7 +3,7 @@ import { compaction } from './compaction.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
-const said = (appliedIndex: number, snapshotIndex: number | undefined) =>
+const reporting = (appliedIndex: number, snapshotIndex: number | undefined) =>
   new RunBuilder()
     .allUp(1)
     .status(10, 'n1', {
@@ -13,28 +13,28 @@ const said = (appliedIndex: number, snapshotIndex: number | undefined) =>
     })
     .build();
 
-test('a node without the feature is not judged', () => {
+test('is skipped for nodes without the snapshot feature', () => {
   expect(compaction(new RunBuilder().allUp(1).status(10, 'n1', {}).build())).toHaveProperty('notJudged');
 });
 
-test('a log that grows to ten times the threshold fails, a shorter one passes once it was compacted', () => {
-  expect(compaction(said(1_001, 0))).toMatchObject({ verdict: 'fail' });
-  expect(compaction(said(1_000, 0))).toHaveProperty('notJudged');
-  expect(compaction(said(90_000, 89_900))).toMatchObject({ verdict: 'pass' });
+test('fails a log longer than ten times the threshold, and passes a shorter one that was compacted', () => {
+  expect(compaction(reporting(1_001, 0))).toMatchObject({ verdict: 'fail' });
+  expect(compaction(reporting(1_000, 0))).toHaveProperty('notJudged');
+  expect(compaction(reporting(90_000, 89_900))).toMatchObject({ verdict: 'pass' });
 });
 
-test('a status without the fields leaves it undecided', () => {
-  expect(compaction(said(5, undefined))).toMatchObject({ verdict: 'undecided' });
+test('is inconclusive if the status has no snapshotIndex', () => {
+  expect(compaction(reporting(5, undefined))).toMatchObject({ verdict: 'undecided' });
 });
 
-describe('a node that was left behind', () => {
+describe('a lagging node', () => {
   const nodes = ['n1', 'n2', 'n3'];
   const fault = { kind: 'fall-behind', target: 'n3', cut: 'close' } as const;
   const snapshot = { features: ['snapshot'] };
 
   /**
-   * The others have compacted up to 500, and the log of n3 ends at `end`. After it was healed at 2 s, its
-   * status tells `applied`.
+   * Builds a run in which the log of n3 ends at `end` while the other nodes have compacted up to 500. After
+   * the heal at 2 s, n3 reports `applied` as its applied index.
    */
   function healed(end: number, applied: number, until = 9_000): RunBuilder {
     const run = new RunBuilder().phase(0, 'start').allUp(1).phase(100, 'faults');
@@ -56,46 +56,46 @@ describe('a node that was left behind', () => {
     return run.phase(until, 'heal');
   }
 
-  test('and never comes back fails', () => {
+  test('fails if it never catches up', () => {
     const result = compaction(healed(300, 300).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 300, 500));
   });
 
-  test('and comes back passes, and the evidence says that there was one', () => {
+  test('passes if it catches up, and is named in the evidence', () => {
     expect(compaction(healed(300, 510).build())).toMatchObject({
       verdict: 'pass',
       evidence: [{ summary: expect.stringMatching(mentioning('n3')) }],
     });
   });
 
-  test('is owed nothing before there was time, if it was not behind, or is no voter any more', () => {
+  test('need not catch up if time was too short, it needed no snapshot, or it was removed', () => {
     expect(compaction(healed(300, 300, 5_000).build())).toMatchObject({ verdict: 'pass' });
     expect(compaction(healed(600, 300).build())).toMatchObject({ verdict: 'pass' });
     const removed = healed(300, 300).change(2_500, 2_600, { from: nodes, to: ['n1', 'n2'] });
     expect(compaction(removed.build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('is undecided if the lab stood still meanwhile', () => {
+  test('is inconclusive if the lab stalled after the heal', () => {
     expect(compaction(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ verdict: 'undecided' });
   });
 });
 
-describe('while nobody certainly votes at the end', () => {
-  /** Nobody knows whether n2 has taken the place of n1. */
+describe('when no node is definitely a voter at the end', () => {
+  /** Builds a run in which it is unknown whether n2 has replaced n1. */
   const uncertain = () =>
     new RunBuilder({ nodes: ['n1', 'n2'], voters: ['n1'] })
       .allUp(1)
       .change(2, 3, { from: ['n1'], to: ['n2'], outcome: 'info' })
       .status(10, 'n1', { features: ['snapshot'], appliedIndex: 5_000, snapshotIndex: 0 });
 
-  test('no log is judged, and the reason is told', () => {
+  test('the log bound is skipped, with the reason', () => {
     const result = compaction(uncertain().build());
     expect(result).toHaveProperty('notJudged');
     expectWording('compaction-skipped', summaryOf(result));
   });
 
-  test('disks are', () => {
+  test('the disk bound is still checked', () => {
     const usage = { peerBytesSent: {}, diskBytes: { n1: 190 * 1_024 * 1_024 } };
     expect(compaction(uncertain().observe(20, { f: 'usage', value: usage }).build())).toMatchObject({
       verdict: 'fail',
@@ -103,7 +103,7 @@ describe('while nobody certainly votes at the end', () => {
   });
 });
 
-test('a disk that outgrows a bounded log fails', () => {
+test('fails if the disk usage exceeds what a bounded log needs', () => {
   const disk = (mebibytes: number) =>
     compaction(
       new RunBuilder()
@@ -119,7 +119,7 @@ test('a disk that outgrows a bounded log fails', () => {
   expect(disk(180)).toMatchObject({ verdict: 'pass' });
 });
 
-test('a node that has left may keep its log', () => {
+test('a removed node need not compact its log', () => {
   const run = new RunBuilder()
     .allUp(1)
     .change(2, 3, { from: ['n1', 'n2', 'n3'], to: ['n2', 'n3'] })

@@ -1,6 +1,6 @@
 /**
- * A node that takes snapshots (feature `snapshot`) keeps its log short: the number of applied entries behind
- * the last snapshot stays bounded, and so does the disk. A node that needs compacted entries is brought back.
+ * Checks log compaction for nodes with the `snapshot` feature: the number of applied entries after the last
+ * snapshot and the disk usage stay bounded, and a node that needs compacted entries catches up.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -20,61 +20,65 @@ import {
 import { withoutFeature } from './skips.ts';
 import { listed, seconds } from '../words.ts';
 
-/** A node compacts after "about" the planned number of entries: under load it may be this many times late. */
+/**
+ * The log may grow to this multiple of the plan's snapshot threshold, since compaction can lag under load.
+ */
 const toleratedThresholds = 10;
-/** Room for everything but the log: state, sessions, segments that were laid out in advance. */
+/** The disk allowance for everything except log entries: state, sessions and preallocated segments. */
 const diskBytesMin = 64 * 1_024 * 1_024;
-/** Room for each entry that may be in the log: the largest value a client may write, twice. */
+/** The disk allowance per log entry: twice the largest value that a client may write. */
 const bytesPerEntry = 128 * 1_024;
 
 export const compaction = property('compaction', 'safety', (facts) => {
   const { features, finalVoters, pollsByNode } = facts;
   if (!features.has('snapshot')) return notApplicable(withoutFeature('snapshot'));
-  const able = finalVoters
+  const finalPolls = finalVoters
     .flatMap((voter) => pollsByNode.get(voter)?.at(-1) ?? [])
     .filter(({ status }) => status.features.includes('snapshot'));
-  const behind = leftBehind(facts);
-  const back = behind.filter((one) => isBack(facts, one));
+  const behind = laggingNodes(facts);
+  const caughtUp = behind.filter((lagging) => hasCaughtUp(facts, lagging));
   const tooFew = {
     reason: 'no node took a snapshot, and no log grew long enough to require one',
     remedy: 'Run longer, or with a higher --rate.',
   };
   // A log that is still within the bound without any snapshot says nothing about compaction.
-  const logs = able.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
+  const logs = finalPolls.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
   const noneBehind = {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
     remedy: 'Add fall-behind faults to the plan, or run longer.',
   };
   const checks = allOf(
     {
-      'log-bound': { findings: longLogs(facts, able), ...conclude({ logs }, tooFew) },
+      'log-bound': { findings: longLogs(facts, finalPolls), ...conclude({ logs }, tooFew) },
       'disk-bound': diskBound(facts),
       'catch-up': {
-        findings: notBroughtBack(facts, behind),
-        ...conclude({ 'catch-ups': back.length }, noneBehind),
+        findings: notCaughtUp(facts, behind),
+        ...conclude({ 'catch-ups': caughtUp.length }, noneBehind),
       },
     },
     tooFew,
   );
   if (checks.findings.length > 0) return checks;
-  if (able.length === 0)
+  if (finalPolls.length === 0)
     return notApplicable({
       reason:
-        'which configuration was in force at the end is uncertain, so no node certainly had to keep its log short; no disk outgrew its bound',
+        'the final configuration is unknown, so no node was definitely required to compact its log; disk usage stayed within its bound',
       remedy: 'Run again, or without membership faults.',
     });
-  if (able.every(({ status }) => status.appliedIndex === undefined || status.snapshotIndex === undefined))
+  if (
+    finalPolls.every(({ status }) => status.appliedIndex === undefined || status.snapshotIndex === undefined)
+  )
     return [
       inconclusive(
         'safety',
-        'The nodes list the feature "snapshot", but their status lacks appliedIndex or snapshotIndex: with both fields it can be decided.',
-        able.map(({ index }) => index),
+        'The nodes list the feature "snapshot", but their status has no appliedIndex or no snapshotIndex. Report both fields so that compaction can be checked.',
+        finalPolls.map(({ index }) => index),
       ),
     ];
   return {
     ...checks,
-    ...(back.length > 0 && {
-      holds: `Left behind what the others had compacted, and back again: ${listed(back.map(({ node }) => node))}.`,
+    ...(caughtUp.length > 0 && {
+      holds: `Caught up after missing entries that the other nodes had compacted: ${listed(caughtUp.map(({ node }) => node))}.`,
     }),
     events: behind.map(({ index }) => index),
   };
@@ -85,8 +89,8 @@ function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]):
     const isShort = appliedIndex - (snapshotIndex ?? appliedIndex) <= snapshotEntries * toleratedThresholds;
     if (isShort) return [];
     const summary =
-      `Expected ${node} to compact after about ${snapshotEntries} applied entries, but at ${seconds(answeredNs)} it had applied ` +
-      `${appliedIndex} and its last snapshot was at ${snapshotIndex}.`;
+      `Expected ${node} to compact its log after about ${snapshotEntries} applied entries, but at ${seconds(answeredNs)} it had applied up to index ` +
+      `${appliedIndex} and its last snapshot was at index ${snapshotIndex}.`;
     return [violation({ summary, events: [index] })];
   });
 }
@@ -101,7 +105,7 @@ function diskBound({ plan, history }: Facts): Check {
     .filter(([, bytes]) => bytes > bound)
     .map(([node, bytes]) =>
       violation({
-        summary: `Expected the disk of ${node} to stay below ${mebibytes(bound)} MiB, since it compacts its log, but at ${seconds(usage.time)} it held ${mebibytes(bytes)} MiB.`,
+        summary: `Expected the disk usage of ${node} to stay below ${mebibytes(bound)} MiB, since it compacts its log, but at ${seconds(usage.time)} it was ${mebibytes(bytes)} MiB.`,
         events: [usage.index],
       }),
     );
@@ -112,18 +116,21 @@ function mebibytes(bytes: number): number {
   return Math.round(bytes / 1_024 / 1_024);
 }
 
-/** A node that lacked compacted entries when it was healed. */
-interface LeftBehind {
+/** A node that needed already compacted entries when its partition was healed. */
+interface LaggingNode {
   readonly node: NodeId;
   readonly healedNs: number;
   readonly index: number;
-  /** The end of its log then, and the index up to which every other voter had compacted its own. */
+  /** The node's last log index at the time of the heal. */
   readonly lastLogIndex: number;
+  /** The index up to which every other voter had compacted its log by then. */
   readonly compacted: number;
 }
 
-/** Finds them by the statuses before the lab lifted the cut. A node that tells no indices proves nothing. */
-function leftBehind(facts: Facts): LeftBehind[] {
+/**
+ * Finds the lagging nodes from the last statuses before each heal. Nodes that report no indexes are ignored.
+ */
+function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {
     if (event.f !== 'fall-behind' || event.value.stage !== 'ends') return [];
     const { index, time: healedNs } = event;
@@ -140,7 +147,7 @@ function leftBehind(facts: Facts): LeftBehind[] {
   });
 }
 
-function isBack(facts: Facts, { node, healedNs, compacted }: LeftBehind): boolean {
+function hasCaughtUp(facts: Facts, { node, healedNs, compacted }: LaggingNode): boolean {
   const polls = pollsSince(facts, node, healedNs);
   return polls.some(({ status }) => (status.appliedIndex ?? 0) >= compacted);
 }
@@ -149,21 +156,21 @@ function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): read
   return pollsByNode.get(node)?.filter(({ askedNs }) => askedNs >= sinceNs) ?? [];
 }
 
-function notBroughtBack(facts: Facts, behind: readonly LeftBehind[]): Finding[] {
-  return behind.flatMap((one) => {
-    const { node, healedNs, index, lastLogIndex, compacted } = one;
-    if (isBack(facts, one)) return [];
-    // It is owed while the node is a member, and only once nothing stood in the way for long enough.
-    const calm = facts.settled.find(
+function notCaughtUp(facts: Facts, behind: readonly LaggingNode[]): Finding[] {
+  return behind.flatMap((lagging) => {
+    const { node, healedNs, index, lastLogIndex, compacted } = lagging;
+    if (hasCaughtUp(facts, lagging)) return [];
+    // The node must catch up only while it is a voter, and only after a long enough fault-free interval.
+    const interval = facts.settled.find(
       ({ configuration, fromNs, toNs }) =>
         configuration.voters.includes(node) && toNs - Math.max(fromNs, healedNs) >= graceNs(facts),
     );
     const last = pollsSince(facts, node, healedNs).at(-1);
-    if (calm === undefined || last?.status.appliedIndex === undefined) return [];
+    if (interval === undefined || last?.status.appliedIndex === undefined) return [];
     const summary =
-      `Expected ${node}, whose log ended at ${lastLogIndex} when the others had compacted up to ${compacted}, to be brought back by a snapshot after it was healed ` +
-      `at ${seconds(healedNs)}, but at ${seconds(last.answeredNs)} it had applied ${last.status.appliedIndex}.`;
-    const measured = { fromNs: Math.max(calm.fromNs, healedNs), toNs: calm.toNs };
+      `Expected ${node} to catch up through a snapshot, since its log ended at index ${lastLogIndex} and the other voters had compacted up to ${compacted}. Its partition was healed ` +
+      `at ${seconds(healedNs)}, but at ${seconds(last.answeredNs)} it had applied only up to index ${last.status.appliedIndex}.`;
+    const measured = { fromNs: Math.max(interval.fromNs, healedNs), toNs: interval.toNs };
     return [late(facts, measured, graceNs(facts), { summary, events: [index, last.index] })];
   });
 }

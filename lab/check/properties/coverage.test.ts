@@ -7,13 +7,13 @@ import { mentioning } from '../testdata/evidence.ts';
 const needs = (...names: string[]) => ({ coverage: names.map((name) => ({ name, atLeast: 1 })) });
 
 describe('coverage', () => {
-  test('explains names that need it', () => {
+  test('describes the requirements whose names are not self-explanatory', () => {
     expect(describeNeed('change:joint')).toMatch(/^change:joint \(.+\)$/);
     expect(describeNeed('fault:partition:black-hole')).toMatch(/^fault:partition:black-hole \(.+\)$/);
     expect(describeNeed('fault:kill')).toBe('fault:kill');
   });
 
-  test('counts a fault only when an operation was open while it was in force', () => {
+  test('counts a fault only if an operation was open while it was active', () => {
     const seenOf = (kind: 'kill' | 'pause') => (from: number, to: number) =>
       seenCounts(
         new RunBuilder()
@@ -28,7 +28,7 @@ describe('coverage', () => {
     expect(seen(150, 160)).toBe(1);
     expect(seen(150, 300)).toBe(1);
     expect(seen(201, 300)).toBeUndefined();
-    // A kill cuts operations short before it is recorded as in force.
+    // A kill aborts operations before it is recorded as active.
     expect(seenOf('kill')(50, 105)).toBe(1);
     expect(seenOf('kill')(50, 99)).toBeUndefined();
   });
@@ -58,7 +58,7 @@ describe('coverage', () => {
     });
   });
 
-  test('a disturbed client link counts only for operations at its node', () => {
+  test('counts a fault on a client link only for operations at that node', () => {
     const lost = (node: string) =>
       seenCounts(
         new RunBuilder()
@@ -70,7 +70,7 @@ describe('coverage', () => {
     expect(lost('n2')).toBeUndefined();
   });
 
-  test('a step that was skipped, or failed before it was in force, was not seen', () => {
+  test('does not count a step that was skipped, or that failed before its fault was active', () => {
     const fault = { kind: 'kill', target: 'leader' } as const;
     const run = new RunBuilder()
       .write('a', { process: 0, from: 50, to: 300 })
@@ -81,7 +81,7 @@ describe('coverage', () => {
     expect(seenCounts(run.build()).has('fault:kill')).toBe(false);
   });
 
-  test('says why a step was skipped', () => {
+  test('reports why a step was skipped', () => {
     const fault = { kind: 'kill', target: 'leader' } as const;
     const reason = 'no leader';
     const run = new RunBuilder(needs('fault:kill', 'fault:pause'))
@@ -98,7 +98,7 @@ describe('coverage', () => {
     });
   });
 
-  test('a change that was not granted in time is why it was not seen', () => {
+  test('reports a membership change that timed out as the reason for a missed requirement', () => {
     const fault = { kind: 'membership', change: 'add', target: 'spare' } as const;
     const reason = 'timed out after 12 s: 504 maybe';
     const run = new RunBuilder(needs('change:add'))
@@ -110,7 +110,7 @@ describe('coverage', () => {
     });
   });
 
-  test('counts changes of leader under load, not the first leader, not a deposed one, not an idle cluster', () => {
+  test('counts leader changes under load, ignoring the first leader, deposed leaders and idle times', () => {
     const leads = (ms: number, node: string, term: number, run: RunBuilder) =>
       run.status(ms, node, { role: 'leader', term });
     const run = new RunBuilder().write('a', { process: 0, from: 5, to: 35 });
@@ -124,31 +124,31 @@ describe('coverage', () => {
   });
 
   describe('a deposed leader', () => {
-    const run = (deposedUntil: number, askedAt: string, readFrom = 31) =>
+    const run = (deposedUntil: number, readAt: string, readFrom = 31) =>
       new RunBuilder(needs('deposed-leaders'))
         .phase(0, 'faults')
         .status(10, 'n1', { role: 'leader', term: 1 })
         .status(20, 'n2', { role: 'leader', term: 2 })
         .write('a', { process: 0, node: 'n2', from: 22, to: 30 })
-        .read('a', { process: 1, node: askedAt, from: readFrom, to: 90 })
+        .read('a', { process: 1, node: readAt, from: readFrom, to: 90 })
         .status(deposedUntil, 'n1', { role: 'leader', term: 1 })
         .status(80, 'n1', { role: 'follower', term: 2 });
 
-    test('counts when it is read from after its successor has written', () => {
+    test('counts if it receives a read after its successor has written', () => {
       expect(seenCounts(run(60, 'n1').build()).get('deposed-leaders')).toBe(1);
       expect(seenCounts(run(60, 'n2').build()).get('deposed-leaders')).toBe(0);
       expect(seenCounts(run(20, 'n1').build()).get('deposed-leaders')).toBe(0);
       expect(seenCounts(run(60, 'n1', 29).build()).get('deposed-leaders')).toBe(0);
     });
 
-    test('is not missed if every leader stepped down in time, unless the lab stood still', () => {
+    test('is not required if every leader stepped down in time, unless the lab stalled', () => {
       expect(coverage(run(20, 'n1').build())).toHaveProperty('notJudged');
       expect(coverage(run(20, 'n1').lag(85, 300).build())).toMatchObject({ verdict: 'undecided' });
     });
   });
 
-  test('is undecided, and names the missing needs, until everything was seen', () => {
-    const run = new RunBuilder(needs('operations-ok', 'fault:kill', 'fault:unheard-of')).write('a', {
+  test('is inconclusive, and names the missed requirements, until all are met', () => {
+    const run = new RunBuilder(needs('operations-ok', 'fault:kill', 'fault:unknown')).write('a', {
       process: 0,
       from: 1,
       to: 2,
@@ -156,7 +156,7 @@ describe('coverage', () => {
     expect(coverageCounts(run.build())).toEqual([
       { name: 'operations-ok', needed: 1, seen: 1 },
       { name: 'fault:kill', needed: 1, seen: 0 },
-      { name: 'fault:unheard-of', needed: 1, seen: 0 },
+      { name: 'fault:unknown', needed: 1, seen: 0 },
     ]);
     expect(coverage(run.build())).toMatchObject({ verdict: 'undecided', evidence: [{}, {}] });
     expect(coverage(new RunBuilder(needs('operations-ok')).build())).toMatchObject({ verdict: 'undecided' });
@@ -165,7 +165,7 @@ describe('coverage', () => {
     expect(coverage(new RunBuilder().build())).toHaveProperty('notJudged');
   });
 
-  describe('of changes', () => {
+  describe('of membership changes', () => {
     const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const kindsOf = (run: RunBuilder) =>
       [...seenCounts(run.build())].filter(([name]) => name.startsWith('change:')).map(([name]) => name);
@@ -174,41 +174,41 @@ describe('coverage', () => {
     const rest = five.slice(1);
 
     test.each<[string, Parameters<RunBuilder['change']>[2], string[]]>([
-      ['a voter less', { from: five, to: rest, at: 'n3' }, ['change:remove']],
-      ['the leader less', { from: five, to: rest, at: 'n1' }, ['change:remove', 'change:remove-leader']],
-      ['a voter more', { from: rest, to: five }, ['change:add']],
-      ['a voter that learns', { from: five, to: rest, learners: ['n1'] }, ['change:demote']],
-      ['a learner that votes', { from: rest, learnersBefore: ['n1'], to: five }, ['change:promote']],
-      ['two at once', { from: five, to: [...rest, 'n6'] }, ['change:joint']],
+      ['a removed voter', { from: five, to: rest, at: 'n3' }, ['change:remove']],
+      ['a removed leader', { from: five, to: rest, at: 'n1' }, ['change:remove', 'change:remove-leader']],
+      ['an added voter', { from: rest, to: five }, ['change:add']],
+      ['a demoted voter', { from: five, to: rest, learners: ['n1'] }, ['change:demote']],
+      ['a promoted learner', { from: rest, learnersBefore: ['n1'], to: five }, ['change:promote']],
+      ['two voters changed at once', { from: five, to: [...rest, 'n6'] }, ['change:joint']],
       ['nothing changed', { from: five, to: five }, []],
-      ['a refusal', { from: five, to: rest, outcome: 'fail' }, []],
-      ['nobody knows', { from: five, to: rest, outcome: 'info' }, []],
+      ['a rejected change', { from: five, to: rest, outcome: 'fail' }, []],
+      ['an unknown outcome', { from: five, to: rest, outcome: 'info' }, []],
     ])('%s', (_name, change, kinds) => {
       expect(kindsOf(open().change(100, 200, change))).toEqual(kinds);
     });
 
-    test('counts one only if an operation was open across it', () => {
+    test('counts a change only if an operation was open during it', () => {
       expect(kindsOf(open().change(510, 520, { from: five, to: rest }))).toEqual([]);
     });
 
-    test('compares the granted configuration with the one before the first try', () => {
+    test('compares the committed configuration with the one before the first attempt', () => {
       const twice = open()
         .change(100, 200, { from: five, to: rest, outcome: 'info', at: 'n3', goal: 1 })
         .change(210, 220, { from: rest, to: rest, at: 'n3', goal: 1 });
       expect(kindsOf(twice)).toEqual(['change:remove']);
     });
 
-    test('a leader that removed itself and did not answer is a removed leader, one that the next leader removed is not', () => {
-      const asked = () =>
+    test('counts remove-leader if the leader removed itself without responding, but not if its successor removed it', () => {
+      const requested = () =>
         open().change(100, 200, { from: five, to: rest, outcome: 'info', at: 'n1', goal: 1 });
-      const inForce = asked().change(210, 220, { from: rest, to: rest, at: 'n3', goal: 1 });
-      expect(kindsOf(inForce)).toEqual(['change:remove', 'change:remove-leader']);
-      const removedLater = asked().change(210, 220, { from: five, to: rest, at: 'n3', goal: 1 });
+      const alreadyApplied = requested().change(210, 220, { from: rest, to: rest, at: 'n3', goal: 1 });
+      expect(kindsOf(alreadyApplied)).toEqual(['change:remove', 'change:remove-leader']);
+      const removedLater = requested().change(210, 220, { from: five, to: rest, at: 'n3', goal: 1 });
       expect(kindsOf(removedLater)).toEqual(['change:remove']);
     });
   });
 
-  test('counts a snapshot that a node told of, and never came to say in its status', () => {
+  test('counts a snapshot install that appears in the trace but not in any status', () => {
     const line = { raft: 'install', index: 9, term: 1, last: 9 } as const;
     const traces = new Map([['n2', [{ at: 1, timeNs: 0, line }]]]);
     const run = new RunBuilder().status(40, 'n2', { snapshotsInstalled: 0 });
@@ -216,7 +216,7 @@ describe('coverage', () => {
     expect(seenCounts({ ...run.build(), traces }).get('snapshot-installs')).toBe(1);
   });
 
-  test('counts the snapshots that brought nodes up to date, life by life, and newcomers apart', () => {
+  test('sums snapshot installs over incarnations, and counts new nodes separately', () => {
     const run = new RunBuilder({ nodes: ['n1', 'n2'], voters: ['n1'] })
       .status(10, 'n1', { snapshotsInstalled: 1 })
       .status(20, 'n1', { snapshotsInstalled: 2 })
@@ -227,22 +227,26 @@ describe('coverage', () => {
     expect(seen.get('snapshot-installs:joiner')).toBe(1);
   });
 
-  test('does not judge needs for which no node lists the feature', () => {
+  test('skips requirements that need a feature that no node lists', () => {
     const needed = ['change:joint', 'fault:membership', 'snapshot-installs', 'fault:transfer', 'fault:kill'];
-    const lacking = (features: string[], more = {}) =>
+    const checkedWith = (features: string[], more = {}) =>
       coverageCounts(new RunBuilder(needs(...needed)).status(5, 'n1', { features, ...more }).build())
         .filter(({ notJudged }) => notJudged === undefined)
         .map(({ name }) => name);
-    expect(lacking([])).toEqual(['fault:kill']);
-    expect(lacking(['membership', 'transfer'])).toEqual(['fault:membership', 'fault:transfer', 'fault:kill']);
-    expect(lacking(['membership', 'joint', 'snapshot', 'transfer'], { snapshotsInstalled: 0 })).toEqual(
+    expect(checkedWith([])).toEqual(['fault:kill']);
+    expect(checkedWith(['membership', 'transfer'])).toEqual([
+      'fault:membership',
+      'fault:transfer',
+      'fault:kill',
+    ]);
+    expect(checkedWith(['membership', 'joint', 'snapshot', 'transfer'], { snapshotsInstalled: 0 })).toEqual(
       needed,
     );
-    // A node that does not count its installs loses a diagnosis, not a verdict.
-    expect(lacking(['snapshot'])).toEqual(['fault:kill']);
+    // If the nodes do not report snapshotsInstalled, the requirement is skipped rather than missed.
+    expect(checkedWith(['snapshot'])).toEqual(['fault:kill']);
     const without = new RunBuilder(needs('fault:membership')).status(5, 'n1', {}).build();
     expect(coverage(without)).toHaveProperty('notJudged');
-    // If no node was heard, its features are unknown.
+    // If no node ever responded, the features are unknown.
     expect(coverage(new RunBuilder(needs('fault:membership')).build())).toMatchObject({
       verdict: 'undecided',
     });

@@ -1,17 +1,18 @@
 /**
- * A fault that did not bite proves nothing. The plan names its needs; a run that misses one of them is undecided.
+ * Checks that the faults had an effect. A run that misses a coverage requirement of its plan is inconclusive.
  *
- * | need | counts |
+ * | requirement | counts |
  * | --- | --- |
- * | `operations-ok` | operations that were answered |
- * | `elections` | changes of leader (a later term with a leader) seen while operations were in flight |
- * | `deposed-leaders` | leaders that were asked for a key after their successor had acknowledged a write to it |
- * | `fault:<kind>` | steps of this kind whose fault was in force while operations were open |
- * | `fault:partition:<cut>`, `fault:partition:<shape>` | the same, for one way of cutting or one shape |
- * | `change:<kind>` | changes of the configuration of this kind (`facts/changes.ts`) that were committed while operations were open |
- * | `snapshot-installs`, `snapshot-installs:joiner` | snapshots that brought a node up to date, by its own count or its trace; at a node outside the first configuration |
+ * | `operations-ok` | successful operations |
+ * | `elections` | leader changes (a leader in a higher term) observed while operations were in flight |
+ * | `deposed-leaders` | leaders that received a read of a key after their successor had acknowledged a write to it |
+ * | `fault:<kind>` | steps of this kind whose fault was active while operations were open |
+ * | `fault:partition:<cut>`, `fault:partition:<shape>` | the same, for one kind of cut or one partition shape |
+ * | `change:<kind>` | membership changes of this kind (`facts/changes.ts`) that were committed while operations were open |
+ * | `snapshot-installs`, `snapshot-installs:joiner` | installed snapshots, according to a node's status or trace; `joiner` counts only nodes that were not initial voters |
  *
- * A need is skipped if it depends on a feature that no node lists, or on disk faults that the cluster cannot inject.
+ * A requirement is skipped if it needs a feature that no node lists, or disk faults that the cluster cannot
+ * inject.
  */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -30,9 +31,9 @@ export interface CoverageCount {
   readonly name: string;
   readonly needed: number;
   readonly seen: number;
-  /** The reason why this does not count, if the nodes lack a feature for it. */
+  /** Why the requirement was skipped, for example because it needs a feature that the nodes do not have. */
   readonly notJudged?: string;
-  /** How to make it count; present with `notJudged`. */
+  /** How to get the requirement checked. Present whenever `notJudged` is. */
   readonly remedy?: string;
 }
 
@@ -41,19 +42,19 @@ export const coverage = property('coverage', 'coverage', (facts) => {
   const uninjected = uninjectedFaults(facts);
   if (counts.length === 0 && uninjected.length === 0)
     return notApplicable({
-      reason: 'the plan names nothing that must be seen',
+      reason: 'the plan has no coverage requirements',
       remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
     });
   const unmet = counts.filter(isLacking).map(({ name, needed, seen }) => {
     const skipped = facts.steps
-      .filter(({ fault, last }) => last.value.stage === 'skipped' && wouldShow(fault, name))
+      .filter(({ fault, last }) => last.value.stage === 'skipped' && couldMeet(fault, name))
       .map(({ last }) => last);
     const because = skipped.map(
       ({ value }) => ` Step ${value.step} was skipped: ${value.reason ?? 'no reason given'}.`,
     );
     return inconclusive(
       'coverage',
-      `Expected to see ${describeNeed(name)} at least ${times(needed)}, saw it ${times(seen)}.${because.join('')} A longer run, or another seed, would decide it.`,
+      `Expected to see ${describeNeed(name)} at least ${times(needed)}, but ${seen === 0 ? 'never saw it' : `saw it only ${times(seen)}`}.${because.join('')} Run longer, or with another seed.`,
       skipped.map(({ index }) => index),
     );
   });
@@ -66,15 +67,18 @@ export const coverage = property('coverage', 'coverage', (facts) => {
   return { findings, ...conclude({ requirements }, unmeetable) };
 });
 
-/** The user asked for disk faults by name, so the run has not done its job without them. */
+/**
+ * Returns an inconclusive finding if the user explicitly requested disk faults and they could not be
+ * injected.
+ */
 function uninjectedFaults(facts: Facts): Finding[] {
   const { skippedDiskFaults } = facts;
   if (skippedDiskFaults?.required !== true) return [];
   const names = listed(skippedDiskNeeds(facts).map(({ name }) => name));
-  return [inconclusive('coverage', `The plan asks for ${names}, but ${describeSkip(skippedDiskFaults)}`)];
+  return [inconclusive('coverage', `The plan requires ${names}, but ${describeSkip(skippedDiskFaults)}`)];
 }
 
-/** The faults and needs of the plan that were skipped because of the machine or the nodes' features. */
+/** Returns the faults and requirements of the plan that this machine or these nodes do not support. */
 export function skippedNeeds(facts: Facts, counts: readonly CoverageCount[]): SkippedCheck[] {
   const needs = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
     reason === undefined ? [] : [{ name, reason, remedy }],
@@ -86,22 +90,22 @@ export function isLacking({ needed, seen, notJudged }: CoverageCount): boolean {
   return notJudged === undefined && seen < needed;
 }
 
-/** The needs of the plan, by name, that this history does not show. */
+/** Returns the names of the plan's requirements that the history does not meet. */
 export function unseenNeeds(run: Run): string[] {
   return coverageCounts(factsOf(run))
     .filter(isLacking)
     .map(({ name }) => name);
 }
 
-/** Whether a skipped step could have met the need. */
-function wouldShow(fault: Fault, need: string): boolean {
+/** Whether this fault, had it been injected, could have met the requirement. */
+function couldMeet(fault: Fault, need: string): boolean {
   if (need.startsWith('change:')) return fault.kind === 'membership';
   if (need.startsWith('snapshot-installs'))
     return fault.kind === 'membership' || fault.kind === 'fall-behind';
   return needsOfFault(fault).includes(need);
 }
 
-/** How often each thing that the plan demands was seen. */
+/** Returns the required and the observed count for each requirement of the plan. */
 export function coverageCounts(facts: Facts): CoverageCount[] {
   const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
@@ -111,7 +115,7 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
   });
 }
 
-/** Everything that was seen, demanded or not. */
+/** Returns the observed counts by requirement name, including those that the plan does not require. */
 export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
   const { plan, operations, committed, steps } = facts;
   const installs = snapshotInstalls(facts);
@@ -128,7 +132,7 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
       .filter((change) => operations.some((operation) => isOpenDuring(operation, change)))
       .flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
     ...strikes(steps)
-      .filter((step) => hasBitten(step, operations))
+      .filter((step) => affectedOperation(step, operations))
       .flatMap(({ fault }) => needsOfFault(fault).filter((name) => name.startsWith('fault:'))),
   ];
   for (const name of occurrences) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -136,7 +140,6 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
 }
 
 function times(count: number): string {
-  if (count === 0) return 'never';
   return count === 1 ? 'once' : `${count} times`;
 }
 
@@ -178,12 +181,15 @@ function deposedLeaders({ polls, operations }: Facts): number {
   return new Set(unaware.map(({ status }) => status.term)).size;
 }
 
-/** The snapshots that brought each node up to date, by its status or, if it ended too soon, its lines. */
+/**
+ * Counts the snapshots that each node installed. Uses its status, or its trace if that shows more because the
+ * node went down before the next poll.
+ */
 function snapshotInstalls({
   history,
   traces = new Map(),
 }: Facts): { readonly node: NodeId; readonly count: number }[] {
-  // The nodes' own count begins anew with each life.
+  // A node's counter restarts at zero in each incarnation.
   const most = new Map<string, Map<number, number>>();
   for (const event of history) {
     if (event.f !== 'status') continue;
@@ -201,8 +207,10 @@ function sum(counts: readonly number[]): number {
   return counts.reduce((total, count) => total + count, 0);
 }
 
-/** Whether an operation was open across the fault; if the fault hits clients, at one of its nodes. */
-function hasBitten(step: StepTimes & Span, operations: readonly Operation[]): boolean {
+/**
+ * Whether an operation was open during the fault. For a fault on client links, only the affected nodes count.
+ */
+function affectedOperation(step: StepTimes & Span, operations: readonly Operation[]): boolean {
   const isAtClients = step.fault.kind === 'lost-requests' || step.fault.kind === 'lost-answers';
   return operations.some(
     (operation) =>

@@ -50,22 +50,22 @@ const silent = (cut: string): Round => ({
 });
 
 describe('every voter counts', () => {
-  test('passes when all keys were read without each voter in turn', () => {
+  test('passes if all keys were read with each voter isolated in turn', () => {
     expect(everyVoterCounts(run(whole).build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('fails when a majority that was asked did not answer', () => {
+  test('fails if a majority received the reads and served none', () => {
     const result = everyVoterCounts(run([...whole.slice(0, 2), silent('n3')]).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 'x', 'y'));
   });
 
-  test('a read through the node that is cut off is no read through the rest', () => {
+  test('does not count a read that the isolated node served', () => {
     const cheat: Round = { ...silent('n3'), reads: [...silent('n3').reads, ...all('n3')] };
     expect(everyVoterCounts(run([...whole.slice(0, 2), cheat]).build())).toMatchObject({ verdict: 'fail' });
   });
 
-  test('one key that could not be read is enough', () => {
+  test('fails if a single key could not be read', () => {
     const half: Round = {
       cut: 'n3',
       reads: [
@@ -81,15 +81,15 @@ describe('every voter counts', () => {
   });
 
   test.each<[string, (rounds: Round[]) => RunBuilder]>([
-    ['a voter was never cut off', (rounds) => run(rounds.slice(0, 2))],
+    ['a voter was never isolated', (rounds) => run(rounds.slice(0, 2))],
     ['the lab gave up too soon', (rounds) => run([...rounds.slice(0, 2), { ...silent('n3'), lasts: 900 }])],
     [
-      'a node of the rest was never asked',
+      'one of the remaining nodes received no read',
       (rounds) => run([...rounds.slice(0, 2), { cut: 'n3', reads: [{ key: 'x', node: 'n1' }] }]),
     ],
-    ['the lab stood still', (rounds) => run([...rounds.slice(0, 2), silent('n3')]).lag(16_000, 150)],
+    ['the lab stalled', (rounds) => run([...rounds.slice(0, 2), silent('n3')]).lag(16_000, 150)],
     [
-      'the rest was no majority',
+      'the remaining nodes were not a majority',
       (rounds) =>
         run([...rounds.slice(0, 2), silent('n3')]).observe(14_000, {
           f: 'exit',
@@ -97,19 +97,19 @@ describe('every voter counts', () => {
           value: { code: 1, signal: null, output: '' },
         }),
     ],
-  ])('is undecided when %s', (_, build) => {
+  ])('is inconclusive when %s', (_, build) => {
     expect(everyVoterCounts(build([...whole]).build())).toMatchObject({
       verdict: 'undecided',
       concern: 'liveness',
     });
   });
 
-  test('is not judged for two voters', () => {
+  test('is skipped for two voters', () => {
     const two = new RunBuilder({ nodes: ['n1', 'n2'], voters: ['n1', 'n2'] }).allUp(1).build();
     expect(everyVoterCounts(two)).toHaveProperty('notJudged');
   });
 
-  describe('as the configuration is at the end', () => {
+  describe('uses the final configuration', () => {
     const plan = { nodes: ['n1', 'n2', 'n3', 'n4'], voters };
     const changed = (to: readonly string[], outcome: 'ok' | 'info' = 'ok') => {
       const run = new RunBuilder(plan).allUp(1).write('a', { process: 0, key: 'x', from: 2, to: 3 });
@@ -126,7 +126,7 @@ describe('every voter counts', () => {
       return everyVoterCounts(run.phase(5_000, 'stop').build());
     };
 
-    test('new voters have to be cut off too, former ones need not be', () => {
+    test('requires new voters to be isolated, but not removed ones', () => {
       const swapped = ['n2', 'n3', 'n4'];
       const rounds = [
         ['n2', 'n3'],
@@ -139,7 +139,7 @@ describe('every voter counts', () => {
       expect(without(changed(swapped), [...rounds, ['n4', 'n2']])).toMatchObject({ verdict: 'pass' });
     });
 
-    test('after a change of unknown outcome, only the certain voters', () => {
+    test('after a change with an unknown outcome, requires only the definite voters to be isolated', () => {
       const rounds = [
         ['n2', 'n3'],
         ['n3', 'n2'],
@@ -148,7 +148,7 @@ describe('every voter counts', () => {
       expect(without(changed(['n1', 'n2', 'n3', 'n4'], 'info'), rounds)).toMatchObject({ verdict: 'pass' });
     });
 
-    test('every round has to be read, also if another one without the same voter was', () => {
+    test('fails if any round fails, even if another round isolated the same voter and succeeded', () => {
       const built = run([...whole, silent('n3')]);
       expect(everyVoterCounts(built.build())).toMatchObject({ verdict: 'fail' });
     });

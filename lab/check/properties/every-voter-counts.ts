@@ -1,7 +1,7 @@
 /**
- * At the end each voter in turn is cut off, and all keys are read through the others, so that each voter is
- * needed for some quorum. This property asks whether the reads were served; whether their values are right is
- * the business of `linearizable`.
+ * At the end of a run the lab isolates each voter in turn and reads all keys from the others, so that each
+ * voter is needed for some quorum. This property checks that the reads succeeded. `linearizable` checks their
+ * values.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
@@ -13,7 +13,7 @@ import { inconclusive, late, notApplicable, property, type Finding } from '../pr
 import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
 
-/** A time of the final reads during which the same nodes were cut off. */
+/** An interval of the final reads during which the same nodes were isolated. */
 interface Round extends Span {
   readonly index: number;
   readonly cut: readonly NodeId[];
@@ -23,7 +23,7 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   const { finalVoters: voters, operations } = facts;
   if ((voters.length - 1) * 2 <= voters.length)
     return notApplicable({
-      reason: `with ${voters.length} voters none can be cut off and leave a majority`,
+      reason: `with ${voters.length} voters, isolating one leaves no majority`,
       remedy: 'Run with three voters or more.',
     });
   const keys = [...new Set(operations.map(({ key }) => key))].toSorted();
@@ -34,10 +34,10 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
-        `${voter} was never cut off for the final reads. A whole run would decide it.`,
+        `${voter} was never isolated for the final reads. Let the run finish to check this.`,
       ),
     ),
-    ...rounds.flatMap((round) => judgeRound(facts, round, keys)),
+    ...rounds.flatMap((round) => checkRound(facts, round, keys)),
   ];
   const unread = { reason: 'the run had no final reads', remedy: runToTheEnd };
   return { findings, ...conclude({ 'final reads': rounds.length * keys.length }, unread) };
@@ -53,7 +53,7 @@ function roundsOf({ history, phases, endNs }: Facts): Round[] {
     .filter(({ cut }) => cut.length > 0);
 }
 
-function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Finding[] {
+function checkRound(facts: Facts, round: Round, keys: readonly string[]): Finding[] {
   const { plan, lives, finalConfigurations } = facts;
   const { index, cut, fromNs, toNs } = round;
   const reads = facts.operations.filter(
@@ -67,27 +67,29 @@ function judgeRound(facts: Facts, round: Round, keys: readonly string[]): Findin
   const unread = keys.filter((key) => !isRead(key));
   if (unread.length === 0) return [];
 
-  const seen = `with ${listed(cut)} cut off from ${seconds(fromNs)} to ${seconds(toNs)}, ${listed(unread)} could not be read through the rest`;
+  const seen = `with ${listed(cut)} isolated from ${seconds(fromNs)} to ${seconds(toNs)}, ${listed(unread)} could not be read from the remaining nodes`;
   const rest = possibleVoters(finalConfigurations).filter(
     (node) =>
       !cut.includes(node) && lives.get(node)?.some((life) => life.fromNs <= fromNs && life.toNs >= toNs),
   );
-  const doubtful = (why: string): Finding[] => [inconclusive('liveness', `${seen}, but ${why}.`, [index])];
+  const inconclusiveBecause = (why: string): Finding[] => [
+    inconclusive('liveness', `${seen}, but ${why}.`, [index]),
+  ];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))
-    return doubtful(`only ${listed(rest)} ran all the time, which is no majority`);
-  const hadNs = plan.recoverWithinMs * nsPerMs;
-  if (toNs - fromNs < hadNs)
-    return doubtful(
-      `the lab gave up after ${seconds(toNs - fromNs)}, sooner than the ${seconds(hadNs)} a cluster has`,
+    return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
+  const limitNs = plan.recoverWithinMs * nsPerMs;
+  if (toNs - fromNs < limitNs)
+    return inconclusiveBecause(
+      `the lab gave up after ${seconds(toNs - fromNs)}, before the time limit of ${seconds(limitNs)}`,
     );
   const targets = reads
     .filter(({ key }) => unread.includes(key))
     .flatMap(requestTargets)
     .map(({ node }) => node);
-  const unasked = rest.filter((node) => !targets.includes(node));
-  if (unasked.length > 0) return doubtful(`the lab did not ask ${listed(unasked)}`);
+  const untried = rest.filter((node) => !targets.includes(node));
+  if (untried.length > 0) return inconclusiveBecause(`the lab sent no such read to ${listed(untried)}`);
   return [
-    late(facts, round, hadNs, {
+    late(facts, round, limitNs, {
       summary: `Expected ${listed(rest)}, a connected majority, to serve every key, but ${seen}.`,
       events: [index, ...reads.slice(-3).map(lastLineOf)],
       details: reads

@@ -6,7 +6,7 @@ import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 const at = (process: number, node: string, from: number, to: number) => ({ process, node, from, to });
 
 describe('linearizable', () => {
-  test('passes answers that fit one order', () => {
+  test('passes a linearizable history', () => {
     const run = new RunBuilder()
       .write('a', at(0, 'n1', 10, 20))
       .read('a', at(1, 'n2', 21, 30))
@@ -16,7 +16,7 @@ describe('linearizable', () => {
     expect(linearizable(run)).toMatchObject({ verdict: 'pass', concern: 'safety' });
   });
 
-  test('a stale read fails, with its name, the values, processes, nodes and times', () => {
+  test('fails a stale read, and reports the anomaly, values, processes, nodes and times', () => {
     const run = new RunBuilder()
       .write('a', at(0, 'n1', 10, 20))
       .write('b', at(0, 'n1', 30, 40))
@@ -37,7 +37,7 @@ describe('linearizable', () => {
     );
   });
 
-  test('a refused write that is read fails', () => {
+  test('fails if the value of a rejected write is read', () => {
     const run = new RunBuilder()
       .write('a', { ...at(0, 'n1', 10, 20), outcome: 'fail', error: '503 not-leader' })
       .read('a', at(1, 'n2', 30, 40))
@@ -46,7 +46,7 @@ describe('linearizable', () => {
     expect(summaryOf(linearizable(run))).toMatch(/aborted read/i);
   });
 
-  test('an operation that was sent more than once says so, with the result of each attempt', () => {
+  test('lists the result of each attempt of a retried operation', () => {
     const attempts = ['n2 timeout', 'n1 503 not-leader', 'n1 ok'];
     const run = new RunBuilder()
       .write('a', at(0, 'n1', 10, 20))
@@ -58,7 +58,7 @@ describe('linearizable', () => {
     expectWording('aborted-read', evidence?.summary, ...(evidence?.details ?? []));
   });
 
-  test('a write of unknown outcome may be read late, or never', () => {
+  test('a write with an unknown outcome may take effect late, or never', () => {
     const lost = { ...at(0, 'n1', 10, 20), outcome: 'info' } as const;
     const late = new RunBuilder()
       .write('a', lost)
@@ -72,7 +72,7 @@ describe('linearizable', () => {
     expect(linearizable(never.build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('each key that breaks has its own evidence', () => {
+  test('reports separate evidence for each non-linearizable key', () => {
     const run = new RunBuilder();
     for (const [i, key] of ['x', 'y', 'z'].entries())
       run.read(key === 'y' ? null : 'never written', { ...at(i, 'n1', 10, 20), key });
@@ -80,7 +80,7 @@ describe('linearizable', () => {
     expect(result).toHaveProperty('evidence.length', 2);
   });
 
-  test('a run without answers is undecided', () => {
+  test('is inconclusive if no operation succeeded', () => {
     const run = new RunBuilder().write('a', { ...at(0, 'n1', 10, 20), outcome: 'info' });
     expect(linearizable(run.build())).toMatchObject({ verdict: 'undecided' });
   });

@@ -1,4 +1,6 @@
-/** Whether some order explains all answers: each operation takes effect between its call and its answer. */
+/**
+ * Checks linearizability: each operation appears to take effect at one instant between request and response.
+ */
 import { checkRegisters } from '@raft-lab/workloads';
 import type { PartitionResult, Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
@@ -11,45 +13,50 @@ import { inconclusive, requiredProperty, violation, type Evidence } from '../pro
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) => {
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
-  const answered = facts.operations.filter(({ outcome }) => outcome === 'ok');
+  const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
   const later = facts.rest?.violation;
   const { verdict, partitions } = checkRegisters(facts.history.filter(isClientEvent));
   if (verdict !== 'illegal' && later !== undefined)
     return [
       violation({
-        summary: `No order explains the answers on key ${later.key} up to line ${later.event + 1} of the history.`,
+        summary: `The operations on key ${later.key} up to line ${later.event + 1} of the history are not linearizable.`,
         events: [],
       }),
     ];
   const findings = [
-    // The first violation comes first.
+    // Report the earliest violation first.
     ...partitions
       .flatMap((partition) => violationEvidence(partition, operations, facts))
       .toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0))
       .map(violation),
     ...partitions.flatMap(({ key, reason }) =>
-      reason === undefined ? [] : [inconclusive('safety', `Key ${key} is undecided: ${reason}.`)],
+      reason === undefined
+        ? []
+        : [inconclusive('safety', `The check of key ${key} is inconclusive: ${reason}.`)],
     ),
   ];
-  const missing = missingEvidence(answered);
-  const counts = missing === undefined ? { operations: answered.length, keys: partitions.length } : {};
+  const missing = missingEvidence(succeeded);
+  const counts = missing === undefined ? { operations: succeeded.length, keys: partitions.length } : {};
   return {
     findings,
     ...conclude(counts, {
       reason: missing ?? '',
-      remedy: 'A run in which reads and writes succeed would decide it.',
+      remedy: 'The check needs a run in which both reads and writes succeed.',
     }),
-    holds: `${answered.length} answers over ${partitions.length} keys fit one order a key.`,
+    holds: `${succeeded.length} successful operations on ${partitions.length} keys are linearizable.`,
   };
 });
 
-/** Writes alone fit any order, and so do reads of registers that were never written. */
-function missingEvidence(answered: readonly Operation[]): string | undefined {
-  if (answered.length === 0) return 'no operation was answered, so there is nothing to order';
-  if (answered.every(({ f }) => f === 'write')) return 'no read or compare-and-set was answered';
+/**
+ * Returns why the history is trivially linearizable, if it is: it has only writes, or only reads of registers
+ * that were never written.
+ */
+function missingEvidence(succeeded: readonly Operation[]): string | undefined {
+  if (succeeded.length === 0) return 'no operation succeeded';
+  if (succeeded.every(({ f }) => f === 'write')) return 'no read or compare-and-set succeeded';
   const showsWrite = ({ completion }: Operation): boolean =>
     hasWritten(completion) || (completion?.f === 'read' && completion.value !== null);
-  return answered.some(showsWrite) ? undefined : 'no write is known to have taken effect';
+  return succeeded.some(showsWrite) ? undefined : 'no write is known to have taken effect';
 }
 
 type Operations = ReadonlyMap<number, Operation>;
@@ -63,9 +70,9 @@ function violationEvidence(
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
   const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
-  // An operation that took effect against its answer has mostly been sent more than once.
+  // An operation that took effect despite a negative response was usually retried, so list its attempts.
   const isAborted = found.anomaly === 'aborted read';
-  const sent = isAborted ? core.flatMap(sentAgain) : [];
+  const sent = isAborted ? core.flatMap(describeRetries) : [];
   const rule = ruleOfResponses(facts, core, isAborted);
   return [
     {
@@ -81,14 +88,14 @@ function violationEvidence(
   ];
 }
 
-function sentAgain(operation: Operation): string[] {
+function describeRetries(operation: Operation): string[] {
   const attempts = attemptsOf(operation);
   return attempts === undefined
     ? []
     : [`The ${operation.f} of process ${operation.process} was ${attempts}.`];
 }
 
-/** How the checker's sentences name our operations. */
+/** Returns how the checker's explanations refer to operations: by process, node and time. */
 function wordingOf(operations: Operations, timeText: TimeText): Wording {
   return {
     who: (id) => {

@@ -13,13 +13,13 @@ const twice: readonly MessageLine[] = ['n1', 'n3'].flatMap((candidate, at): Mess
   ];
 });
 
-test('a node is judged by its messages, unless the lab plays it', () => {
+test('checks the messages of a node, unless it is a fake peer', () => {
   const { plan, history } = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
     .status(1, 'n1', { features: ['rpc'] })
     .build();
   expect(messages(factsOf({ plan, history, messages: twice }))).toMatchObject({ verdict: 'fail' });
-  const played = ['n2', 'n3'];
-  expect(messages(factsOf({ plan, history, messages: twice, played }))).not.toMatchObject({
+  const fakePeers = ['n2', 'n3'];
+  expect(messages(factsOf({ plan, history, messages: twice, played: fakePeers }))).not.toMatchObject({
     verdict: 'fail',
   });
 });
@@ -29,7 +29,7 @@ const oneVote = twice.slice(0, 2);
 const judged = (lines: readonly MessageLine[]) =>
   messages({ ...new RunBuilder().status(1, 'n1', { features: ['rpc'] }).build(), messages: lines });
 
-test('a pass counts the calls, and lists responses that could not be compared as skipped', () => {
+test('a pass counts the RPCs, and lists responses that could not be compared as skipped', () => {
   expect(judged(oneVote)).toMatchObject({
     verdict: 'pass',
     examined: { calls: 1 },
@@ -40,7 +40,7 @@ test('a pass counts the calls, and lists responses that could not be compared as
 test.each([
   ['before', [gap, ...oneVote], 'line 1'],
   ['after', [...oneVote, gap], 'line 3'],
-])('a gap %s the first message is a skip that says where and why', (_, lines, where) => {
+])('a gap %s the first message is a skip that reports its position and cause', (_, lines, where) => {
   expect(judged(lines)).toMatchObject({
     kind: 'not-checked',
     notJudged: expect.stringContaining(`${where}: ${gap.unheard}`),

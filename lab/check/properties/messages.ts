@@ -1,7 +1,7 @@
 /**
- * The messages between the nodes are evidence that does not rest on the nodes' own lines. Only messages that
- * no right node sends count here: two votes in a term, a leader that nobody elected, a commit without a
- * majority.
+ * Checks the captured messages between the nodes, which are evidence independent of the nodes' own traces.
+ * Only messages that no correct node could send are violations, such as two votes in one term, a leader that
+ * was not elected, or a commit without a majority.
  */
 import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
@@ -24,35 +24,38 @@ import { formatDetails } from '../violation-formats.ts';
 import { seconds } from '../words.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
-  const { messages: passed = [], features, plan, played = [] } = facts;
+  const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;
   if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
-  const events = [...endsOf(facts), ...configurationsTold(facts)].toSorted((a, b) => a.timeNs - b.timeNs);
-  const promises = [...toldClients(facts), ...toldOperator(facts)].filter(
-    ({ node }) => !played.includes(node),
+  const events = [...shutdownsOf(facts), ...reportedConfigurations(facts)].toSorted(
+    (a, b) => a.timeNs - b.timeNs,
   );
-  // Runs that name their proxy gave it the exact origin of the history's clock.
+  const responses = [...writeResponses(facts), ...operatorResponses(facts)].filter(
+    ({ node }) => !fakePeers.includes(node),
+  );
+  // If the run recorded its proxy, the capture and the history share one clock origin, so there is no clock
+  // error.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
-  const index = MessageIndex.of(passed);
+  const index = MessageIndex.of(captured);
   const { violations, compared } = checkResponses(
     index,
-    promises,
+    responses,
     (fromNs, toNs) => configurationsBetween(facts, fromNs, toNs),
     clockErrorNs,
   );
   const findingsOf = (all: readonly Violation[]): Finding[] =>
-    all.filter(({ node }) => !played.includes(node)).map(findingOf);
-  const calls = passed.filter((line) => 'call' in line).length;
-  const uncaptured = { reason: 'the lab understood no messages between the nodes', remedy: useRpc };
+    all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);
+  const calls = captured.filter((line) => 'call' in line).length;
+  const uncaptured = { reason: 'the lab could not decode any messages between the nodes', remedy: useRpc };
   const unmatched = {
-    reason: 'no captured log entry contains the value of an answered write',
+    reason: 'no captured log entry contains the value of a completed write',
     remedy: 'Put the written value into the command as plain text (docs/rpc.md).',
   };
   const checks = allOf(
     {
       rules: {
-        findings: findingsOf(checkCapture(passed, first, events, index)),
+        findings: findingsOf(checkCapture(captured, first, events, index)),
         ...conclude({ calls }, uncaptured),
       },
       responses: { findings: findingsOf(violations), ...conclude({ responses: compared }, unmatched) },
@@ -64,8 +67,7 @@ export const messages = property('messages', 'safety', (facts) => {
   return { ...checks, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
 });
 
-const useRpc =
-  'Send the calls of docs/rpc.md between the nodes, or use an adapter that names their wire protocol.';
+const useRpc = 'Use the RPCs of docs/rpc.md between the nodes, or an adapter that names their peer protocol.';
 
 function findingOf(found: Violation): Finding {
   const { rule, atNs = 0, message } = found;
@@ -86,14 +88,14 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
   return {
     reason:
       `the capture is incomplete from ${seconds(gap.time)} on (nodes/${messagesFile}, line ${at + 1}: ${gap.unheard}); ` +
-      `${callsIn(lines.slice(0, at))} calls before that were checked in full, and ${callsIn(lines.slice(at))} after it only for direct contradictions`,
+      `${callsIn(lines.slice(0, at))} RPCs before that were checked in full, and ${callsIn(lines.slice(at))} after it only for direct contradictions`,
     remedy:
       'Keep other protocols off the peer port, or shorten the run if the capture reached its size limit (docs/rpc.md).',
   };
 }
 
-/** The answers to writes whose values are found in commands. */
-function toldClients({ operations }: Facts): readonly WriteResponse[] {
+/** Returns the responses to the writes whose values can be searched for in captured log entries. */
+function writeResponses({ operations }: Facts): readonly WriteResponse[] {
   const comparedNs = new Map<string, number>();
   for (const { invoke, startNs } of operations)
     if (invoke.type === 'invoke' && invoke.f === 'cas' && invoke.value.from !== null)
@@ -102,30 +104,30 @@ function toldClients({ operations }: Facts): readonly WriteResponse[] {
     const { outcome, startNs, endNs, completion } = operation;
     const value = valueToWrite(operation);
     if (!isPlain(value) || (outcome === 'ok' ? !hasWritten(completion) : comparedNs.has(value))) return [];
-    const promise = { node: nodeOf(operation), value, outcome, sentNs: startNs, timeNs: endNs };
-    return [{ ...promise, comparedNs: comparedNs.get(value) ?? Infinity }];
+    const response = { node: nodeOf(operation), value, outcome, sentNs: startNs, timeNs: endNs };
+    return [{ ...response, comparedNs: comparedNs.get(value) ?? Infinity }];
   });
 }
 
-/** The changes and transfers that were answered 200. */
-function toldOperator({ history }: Facts): readonly OperatorResponse[] {
+/** Returns the successful responses to membership changes and leadership transfers. */
+function operatorResponses({ history }: Facts): readonly OperatorResponse[] {
   const sentNs = new Map<number, number>();
   return history.flatMap((event): OperatorResponse[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') sentNs.set(value.request, timeNs);
     if (type !== 'ok') return [];
-    const promise = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
+    const response = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
     return [
       f === 'change-membership'
-        ? { ...promise, voters: value.to.voters }
-        : { ...promise, successor: value.to },
+        ? { ...response, voters: value.to.voters }
+        : { ...response, successor: value.to },
     ];
   });
 }
 
-/** When nodes went down that ran, and when their disks were emptied. */
-function endsOf({ lives, history }: Facts): readonly NodeEvent[] {
+/** Returns the times at which nodes went down or had their disks wiped. */
+function shutdownsOf({ lives, history }: Facts): readonly NodeEvent[] {
   return [
     ...[...lives].flatMap(([node, spans]) => spans.map(({ toNs }) => ({ node, timeNs: toNs }))),
     ...history.flatMap((event) =>
@@ -134,8 +136,11 @@ function endsOf({ lives, history }: Facts): readonly NodeEvent[] {
   ];
 }
 
-/** Two answers have to agree on a configuration, since what one tells need not be of one moment. */
-function configurationsTold({ pollsByNode }: Facts): readonly NodeEvent[] {
+/**
+ * Returns the committed configuration indexes that the nodes reported. Each needs two consecutive statuses,
+ * because the fields of a single status need not be read atomically.
+ */
+function reportedConfigurations({ pollsByNode }: Facts): readonly NodeEvent[] {
   return [...pollsByNode.values()].flatMap(successivePolls).flatMap(([{ node, status }, next]) => {
     const { configIndex = 0, commitIndex = 0 } = status;
     if (configIndex > commitIndex) return [];

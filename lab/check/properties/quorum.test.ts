@@ -16,20 +16,20 @@ const base = (voters = five, nodes = voters): RunBuilder => {
   return run.phase(100, 'faults').phase(10_000, 'heal');
 };
 
-/** From 1,010 ms to 2,000 ms these links are cut. */
+/** Cuts these links from 1,010 ms to 2,000 ms. */
 const cut = (rules: readonly LinkRule[], run = base()): RunBuilder =>
   run.step(1_000, 2_000, 's', isolate, { rules });
 const oneWay = (from: readonly string[], to: readonly string[]): LinkRule[] =>
   cutBetween(from, to).filter(({ flow }) => from.includes(flow.from));
 
-/** The verdict on a write that n1 acknowledges between these times. */
+/** Returns the verdict for a write that `node` acknowledges between these times. */
 const verdictOf = (run: RunBuilder, from = 1_100, to = 1_110, node = 'n1'): string => {
   const result = quorum(run.write('v', { process: 0, node, from, to }).build());
   return 'notJudged' in result ? 'not judged' : result.verdict;
 };
 
 describe('a write that is acknowledged while links are cut', () => {
-  test('by a node that is alone is a violation, with any value, and says why', () => {
+  test('is a violation on an isolated node, and the evidence lists the cut links', () => {
     const run = cut(cutBetween(['n1'], all)).write('v', { process: 0, from: 1_100, to: 1_110 });
     const result = quorum(run.build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
@@ -40,7 +40,7 @@ describe('a write that is acknowledged while links are cut', () => {
     );
   });
 
-  test('a compare-and-set that swapped is a write; one that did not, and a read, may be answered by a lease', () => {
+  test('includes a compare-and-set that swapped, but not a mismatch or a read, which a lease may serve', () => {
     const alone = () => cut(cutBetween(['n1'], all));
     const call = { process: 0, from: 1_100, to: 1_110 };
     expect(quorum(alone().cas(null, 'v', true, call).build())).toMatchObject({ verdict: 'fail' });
@@ -48,36 +48,36 @@ describe('a write that is acknowledged while links are cut', () => {
     expect(quorum(alone().read('v', call).build())).toHaveProperty('notJudged');
   });
 
-  test('in one direction is a violation as well: a majority that cannot hear, or cannot be heard, is none', () => {
+  test('is a violation under a one-way partition in either direction', () => {
     expect(verdictOf(cut(oneWay(['n1'], all)))).toBe('fail');
     expect(verdictOf(cut(oneWay(all, ['n1'])))).toBe('fail');
   });
 
-  test('is right if a majority is left, directly or over other nodes', () => {
+  test('is allowed if a majority is reachable, directly or through other nodes', () => {
     expect(verdictOf(cut(cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5'])))).toBe('not judged');
-    // A bridge: n3 hears both sides.
+    // A bridge: n3 is connected to both sides.
     expect(verdictOf(cut(cutBetween(['n1', 'n2'], ['n4', 'n5'])))).toBe('not judged');
-    // n1 hears n2 only, which leads, say.
+    // n1 is connected only to n2, which could be the leader.
     expect(verdictOf(cut(cutBetween(['n1'], ['n3', 'n4', 'n5'])))).toBe('not judged');
-    // Requests of n1 go by n2, and the answers come by n3.
+    // Requests from n1 travel through n2, and the responses return through n3.
     const roundabout = [...oneWay(['n1'], ['n3', 'n4', 'n5']), ...oneWay(['n2', 'n4', 'n5'], ['n1'])];
     expect(verdictOf(cut(roundabout))).toBe('not judged');
   });
 
-  test('half of the nodes are no majority', () => {
+  test('is a violation if exactly half of the nodes are reachable', () => {
     const four = ['n1', 'n2', 'n3', 'n4'];
     expect(verdictOf(cut(cutBetween(['n1', 'n2'], ['n3', 'n4']), base(four)))).toBe('fail');
   });
 
   test.each([
-    ['began before the cut was in force', 1_005, 1_500],
-    ['was answered after the cut began to be lifted', 1_500, 2_005],
-    ['lies about the whole cut', 900, 2_100],
-  ])('is no violation where it %s: it may have been committed then', (_, from, to) => {
+    ['started before the partition was active', 1_005, 1_500],
+    ['completed after the heal started', 1_500, 2_005],
+    ['spans the whole partition', 900, 2_100],
+  ])('is not a violation if it %s, since it may have committed outside the partition', (_, from, to) => {
     expect(verdictOf(cut(cutBetween(['n1'], all)), from, to)).not.toBe('fail');
   });
 
-  test('is not judged while another fault is put in force, which may release held messages', () => {
+  test('is not checked while another fault is being injected, which may release held messages', () => {
     const slow: Fault = { kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 0 };
     const run = () => cut(cutBetween(['n1'], all)).step(1_200, 1_300, 't', slow);
     expect(verdictOf(run(), 1_195, 1_205)).toBe('pass');
@@ -85,7 +85,7 @@ describe('a write that is acknowledged while links are cut', () => {
     expect(verdictOf(run(), 1_220, 1_230)).toBe('fail');
   });
 
-  test('a request that was first sent to the other side may have been committed there, and no one can have said so here', () => {
+  test('is allowed if an earlier attempt went to the majority, but only if the result could have come back', () => {
     const retried = (cuts: readonly LinkRule[]) => {
       const { plan, history } = cut(cuts)
         .write('v', { process: 0, node: 'n1', from: 1_100, to: 1_200 })
@@ -100,12 +100,12 @@ describe('a write that is acknowledged while links are cut', () => {
       return quorum(factsOf({ plan, history: resent }));
     };
     expect(retried(cutBetween(['n1'], all))).toMatchObject({ verdict: 'fail' });
-    // n1 hears the others: the answer may be that of the first attempt.
+    // n1 still receives messages from the others, so it may return the result of the first attempt.
     expect(retried(oneWay(['n1'], all))).toHaveProperty('notJudged');
   });
 });
 
-describe('a write that is acknowledged while nodes do not run', () => {
+describe('a write that is acknowledged while nodes are not running', () => {
   const kill: Fault = { kind: 'kill', target: 'majority' };
   const killed = (...nodes: string[]) => {
     const run = base().stage(1_000, 'k', 'begins', kill, { nodes });
@@ -113,21 +113,21 @@ describe('a write that is acknowledged while nodes do not run', () => {
     return run.stage(1_010, 'k', 'in-force', kill, { nodes }).stage(2_000, 'k', 'ends', kill, { nodes });
   };
 
-  test('is a violation if a majority is down, until the first is started again', () => {
+  test('is a violation if a majority is down, until the restart begins', () => {
     expect(verdictOf(killed('n2', 'n3', 'n4'))).toBe('fail');
     expect(verdictOf(killed('n2', 'n3'))).toBe('not judged');
     expect(verdictOf(killed('n2', 'n3', 'n4'), 2_010, 2_020)).toBe('not judged');
   });
 
-  test('is a violation if a majority stands still', () => {
+  test('is a violation if a majority is paused', () => {
     const pause: Fault = { kind: 'pause', target: 'majority' };
     const run = () => base().step(1_000, 2_000, 'p', pause, { nodes: ['n2', 'n3', 'n4'] });
     expect(verdictOf(run())).toBe('fail');
-    // Another step killed one of them and started it again: it runs, although the pause is in force.
+    // Another step killed and restarted n4, so it is running although the pause is still active.
     expect(verdictOf(run().life(1_020, 'n4', 'down', 1).life(1_050, 'n4', 'up', 2))).toBe('not judged');
   });
 
-  test('a node that is being added may carry messages before it is up', () => {
+  test('is allowed if a node that is being added could have relayed messages', () => {
     const add: Fault = { kind: 'membership', change: 'add', target: 'spare' };
     const run = () => cut(cutBetween(['n1'], all), base(five, [...five, 'n6']));
     expect(verdictOf(run())).toBe('fail');
@@ -136,19 +136,19 @@ describe('a write that is acknowledged while nodes do not run', () => {
 });
 
 describe('the voters', () => {
-  test('are unknown if others than the lab change the configuration', () => {
+  test('are unknown if the configuration is changed outside the lab', () => {
     const run = cut(cutBetween(['n1'], all)).write('v', { process: 0, from: 1_100, to: 1_110 });
     const facts = run.build();
     const plan = { ...facts.plan, othersChangeVoters: true };
     expect(quorum({ ...facts, plan })).toHaveProperty('notJudged');
   });
 
-  test('a single voter needs no one', () => {
+  test('a single voter is a majority on its own', () => {
     const run = base(['n1'], five);
     expect(verdictOf(cut(cutBetween(['n1'], all), run))).toBe('not judged');
   });
 
-  test('a majority of any configuration that may be in force is enough', () => {
+  test('a majority of any possible configuration is enough', () => {
     const changed = (outcome: 'ok' | 'info') =>
       cut(cutBetween(['n1'], all)).change(500, 600, { from: five, to: ['n1'], outcome });
     expect(verdictOf(changed('ok'))).toBe('not judged');
@@ -158,7 +158,7 @@ describe('the voters', () => {
   });
 });
 
-describe('a node that has sent its peers nothing', () => {
+describe('a node that has sent nothing to its peers', () => {
   const three = ['n1', 'n2', 'n3'];
   const counted = (...counts: Record<string, number>[]) => {
     const run = base(three);
@@ -169,7 +169,7 @@ describe('a node that has sent its peers nothing', () => {
   };
   const none = { n1: 0, n2: 0, n3: 0 };
 
-  test('cannot acknowledge a write: no one else has heard of it', () => {
+  test('must not acknowledge a write, since no other node can have received it', () => {
     const result = quorum(counted(none, none, none).write('v', { process: 0, from: 300, to: 310 }).build());
     expect(result).toMatchObject({ verdict: 'fail' });
     expectWording(
@@ -177,49 +177,49 @@ describe('a node that has sent its peers nothing', () => {
       summaryOf(result),
       ...('evidence' in result ? (result.evidence[0]?.details ?? []) : []),
     );
-    // That the others talk to each other does not help: they have not heard of it from n1.
+    // Traffic between n2 and n3 does not help, because n1 never sent them the write.
     expect(verdictOf(counted(none, { n1: 0, n2: 9, n3: 9 }, none), 300, 310)).toBe('fail');
   });
 
-  test('is known to be silent only up to the count before: the next may have begun long before its line', () => {
+  test('is known to be silent only up to the previous usage event, since a count may be sampled long before its event', () => {
     expect(verdictOf(counted(none, none, none), 1_190, 1_199)).toBe('fail');
     expect(verdictOf(counted(none, none, none), 1_190, 1_210)).not.toBe('fail');
     expect(verdictOf(counted(none, none, none), 1_300, 1_310)).toBe('not judged');
   });
 
-  test('nothing is known if the cluster counts no bytes', () => {
+  test('cannot be detected if the cluster does not count bytes', () => {
     expect(verdictOf(counted({}, {}, {}), 300, 310)).toBe('not judged');
   });
 
-  test('a majority that talks to each other is enough, if all others are silent', () => {
+  test('does not matter if a majority of other nodes exchanges messages', () => {
     expect(verdictOf(counted(none, { ...none, n1: 5, n2: 5 }, none), 300, 310)).toBe('not judged');
   });
 });
 
-describe('a change that is granted while links are cut', () => {
+describe('a membership change that succeeds while links are cut', () => {
   const away = cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5']);
   const granted = (to: readonly string[], from = 1_100, until = 1_110, rules = away): string => {
     const result = quorum(cut(rules).change(from, until, { from: five, to }).build());
     return 'notJudged' in result ? 'not judged' : result.verdict;
   };
 
-  test('of several voters needs a majority of those before it and of those after it', () => {
+  test('needs a majority of both the old and the new voters if several voters change', () => {
     expect(granted(['n1', 'n4', 'n5'])).toBe('fail');
     expect(granted(['n1', 'n2', 'n4'])).not.toBe('fail');
   });
 
-  test('that is in force already needs nobody', () => {
+  test('needs no quorum if the configuration is unchanged', () => {
     expect(granted(five, 1_100, 1_110, cutBetween(['n1'], all))).not.toBe('fail');
   });
 
-  test('of one voter needs either', () => {
+  test('needs a majority of either the old or the new voters if one voter changes', () => {
     expect(granted(['n1', 'n3', 'n4', 'n5'])).not.toBe('fail');
     expect(
       granted(['n1', 'n3', 'n4', 'n5'], 1_100, 1_110, cutBetween(['n1', 'n2'], ['n3', 'n4', 'n5'])),
     ).toBe('fail');
   });
 
-  test('is no violation if it was asked for before the cut, or answered after it', () => {
+  test('is not a violation if it was requested before the partition, or completed after it', () => {
     expect(granted(['n1', 'n4', 'n5'], 900, 1_110)).not.toBe('fail');
     expect(granted(['n1', 'n4', 'n5'], 1_100, 2_100)).not.toBe('fail');
   });

@@ -1,10 +1,11 @@
 /**
- * A write is acknowledged once a majority holds it (Raft §5.3): so it must have been able to reach a
- * majority, and their answers the node that acknowledges it. The same holds for a change of the
- * configuration; a change of several voters takes a majority of both configurations (Raft §6). The lab holds
- * every link, and knows when neither was possible. Operations count from their first attempt on, since that
- * one may have been committed. Reads are left out: a leader with a lease answers them without asking any
- * other node, and the contract sets no length to a lease.
+ * Checks that a write is acknowledged only if a majority can have stored it (Raft §5.3): the write must have
+ * been able to reach a majority, and their responses the acknowledging node. The same applies to membership
+ * changes, and a change of several voters needs a majority of both configurations (Raft §6). The lab controls
+ * every link, so it knows when this was impossible.
+ *
+ * An operation counts from its first attempt, which may be the one that committed. Reads are not checked: a
+ * leader with a lease serves them locally, and the contract does not limit the length of a lease.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import {
@@ -27,7 +28,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const times = reachesOf(facts, ['possible']);
   const alone: { operation: Operation; reach: Reach; nodes: ReadonlySet<NodeId> }[] = [];
-  let askedWithoutMajority = 0;
+  let writesWithoutMajority = 0;
   let at = 0;
   for (const operation of facts.operations) {
     const { f, invoke, completion } = operation;
@@ -37,38 +38,38 @@ export const quorum = property('quorum', 'safety', (facts) => {
     if (reach === undefined) break;
     const nodes = minorityInformedOf(operation, reach);
     if (nodes === undefined) continue;
-    askedWithoutMajority += 1;
-    // An operation that goes on beyond this time may have been committed then.
+    writesWithoutMajority += 1;
+    // An operation that outlasts this interval may have committed after connectivity changed.
     if (hasWritten(completion) && (completion?.index ?? Infinity) < reach.endIndex)
       alone.push({ operation, reach, nodes });
   }
-  // One proof that the node answers before it commits explains all the others.
-  const rule = alone.some(({ operation }) => isAnsweredUncommitted(facts, operation))
+  // If the node responded before committing even once, that bug explains the other findings too.
+  const rule = alone.some(({ operation }) => respondedBeforeCommit(facts, operation))
     ? 'answered-when-committed'
     : 'committed-on-quorum';
   const findings = alone.map(({ operation, reach, nodes }) =>
     violation({ ...evidenceOf(operation, reach, nodes), rule }),
   );
-  const noneAsked = {
-    reason: 'no write was asked of a node that could not reach a majority',
+  const noneSent = {
+    reason: 'no write was sent to a node that could not reach a majority',
     remedy: 'Add partition faults to the plan, or run longer.',
   };
-  const writes = { findings, ...conclude({ writes: askedWithoutMajority }, noneAsked) };
+  const writes = { findings, ...conclude({ writes: writesWithoutMajority }, noneSent) };
   return {
-    ...allOf({ changes: changesGrantedAlone(facts), writes }, noneAsked),
+    ...allOf({ changes: changesWithoutQuorum(facts), writes }, noneSent),
     skipKind: 'not-applicable',
-    holds: `Writes that were asked of nodes without a majority in reach: ${askedWithoutMajority}. None was acknowledged while that was so.`,
+    holds: `Writes sent to nodes that could not reach a majority: ${writesWithoutMajority}. None was acknowledged while the majority was unreachable.`,
   };
 });
 
-/** Nodes that could have received the request and acknowledged it to the answering node. */
-function informed(reach: Reach, asked: readonly NodeId[], answered: NodeId): ReadonlySet<NodeId> {
-  const hearers = reached(reach, asked, (from, to) => mayDeliver(reach, from, to));
-  return hearers.intersection(reached(reach, [answered], (from, to) => mayDeliver(reach, to, from)));
+/** Returns the nodes that could have received the request and acknowledged it to the responding node. */
+function informed(reach: Reach, targets: readonly NodeId[], responder: NodeId): ReadonlySet<NodeId> {
+  const receivers = reached(reach, targets, (from, to) => mayDeliver(reach, from, to));
+  return receivers.intersection(reached(reach, [responder], (from, to) => mayDeliver(reach, to, from)));
 }
 
 /** Whether the node's commit index did not rise between the write and its acknowledgement. */
-function isAnsweredUncommitted({ pollsByNode }: Facts, operation: Operation): boolean {
+function respondedBeforeCommit({ pollsByNode }: Facts, operation: Operation): boolean {
   const polls = pollsByNode.get(nodeOf(operation)) ?? [];
   const before = polls.findLast(({ answeredNs }) => answeredNs <= operation.startNs);
   const after = polls.find(({ askedNs }) => askedNs >= operation.endNs);
@@ -76,7 +77,7 @@ function isAnsweredUncommitted({ pollsByNode }: Facts, operation: Operation): bo
   return (after.status.commitIndex ?? Infinity) <= (before.status.commitIndex ?? -1);
 }
 
-/** Whether an operation was certainly answered by a node that could not reach a majority meanwhile. */
+/** Whether an operation was definitely served by a node that could not reach a majority at the time. */
 export function isServedAlone(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
   const reach = reachesOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
@@ -84,7 +85,10 @@ export function isServedAlone(facts: Facts, operation: Operation): boolean {
   return minorityInformedOf(operation, reach) !== undefined;
 }
 
-/** The nodes that can have heard of it; undefined if they are a majority of any configuration that may be in force. */
+/**
+ * Returns the nodes that could have acknowledged the operation, or undefined if they form a majority of any
+ * possible configuration.
+ */
 function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<NodeId> | undefined {
   const targets = requestTargets(operation).map(({ node }) => node);
   const nodes = informed(reach, targets, nodeOf(operation));
@@ -92,19 +96,19 @@ function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<Nod
 }
 
 /**
- * Changes that were granted although too few nodes can have heard of them. A single voter more or less may be
- * decided by the configuration before it or after it; of several, each half has to agree.
+ * Finds membership changes that succeeded although too few nodes could have received them. A change of one
+ * voter needs a majority of the old or the new configuration. A change of several voters needs both.
  */
-function changesGrantedAlone(facts: Facts): Check {
+function changesWithoutQuorum(facts: Facts): Check {
   const times = reachesOf(facts, []);
   let changes = 0;
   const findings = facts.tries.flatMap(({ invoke, completion }) => {
     const { from, to } = invoke.value;
-    // A leader may grant the present configuration at once.
+    // A leader may accept a request for the current configuration immediately.
     if (isSameMembership(from, to)) return [];
     const before = facts.periods.find(({ endIndex }) => endIndex >= invoke.index);
     const [certain, ...others] = before?.possible ?? [];
-    // A request of unknown outcome may have brought the change about earlier.
+    // An earlier request with an unknown outcome may already have made the change.
     if (certain === undefined || others.length > 0 || !isSameMembership(certain, from)) return [];
     const reach = times.find(({ endIndex }) => endIndex > invoke.index);
     if (reach === undefined) return [];
@@ -118,11 +122,11 @@ function changesGrantedAlone(facts: Facts): Check {
     const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
     return [violation({ ...evidenceOfChange(invoke, completion, reach, nodes), rule })];
   });
-  const noneAsked = withoutChange(
+  const noneSent = withoutChange(
     facts,
     'no change was requested from a node that could not reach a majority',
   );
-  return { findings, ...conclude({ changes }, noneAsked) };
+  return { findings, ...conclude({ changes }, noneSent) };
 }
 
 function evidenceOfChange(
@@ -134,8 +138,8 @@ function evidenceOfChange(
   const { from, to } = invoke.value;
   return {
     summary:
-      `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to be granted only once a majority of each agreed, but ` +
-      `${invoke.node} granted it, between ${seconds(invoke.time)} and ${seconds(completion.time)}, when only ${listed([...nodes].toSorted())} can have heard of it.`,
+      `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to succeed only after a majority of each configuration has stored it, but ` +
+      `${invoke.node} accepted it between ${seconds(invoke.time)} and ${seconds(completion.time)}, when only ${listed([...nodes].toSorted())} could have acknowledged it.`,
     events: [invoke.index, completion.index],
     details: obstacles(reach, possibleVoters([from, to])),
   };
@@ -147,26 +151,26 @@ function evidenceOf(operation: Operation, reach: Reach, nodes: ReadonlySet<NodeI
   const timeText = operationTimes([operation]);
   return {
     summary:
-      `Expected a write to be acknowledged only once a majority of ${listed(voters)} holds it, but ${nodeOf(operation)} acknowledged one, between ` +
-      `${timeText(startNs)} and ${timeText(endNs)}, that only ${listed([...nodes].toSorted())} can have heard of.`,
+      `Expected a write to be acknowledged only after a majority of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
+      `${timeText(startNs)} and ${timeText(endNs)}, when replication could be confirmed only by ${listed([...nodes].toSorted())}.`,
     events: [invoke.index, completion?.index ?? invoke.index],
-    details: [...obstacles(reach, voters), pastTheLinks, describeOperation(operation, timeText)],
+    details: [...obstacles(reach, voters), sideChannelHint, describeOperation(operation, timeText)],
   };
 }
 
-const pastTheLinks =
-  'Nodes talk to each other through the addresses in RAFT_PEERS and nothing else; what they share otherwise, such as a file, is no consensus.';
+const sideChannelHint =
+  'Nodes must communicate only through the addresses in RAFT_PEERS. Sharing state in another way, such as a file, is not consensus.';
 
-/** The reasons why these nodes cannot have heard of anything, in words. */
+/** Describes the faults that prevented communication, one per line. */
 function obstacles({ down, paused, silent, cuts }: Reach, voters: readonly NodeId[]): string[] {
   const linesOf = (which: ReadonlySet<NodeId>, what: string): string[] => {
     const nodes = voters.filter((node) => which.has(node));
     return nodes.length === 0 ? [] : [`${listed(nodes)} ${what}`];
   };
   return [
-    ...linesOf(silent, 'had sent no byte to any other node since the run began'),
-    ...linesOf(down, 'did not run'),
-    ...linesOf(paused, 'stood still'),
-    ...[...cuts].map(([from, to]) => `nothing came through from ${from} to ${listed(to)}`),
+    ...linesOf(silent, 'had sent no bytes to any peer since the start of the run'),
+    ...linesOf(down, 'had stopped or not yet started'),
+    ...linesOf(paused, 'had been paused'),
+    ...[...cuts].map(([from, to]) => `traffic from ${from} to ${listed(to)} was blocked`),
   ];
 }

@@ -4,14 +4,14 @@ import { RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
 const healed = 10_000;
-const undisturbed = () => new RunBuilder().allUp(1).phase(10, 'faults');
+const withoutFaults = () => new RunBuilder().allUp(1).phase(10, 'faults');
 const ended = (run: RunBuilder) => run.phase(9_000, 'heal').phase(healed, 'recover');
 const base = () =>
-  ended(undisturbed().step(20, 4_000, 's1', { kind: 'kill', target: 'n1' }, { nodes: ['n1'] }));
+  ended(withoutFaults().step(20, 4_000, 's1', { kind: 'kill', target: 'n1' }, { nodes: ['n1'] }));
 const call = (process: number, from: number, to: number) => ({ process, from, to });
 
 describe('recovers', () => {
-  test('an accepted write in time, and a leader', () => {
+  test('passes if a write succeeds in time and there is a leader', () => {
     const run = base()
       .write('a', call(0, healed + 100, healed + 312))
       .status(healed + 400, 'n1', { role: 'leader' })
@@ -22,14 +22,14 @@ describe('recovers', () => {
     });
   });
 
-  test('a write that was begun before the heal and accepted after it counts too', () => {
+  test('counts a write that started before the heal and succeeded after it', () => {
     const run = base()
       .write('a', call(0, healed - 500, healed + 50))
       .status(healed + 60, 'n1', { role: 'leader' });
     expect(recovers(run.build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('reads and comparisons that did not match are no accepted write', () => {
+  test('does not count reads or a compare-and-set that did not swap', () => {
     const run = base()
       .read(null, call(0, healed + 1, healed + 2))
       .cas('a', 'b', false, { ...call(1, healed + 3, healed + 4), value: 'c' })
@@ -40,22 +40,22 @@ describe('recovers', () => {
     const result = recovers(run);
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(result).toHaveProperty('evidence.0.details', [
-      'n1 never answered /status',
-      'n2 said at 14 s: candidate in term 99, leader unknown',
-      'n3 never answered /status',
+      'n1 never responded to GET /status',
+      'n2 reported at 14 s: candidate in term 99, leader unknown',
+      'n3 never responded to GET /status',
       '1 × ok',
       '1 × timeout',
     ]);
   });
 
-  test('nothing is called healed in a run without faults', () => {
-    const run = ended(undisturbed())
+  test('does not mention a heal in a run without faults', () => {
+    const run = ended(withoutFaults())
       .write('a', call(0, healed + 100, healed + 7_200))
       .phase(healed + 8_000, 'stop');
     expectWording('no-recovery-without-faults', summaryOf(recovers(run.build())));
   });
 
-  test('a write that comes too late fails and says how late', () => {
+  test('fails if the first write succeeds too late, and reports the delay', () => {
     const run = base()
       .write('a', call(0, healed + 100, healed + 7_200))
       .phase(healed + 8_000, 'stop')
@@ -64,7 +64,7 @@ describe('recovers', () => {
     expect(summaryOf(recovers(run))).toMatch(mentioning('7.20 s'));
   });
 
-  test('is undecided if processes waited for a processor, as far as that explains the delay', () => {
+  test('is inconclusive if CPU waits can explain the delay', () => {
     const after = (ms: number): string => {
       const run = base().write('a', call(0, healed + 100, healed + ms));
       for (const second of [1, 2, 3, 4, 5])
@@ -76,7 +76,7 @@ describe('recovers', () => {
     expect(after(7_100)).toContain('"fail"');
   });
 
-  test('is undecided if the lab stood still, did not try, ended early, or never healed', () => {
+  test('is inconclusive if the lab stalled, sent no write, stopped early, or never healed', () => {
     const late = base().write('a', call(0, healed + 100, healed + 7_200));
     const lagged = late.lag(healed + 3_000, 150).phase(healed + 8_000, 'stop');
     const untried = base().phase(healed + 6_000, 'stop');
@@ -88,7 +88,7 @@ describe('recovers', () => {
       expect(recovers(run.build())).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('a write accepted in time stands, even though the lab stood still', () => {
+  test('passes if a write succeeds in time, even if the lab stalled', () => {
     const run = base()
       .lag(healed + 1_000, 500)
       .write('a', call(0, healed + 1_100, healed + 1_200))
@@ -96,7 +96,7 @@ describe('recovers', () => {
     expect(recovers(run.build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a cluster that accepts writes without anyone saying that it leads fails, once all were asked', () => {
+  test('fails if writes succeed but no node reports being the leader, once all nodes were polled', () => {
     const run = base().write('a', call(0, healed + 100, healed + 200));
     expect(recovers(run.build())).toMatchObject({ verdict: 'undecided' });
     for (const node of ['n1', 'n2', 'n3']) run.status(healed + 300, node, { role: 'follower' });

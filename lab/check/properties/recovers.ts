@@ -1,4 +1,7 @@
-/** Soon after the last heal, when all nodes answer `/status` again, there is a leader and a write. */
+/**
+ * Checks that there is a leader and a successful write soon after the last heal. The time limit starts when
+ * all nodes respond to `GET /status` again.
+ */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { disturbs } from '../../formats/plan/plan.ts';
@@ -14,12 +17,16 @@ export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   return [
     inconclusive(
       'liveness',
-      'The run ended before everything was healed, so there was nothing to recover from. A whole run would decide it.',
+      'The run ended before all faults were healed, so recovery could not be checked. Let the run finish to check it.',
     ),
   ];
 });
 
-/** @param healedNs the time, and `healed` the history line, at which nothing was wrong any more */
+/**
+ * Checks that the cluster recovers within `withinMs` of a heal.
+ * @param healedNs the time at which the last fault was healed
+ * @param healed the index of the history event at that time
+ */
 export function recoversFrom(
   facts: Facts,
   healedNs: number,
@@ -33,9 +40,10 @@ export function recoversFrom(
     .filter(({ completion }) => hasWritten(completion))
     .toSorted((a, b) => a.endNs - b.endNs);
   if (accepted !== undefined) {
-    if (accepted.endNs <= limitNs) return leaderSaid(facts, lastLineOf(accepted), accepted.endNs, healedNs);
+    if (accepted.endNs <= limitNs)
+      return checkLeaderReported(facts, lastLineOf(accepted), accepted.endNs, healedNs);
     const evidence = {
-      summary: `Expected an accepted write within ${seconds(withinNs)} of ${beginning(facts)}, but the first one took ${seconds(accepted.endNs - healedNs)}.`,
+      summary: `Expected a successful write within ${seconds(withinNs)} of ${describeStart(facts)}, but the first one took ${seconds(accepted.endNs - healedNs)}.`,
       events: [healed, lastLineOf(accepted)],
       details: roles(facts, limitNs),
     };
@@ -46,58 +54,64 @@ export function recoversFrom(
     return [
       inconclusive(
         'liveness',
-        `No write was accepted after ${beginning(facts)}, but the run ${attempts.length === 0 ? 'tried none' : 'ended'} within the ${seconds(withinNs)} that a cluster has. A whole run would decide it.`,
+        `No write succeeded after ${describeStart(facts)}, but the run ${attempts.length === 0 ? 'attempted none' : 'ended'} within the time limit of ${seconds(withinNs)}. Let the run finish to check recovery.`,
         [healed],
       ),
     ];
-  // Writes go on for longer if the machine is busy, and an open one waits until the run ends.
+  // On an overloaded machine the lab keeps writing past the limit. An open write counts until the end of the
+  // run.
   const untilNs = writes.reduce(
     (latest, { endNs }) => Math.max(latest, Math.min(endNs, facts.endNs)),
     limitNs,
   );
   return [
     late(facts, { fromNs: healedNs, toNs: untilNs }, withinNs, {
-      summary: `Expected a leader and an accepted write within ${seconds(withinNs)} of ${beginning(facts)} at ${seconds(healedNs)}, but of ${writes.length} writes tried until ${seconds(untilNs)} none was accepted.`,
+      summary: `Expected a leader and a successful write within ${seconds(withinNs)} of ${describeStart(facts)} at ${seconds(healedNs)}, but none of the ${writes.length} writes attempted until ${seconds(untilNs)} succeeded.`,
       events: [healed, ...writes.slice(-3).map(lastLineOf)],
       details: [...roles(facts, untilNs), ...counted(writes.map(describeResult))],
     }),
   ];
 }
 
-/** The moment from which on the cluster had to serve. Nothing is healed in a run without faults. */
-function beginning({ steps }: Facts): string {
+/** Describes when the recovery time limit started. A run without faults has no heal. */
+function describeStart({ steps }: Facts): string {
   return steps.some(({ fault, struck }) => disturbs(fault) && struck !== undefined)
     ? 'the last heal'
-    : 'the end of the planned time';
+    : 'the end of the planned duration';
 }
 
-/** A write was accepted in time; some node ought to say that it leads. */
-function leaderSaid(facts: Facts, write: number, acceptedNs: number, healedNs: number): PropertyOutcome {
+/** Checks that some node reports being the leader, given that a write succeeded in time. */
+function checkLeaderReported(
+  facts: Facts,
+  write: number,
+  acceptedNs: number,
+  healedNs: number,
+): PropertyOutcome {
   const later = facts.polls.filter(({ answeredNs }) => answeredNs >= healedNs);
-  const took = `A write was accepted ${seconds(acceptedNs - healedNs)} after ${beginning(facts)}`;
+  const took = `A write succeeded ${seconds(acceptedNs - healedNs)} after ${describeStart(facts)}`;
   const leading = later.filter(({ status }) => status.role === 'leader').length;
   const outcome = conclude(
     { 'leader statuses': leading },
     {
-      reason: `${took}, but not every voter was asked afterwards whether it leads`,
-      remedy: 'A longer run would decide it.',
+      reason: `${took}, but not every voter was polled for its role afterwards`,
+      remedy: 'Run longer.',
     },
   );
   if ('examined' in outcome) return { ...outcome, holds: `${took}.`, events: [write] };
   const voters = votersAt(facts, acceptedNs);
-  const isAsked = (voter: string): boolean =>
+  const wasPolled = (voter: string): boolean =>
     later.some(({ node, askedNs }) => node === voter && askedNs >= acceptedNs);
-  if (!voters.every(isAsked)) return [inconclusive('liveness', describeSkip(outcome.skipped), [write])];
-  const summary = `${took}, but no node ever said that it leads: expected role "leader" in the status of one of ${listed(voters)}.`;
+  if (!voters.every(wasPolled)) return [inconclusive('liveness', describeSkip(outcome.skipped), [write])];
+  const summary = `${took}, but no node reported being the leader. Expected role "leader" in the status of one of ${listed(voters)}.`;
   return [{ verdict: 'fail', concern: 'liveness', evidence: { summary, events: [write] } }];
 }
 
-/** Each node's last status by then. */
+/** Describes each node's last status up to `untilNs`. */
 function roles({ plan, pollsByNode }: Facts, untilNs: number): string[] {
   return plan.nodes.map((node) => {
     const last = pollsByNode.get(node)?.findLast(({ answeredNs }) => answeredNs <= untilNs);
     return last === undefined
-      ? `${node} never answered /status`
-      : `${node} said at ${seconds(last.answeredNs)}: ${last.status.role} in term ${last.status.term}, leader ${last.status.leader ?? 'unknown'}`;
+      ? `${node} never responded to GET /status`
+      : `${node} reported at ${seconds(last.answeredNs)}: ${last.status.role} in term ${last.status.term}, leader ${last.status.leader ?? 'unknown'}`;
   });
 }

@@ -1,4 +1,4 @@
-/** Assertions on the text of evidence that survive a change of its wording. */
+/** Helpers that assert on the data in evidence text without depending on its wording. */
 import { expectGolden } from '../../support/testing/golden.ts';
 import type { PropertyResult, UnjudgedProperty } from '../property.ts';
 
@@ -13,7 +13,7 @@ export function mentioning(...data: readonly (string | number)[]): RegExp {
   return new RegExp(`^${escaped.map((datum) => `(?=.*(?<![\\w.])${datum}(?!\\w|\\.\\d))`).join('')}`, 's');
 }
 
-/** Compares texts with `golden/<name>.txt`. For cases that differ in nothing but their wording. */
+/** Compares texts with `golden/<name>.txt`. Use it for cases that differ only in their wording. */
 export function expectWording(name: string, ...texts: readonly (string | undefined)[]): void {
   expectGolden(`${texts.join('\n')}\n`, new URL(`golden/${name}.txt`, import.meta.url));
 }

@@ -1,6 +1,6 @@
 /**
- * Builds small runs for tests: events are added in any order, with times in milliseconds, and become a
- * history sorted by time.
+ * Builds small runs for tests. Events may be added in any order, with times in milliseconds, and are sorted
+ * into a history.
  */
 import { historyEventSchema, type HistoryEvent, type Phase, type Status, type LinkRule, type NodeId } from '../../formats/history/history.ts';
 import { planSchema, type Fault, type Plan } from '../../formats/plan/plan.ts';
@@ -17,7 +17,7 @@ interface Call {
   readonly to: number;
   readonly outcome?: Outcome;
   readonly error?: string;
-  /** The result at each node, if it was sent more than once, as in `n1 timeout`. */
+  /** The node and result of each attempt of a retried operation, for example `n1 timeout`. */
   readonly attempts?: readonly string[];
 }
 
@@ -31,7 +31,7 @@ interface Change {
   readonly error?: string;
   readonly goal?: number;
   readonly onTopOf?: number;
-  /** The configuration in the answer, if it is not the one in the request. */
+  /** The configuration in the response, if it differs from the requested one. */
   readonly answer?: Record<string, unknown> | null;
 }
 
@@ -66,7 +66,7 @@ export class RunBuilder {
     return this.#observe(ms, { f: 'phase', value });
   }
 
-  /** Every node comes up in its first life. */
+  /** Starts the first incarnation of every node. */
   allUp(ms: number): this {
     for (const node of this.plan.nodes) this.life(ms, node, 'up', 1);
     return this;
@@ -87,7 +87,7 @@ export class RunBuilder {
     return this.#observe(ms, { f: 'status', node, value: { life: poll.life ?? 1, asked, status: whole } });
   }
 
-  /** Any other line of the observer. */
+  /** Adds an arbitrary observer event. */
   observe(ms: number, body: Record<string, unknown>): this {
     return this.#observe(ms, body);
   }
@@ -131,7 +131,7 @@ export class RunBuilder {
     return this;
   }
 
-  /** A step from beginning to end: 10 ms to come in force, 10 ms to be lifted. */
+  /** Adds all four stages of a step. Injecting and healing the fault take 10 ms each. */
   step(
     from: number,
     to: number,
@@ -145,7 +145,7 @@ export class RunBuilder {
       .stage(to + 10, step, 'over', fault, did);
   }
 
-  /** A request for other voters, sent at `from` and answered at `to`. */
+  /** Adds a membership change that is requested at `from` and completes at `to`. */
   change(from: number, to: number, change: Change): this {
     this.#requests += 1;
     const { at: node = 'n1', outcome = 'ok', error, goal = this.#requests, onTopOf = 0 } = change;
@@ -161,14 +161,14 @@ export class RunBuilder {
     const line = { process: 'operator', f: 'change-membership', node } as const;
     this.#events.push({ ms: from, body: { ...line, type: 'invoke', value } });
     if (outcome === 'open') return this;
-    const answer = change.answer === undefined ? { index: onTopOf + 10, ...wanted, joint: null } : change.answer;
-    const answered = outcome === 'ok' && answer !== null ? { ...value, answer } : value;
-    const said = error === undefined ? {} : { error };
-    this.#events.push({ ms: to, body: { ...line, type: outcome, value: answered, ...said } });
+const response = change.answer === undefined ? { index: onTopOf + 10, ...wanted, joint: null } : change.answer;
+const completed = outcome === 'ok' && response !== null ? { ...value, answer: response } : value;
+const errorField = error === undefined ? {} : { error };
+this.#events.push({ ms: to, body: { ...line, type: outcome, value: completed, ...errorField } });
     return this;
   }
 
-  /** Leadership is asked to go to `node`. */
+  /** Adds a successful leadership transfer to the node `to`. */
   transfer(ms: number, to: NodeId): this {
     this.#requests += 1;
     const value = { step: 't', goal: this.#requests, request: this.#requests, to };
@@ -193,18 +193,18 @@ export class RunBuilder {
     return this;
   }
 
-  #call(f: 'read' | 'write' | 'cas', asked: unknown, answered: unknown, call: Call): this {
+  #call(f: 'read' | 'write' | 'cas', input: unknown, output: unknown, call: Call): this {
     const { process, key = 'x', node = 'n1', from, to, outcome = 'ok', error, attempts } = call;
     const line = { process, f, key, node };
-    this.#events.push({ ms: from, body: { ...line, type: 'invoke', value: asked } });
+    this.#events.push({ ms: from, body: { ...line, type: 'invoke', value: input } });
     if (outcome === 'open') return this;
-    const value = outcome === 'ok' ? answered : asked;
-    const answer = error === undefined ? {} : { error };
+    const value = outcome === 'ok' ? output : input;
+    const errorField = error === undefined ? {} : { error };
     const sent = attempts?.map((attempt) => {
-      const [asked = '', ...result] = attempt.split(' ');
-      return { node: asked, time: nanoseconds(from), result: result.join(' ') };
+      const [target = '', ...result] = attempt.split(' ');
+      return { node: target, time: nanoseconds(from), result: result.join(' ') };
     });
-    this.#events.push({ ms: to, body: { ...line, type: outcome, value, ...answer, ...(sent && { attempts: sent }) } });
+    this.#events.push({ ms: to, body: { ...line, type: outcome, value, ...errorField, ...(sent && { attempts: sent }) } });
     return this;
   }
 }
@@ -213,7 +213,7 @@ function nanoseconds(ms: number): number {
   return Math.round(ms * 1_000_000);
 }
 
-/** The rules of a whole cut between two groups, in both directions. */
+/** Returns the link rules that partition two groups of nodes in both directions. */
 export function cutBetween(
   left: readonly NodeId[],
   right: readonly NodeId[],

@@ -1,4 +1,4 @@
-/** New voters catch up: before they vote, and after it. */
+/** Checks that a new node catches up before it becomes a voter, and applies committed entries afterwards. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
 import { graceNs } from '../../facts/calm.ts';
@@ -9,16 +9,17 @@ import { withoutChange } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
 /**
- * Changes that were granted although no other node had ever been able to reach the new voter, which first has to
+ * Finds changes that succeeded although the new voter had been unreachable all along. A new node must first
  * catch up as a learner (thesis §4.2.1).
  */
 export function votersNeverReached(facts: Facts): Check {
   const { history, lives, committed, steps, tries } = facts;
   const cuts = strikes(steps).filter(({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate');
-  const findings = committed.flatMap(({ come, toNs }) =>
-    come.flatMap((node) => {
-      const request = history.find((event) => asksFor(event, node));
-      // A cut is between those that were started by then: a node that came later might reach the new voter.
+  const findings = committed.flatMap(({ come: newVoters, toNs }) =>
+    newVoters.flatMap((node) => {
+      const request = history.find((event) => requestsNode(event, node));
+      // A partition covers only the nodes that were running when it was injected. A node started later might
+      // reach the new voter.
       const othersByNs = Math.max(
         ...[...lives].flatMap(([other, [life]]) =>
           other === node || life === undefined || life.fromNs > toNs ? [] : [life.fromNs],
@@ -30,8 +31,8 @@ export function votersNeverReached(facts: Facts): Check {
       );
       if (request === undefined || cut === undefined) return [];
       const summary =
-        `Expected ${node} to catch up before it becomes a voter, but the change was granted at ${seconds(toNs)}, and no other node could reach ${node} ` +
-        `from ${seconds(cut.fromNs)}, before it was first asked for, to ${seconds(cut.toNs)}.`;
+        `Expected ${node} to catch up before it becomes a voter, but the change succeeded at ${seconds(toNs)}, although ${node} was isolated ` +
+        `from ${seconds(cut.fromNs)} (before the first request to add it) to ${seconds(cut.toNs)}.`;
       return [violation({ summary, rule: 'promotes-caught-up', events: [request.index] })];
     }),
   );
@@ -45,15 +46,17 @@ export function votersNeverReached(facts: Facts): Check {
   return { findings, ...conclude({ 'isolated joiners': isolated.length }, noneIsolated) };
 }
 
-function asksFor(event: HistoryEvent, node: NodeId): boolean {
+function requestsNode(event: HistoryEvent, node: NodeId): boolean {
   if (event.f !== 'change-membership') return false;
   const { voters, learners } = event.value.to;
   return voters.includes(node) || learners.includes(node);
 }
 
-/** A new voter applies the earlier commits as soon as nothing has disturbed it for long enough. */
+/** Finds new voters that have not applied the earlier commits after a long enough fault-free interval. */
 export function idleJoiners(facts: Facts): Check {
-  const joins = facts.committed.flatMap(({ come, toNs }) => come.map((node) => ({ node, atNs: toNs })));
+  const joins = facts.committed.flatMap(({ come: newVoters, toNs }) =>
+    newVoters.map((node) => ({ node, atNs: toNs })),
+  );
   const committedAt = (atNs: number): number =>
     facts.polls.reduce(
       (highest, { answeredNs, status }) =>
@@ -61,26 +64,26 @@ export function idleJoiners(facts: Facts): Check {
       0,
     );
   const findings = joins.flatMap(({ node, atNs }) => {
-    const calm = facts.settled.find(
+    const interval = facts.settled.find(
       ({ configuration, nodes, fromNs, toNs }) =>
         configuration.voters.includes(node) &&
         nodes.includes(node) &&
         toNs - Math.max(fromNs, atNs) >= graceNs(facts),
     );
-    if (calm === undefined) return [];
+    if (interval === undefined) return [];
     const committed = committedAt(atNs);
     const polls =
       facts.pollsByNode
         .get(node)
-        ?.filter(({ askedNs, answeredNs }) => askedNs >= atNs && answeredNs <= calm.toNs) ?? [];
+        ?.filter(({ askedNs, answeredNs }) => askedNs >= atNs && answeredNs <= interval.toNs) ?? [];
     const last = polls.at(-1);
     if (last?.status.appliedIndex === undefined) return [];
     if (polls.some(({ status }) => (status.appliedIndex ?? 0) >= committed)) return [];
-    const fromNs = Math.max(calm.fromNs, atNs);
+    const fromNs = Math.max(interval.fromNs, atNs);
     const summary =
-      `Expected ${node}, a voter since ${seconds(atNs)}, to apply what was committed then (index ${committed}), but at ${seconds(last.answeredNs)}, ` +
-      `after ${seconds(calm.toNs - fromNs)} in which nothing stood in its way, it had applied ${last.status.appliedIndex}.`;
-    const measured = { fromNs, toNs: calm.toNs };
+      `Expected ${node}, a voter since ${seconds(atNs)}, to apply the entries committed by then (up to index ${committed}), but at ${seconds(last.answeredNs)}, ` +
+      `after ${seconds(interval.toNs - fromNs)} without faults, it had applied only up to index ${last.status.appliedIndex}.`;
+    const measured = { fromNs, toNs: interval.toNs };
     return [late(facts, measured, graceNs(facts), { summary, events: [last.index] })];
   });
   const caughtUp = joins.filter(({ node, atNs }) => {

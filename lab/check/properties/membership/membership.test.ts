@@ -6,18 +6,18 @@ import { expectWording, mentioning, summaryOf } from '../../testdata/evidence.ts
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const four = ['n1', 'n2', 'n3', 'n4'];
 const nodes = [...five, 'n6'];
-const able = { features: ['membership'] };
+const withFeature = { features: ['membership'] };
 const isolated = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' } as const;
 
-/** Five voters that run from the first second on, and a spare that does not. */
+/** Builds a run with five running voters and a spare node that is not started. */
 function run(): RunBuilder {
   const built = new RunBuilder({ nodes, voters: five }).phase(0, 'start').phase(100, 'faults');
   for (const node of five) built.life(1, node, 'up', 1);
-  return built.status(2, 'n1', able);
+  return built.status(2, 'n1', withFeature);
 }
 
-/** Every voter has this status, every 100 ms. */
-function saying(
+/** Makes each of the given nodes report this status every 100 ms. */
+function reporting(
   built: RunBuilder,
   voters: readonly string[],
   from: number,
@@ -28,27 +28,29 @@ function saying(
   return built;
 }
 
-test('is not judged without a request for a change, and says why', () => {
+test('is skipped, with the reason, if no change was requested', () => {
   const results = [run(), new RunBuilder().status(2, 'n1', {})].map((built) => membership(built.build()));
   for (const result of results)
     expect(result).toMatchObject({ name: 'membership', notJudged: expect.any(String) });
   expectWording('membership-skipped', ...results.map(summaryOf));
 });
 
-test('passes if a change is granted, and counts the changes', () => {
+test('passes if a change succeeds, and counts the changes', () => {
   expect(membership(run().change(200, 300, { from: five, to: four }).build())).toMatchObject({
     verdict: 'pass',
     evidence: [{ summary: expect.stringContaining('1 × remove') }],
   });
 });
 
-describe('granted', () => {
+describe('a successful change', () => {
   test.each([
-    ['another configuration', { index: 9, voters: five, learners: [], joint: null }],
-    ['one that is still joint', { index: 9, voters: four, learners: [], joint: { outgoing: five } }],
-    ['nothing that can be read', null],
-  ])('with %s, it fails', (_name, answer) => {
-    expect(membership(run().change(200, 300, { from: five, to: four, answer }).build())).toMatchObject({
+    ['a different configuration', { index: 9, voters: five, learners: [], joint: null }],
+    ['a joint configuration', { index: 9, voters: four, learners: [], joint: { outgoing: five } }],
+    ['no readable configuration', null],
+  ])('fails if the response has %s', (_name, response) => {
+    expect(
+      membership(run().change(200, 300, { from: five, to: four, answer: response }).build()),
+    ).toMatchObject({
       verdict: 'fail',
       concern: 'safety',
       evidence: [{ summary: expect.stringMatching(mentioning('n1', 200)) }],
@@ -56,17 +58,17 @@ describe('granted', () => {
   });
 });
 
-describe('refused', () => {
+describe('a rejected change', () => {
   const committed = { voters: four, learners: [], configIndex: 8, commitIndex: 9 };
   const refused = (built: RunBuilder) => built.change(200, 300, { from: five, to: four, outcome: 'fail' });
 
-  test('and committed all the same, it fails', () => {
+  test('fails if it is committed anyway', () => {
     const result = membership(refused(run()).status(400, 'n3', committed).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 'n1, n2, n3 and n4', 8));
   });
 
-  test('may be in force as soon as it is appended', () => {
+  test('may appear in a status while it is uncommitted', () => {
     expect(
       membership(
         refused(run())
@@ -76,13 +78,13 @@ describe('refused', () => {
     ).toHaveProperty('notJudged');
   });
 
-  test('it may come of another request for the same, of unknown outcome', () => {
+  test('may be committed by an identical request with an unknown outcome', () => {
     const built = refused(run().change(150, 190, { from: five, to: four, outcome: 'info' }));
     expect(membership(built.status(400, 'n3', committed).build())).toMatchObject({ verdict: 'pass' });
   });
 });
 
-describe('never granted', () => {
+describe('a change that never succeeds', () => {
   const tries = (built: RunBuilder, to: number, wanted = four) => {
     for (let ms = 200; ms < to; ms += 500)
       built.change(ms, ms + 100, {
@@ -95,13 +97,13 @@ describe('never granted', () => {
     return built;
   };
 
-  test('although nothing stood in its way, it fails', () => {
+  test('fails if no fault was active', () => {
     const result = membership(tries(run(), 7_000).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(JSON.stringify(result)).toContain('14 × n1: 409 change-in-progress');
   });
 
-  test('before that could be expected, or while something did, it proves nothing', () => {
+  test('is skipped if time was too short, a fault was active, or a node was down', () => {
     expect(membership(tries(run(), 4_000).build())).toHaveProperty('notJudged');
     const faulty = run().step(3_000, 4_000, 's', isolated);
     expect(membership(tries(faulty, 7_000).build())).toHaveProperty('notJudged');
@@ -109,32 +111,32 @@ describe('never granted', () => {
     expect(membership(tries(down, 7_000).build())).toHaveProperty('notJudged');
   });
 
-  test('a new voter has half a minute to catch up', () => {
+  test('allows a new voter 30 seconds to catch up', () => {
     expect(membership(tries(run(), 29_000, nodes).build())).toHaveProperty('notJudged');
     expect(membership(tries(run(), 31_000, nodes).build())).toMatchObject({ verdict: 'fail' });
   });
 
-  test('while the lab stood still, it is undecided', () => {
+  test('is inconclusive if the lab stalled', () => {
     expect(membership(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({ verdict: 'undecided' });
   });
 });
 
-describe('a newcomer', () => {
+describe('a new voter', () => {
   const joined = (applied: (ms: number) => number) => {
     const built = run()
       .life(150, 'n6', 'up', 1)
-      .status(180, 'n1', { ...able, commitIndex: 50 })
+      .status(180, 'n1', { ...withFeature, commitIndex: 50 })
       .change(200, 300, { from: five, to: nodes });
-    return saying(built, ['n6'], 400, 6_000, (ms) => ({ appliedIndex: applied(ms) })).phase(6_000, 'heal');
+    return reporting(built, ['n6'], 400, 6_000, (ms) => ({ appliedIndex: applied(ms) })).phase(6_000, 'heal');
   };
 
-  test('that never applies the commits before it joined fails', () => {
+  test('fails if it never applies the entries committed before it joined', () => {
     const result = membership(joined(() => 49).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n6', '0.300 s'));
   });
 
-  test('that does passes, and so does one that had no time', () => {
+  test('passes if it applies them, or if faults left it too little time', () => {
     expect(membership(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ verdict: 'pass' });
     expect(
       membership(
@@ -148,16 +150,16 @@ describe('a newcomer', () => {
   });
 });
 
-describe('a newcomer that no other node can reach', () => {
+describe('an isolated new node', () => {
   const outOfReach = { kind: 'partition', shape: 'isolate', target: 'spare', cut: 'hold' } as const;
-  /** n6 is cut off from 150 ms to 2 s, and asked for from 200 ms on. */
+  /** Builds a run in which n6 is isolated from 150 ms to 2 s, and is requested as a voter at 200 ms. */
   const granted = (at: number, nodesCut: readonly string[] = ['n6']) =>
     run()
       .step(150, 2_000, 's', outOfReach, { nodes: nodesCut })
       .life(170, 'n6', 'up', 1)
       .change(200, at, { from: five, to: nodes });
 
-  test('is no voter yet', () => {
+  test('must not become a voter', () => {
     const result = membership(granted(300).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(result).toMatchObject({
@@ -165,7 +167,7 @@ describe('a newcomer that no other node can reach', () => {
     });
   });
 
-  test('is one once it could be reached, after the cut or before it', () => {
+  test('may become a voter if it was reachable before or after the partition', () => {
     expect(membership(granted(2_100).build())).toMatchObject({ verdict: 'pass' });
     const before = run().change(120, 140, { from: five, to: five, learners: ['n6'] });
     const known = before.step(150, 2_000, 's', outOfReach, { nodes: ['n6'] });
@@ -174,7 +176,7 @@ describe('a newcomer that no other node can reach', () => {
     });
   });
 
-  test('may be one if another node shares its side of the cut, or came after the cut', () => {
+  test('may become a voter if another node is on its side of the partition, or was started later', () => {
     expect(membership(granted(300, ['n5', 'n6']).build())).toMatchObject({ verdict: 'pass' });
     const later = granted(300).life(180, 'n7', 'up', 1);
     expect(membership(later.build())).toMatchObject({ verdict: 'pass' });
@@ -185,53 +187,56 @@ describe('a removed node', () => {
   const removed = () => run().change(200, 300, { from: five, to: four });
   const climbing = (ms: number) => 1 + Math.floor(ms / 300);
 
-  /** Terms climb among the voters, and n5, which left, campaigns. */
-  function disturbed(built: RunBuilder, campaigns: (ms: number) => number): RunBuilder {
-    saying(built, four, 400, 3_500, (ms) => ({ ...able, term: climbing(ms) }));
-    return saying(built, ['n5'], 400, 3_500, (ms) => ({ ...able, electionsStarted: campaigns(ms) })).phase(
-      3_500,
-      'stop',
-    );
+  /** Makes the voters' term rise steadily, while the removed node n5 reports the given election counts. */
+  function disrupted(built: RunBuilder, campaigns: (ms: number) => number): RunBuilder {
+    reporting(built, four, 400, 3_500, (ms) => ({ ...withFeature, term: climbing(ms) }));
+    return reporting(built, ['n5'], 400, 3_500, (ms) => ({
+      ...withFeature,
+      electionsStarted: campaigns(ms),
+    })).phase(3_500, 'stop');
   }
 
-  test('and makes one election after another fails', () => {
-    const result = membership(disturbed(removed(), climbing).build());
+  test('fails if it causes repeated elections', () => {
+    const result = membership(disrupted(removed(), climbing).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'removed-ignored', summary: expect.stringMatching(mentioning('n5')) }],
     });
   });
 
-  test('is to blame on a busy machine too, as soon as that does not explain its elections', () => {
+  test('fails on an overloaded machine too, unless the overload explains the elections', () => {
     const busy = (times: number) => {
       const run = removed();
       for (let n = 1; n <= times; n += 1) run.observe(1_000 + n, { f: 'processor-wait', value: { ms: 500 } });
-      return membership(disturbed(run, climbing).build());
+      return membership(disrupted(run, climbing).build());
     };
     expect(busy(2)).toMatchObject({ verdict: 'fail' });
     expect(busy(9)).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('is not to blame for elections that are not its own', () => {
-    expect(membership(disturbed(removed(), () => 1).build())).toMatchObject({ verdict: 'pass' });
+  test('is not blamed for elections that it did not start', () => {
+    expect(membership(disrupted(removed(), () => 1).build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('is not blamed while a fault is in force, leadership is handed over, or it may still belong', () => {
+  test('is not blamed during a fault or a leadership transfer, or if its removal is uncertain', () => {
     const faulty = removed().step(400, 3_400, 's', isolated);
-    expect(membership(disturbed(faulty, climbing).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(faulty, climbing).build())).toMatchObject({ verdict: 'pass' });
     const handedOver = [500, 1_000, 1_500, 2_000, 2_500, 3_000].reduce(
       (built, ms) => built.transfer(ms, 'n2'),
       removed(),
     );
-    expect(membership(disturbed(handedOver, climbing).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(handedOver, climbing).build())).toMatchObject({ verdict: 'pass' });
     const unknown = run().change(200, 300, { from: five, to: four, outcome: 'info' });
-    expect(membership(disturbed(unknown, climbing).build())).toHaveProperty('notJudged');
+    expect(membership(disrupted(unknown, climbing).build())).toHaveProperty('notJudged');
   });
 
-  test('and still leads fails; for a moment it may', () => {
+  test('fails if it remains leader for more than a short time', () => {
     const leading = (until: number) =>
       membership(
-        saying(removed(), ['n5'], 300, 3_500, (ms) => ({ ...able, role: ms < until ? 'leader' : 'follower' }))
+        reporting(removed(), ['n5'], 300, 3_500, (ms) => ({
+          ...withFeature,
+          role: ms < until ? 'leader' : 'follower',
+        }))
           .phase(3_500, 'stop')
           .build(),
       );

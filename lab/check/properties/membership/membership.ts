@@ -1,23 +1,26 @@
-/** Changes are granted or refused cleanly, new voters serve, and nodes outside disturb nobody (Raft §6). */
+/**
+ * Checks that membership changes succeed or fail cleanly, that new voters catch up, and that non-members do
+ * not disrupt the cluster (Raft §6).
+ */
 import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
 import { withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../words.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
-import { outsidersFaults, watchedNs } from './outsiders.ts';
-import { neverGranted } from './stuck-changes.ts';
-import { grantedOtherwise, inForceThoughRefused } from './wrong-answers.ts';
+import { nonMemberViolations, watchedNs } from './outsiders.ts';
+import { stuckChanges } from './stuck-changes.ts';
+import { wrongConfigurations, committedDespiteRejection } from './wrong-answers.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);
   if (unchanged !== undefined) return notApplicable(unchanged);
   const checks = {
-    'granted-as-requested': grantedOtherwise(facts),
-    'refused-stays-refused': inForceThoughRefused(facts),
+    'granted-as-requested': wrongConfigurations(facts),
+    'refused-stays-refused': committedDespiteRejection(facts),
     'catch-up-before-vote': votersNeverReached(facts),
-    completes: neverGranted(facts),
+    completes: stuckChanges(facts),
     'new-voters-apply': idleJoiners(facts),
-    'non-members': outsidersFaults(facts),
+    'non-members': nonMemberViolations(facts),
   };
   return {
     ...allOf(checks, withoutChange(facts, 'no membership change had a known outcome')),
@@ -25,14 +28,14 @@ export const membership = property('membership', 'liveness', (facts) => {
   };
 });
 
-/** How much there was to judge. */
+/** Returns the summary of a pass, which shows how much was checked. */
 function summaryOf(facts: Facts): string {
   const { committed, tries } = facts;
   const count = (type: 'fail' | 'info'): number =>
     tries.filter(({ completion }) => (completion?.type ?? 'info') === type).length;
   const kinds = counted(committed.flatMap((change) => change.kinds)).join(', ');
   return (
-    `${committed.length} changes were committed (${kinds || 'none'}); ${count('fail')} requests were refused and ${count('info')} are of unknown outcome. ` +
-    `For ${seconds(watchedNs(facts))} a node outside the configuration could have disturbed the others.`
+    `${committed.length} changes were committed (${kinds || 'none'}); ${count('fail')} requests were rejected and ${count('info')} had an unknown outcome. ` +
+    `Non-members were observed for ${seconds(watchedNs(facts))} without disrupting the cluster.`
   );
 }

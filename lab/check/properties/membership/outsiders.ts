@@ -1,7 +1,7 @@
-/** A node that was removed, or is not yet a member, leaves the members alone, and does not lead them. */
+/** Checks that a non-member (a removed node, or one not yet added) neither disrupts nor leads the cluster. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { SettledTime } from '../../facts/calm.ts';
+import type { StableInterval } from '../../facts/calm.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { delaysWithin } from '../../../formats/history/hold-ups.ts';
@@ -9,87 +9,93 @@ import { late, overloaded, type Check, type Evidence, type Finding } from '../..
 import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
-/** The consequences of a fault or a change before are over by then. */
+/** The time allowed for the effects of an earlier fault or membership change to wear off. */
 const settleNs = 1_000 * nsPerMs;
 const watchNsMin = 1_000 * nsPerMs;
-/** A busy machine causes an election now and then; a node that disturbs the others, one after another. */
+/** The number of elections that counts as disruption. An overloaded machine causes only occasional ones. */
 const electionsMin = 3;
 
-export function outsidersFaults(facts: Facts): Check {
-  const findings = watched(facts).flatMap((calm) =>
-    outsiders(calm).flatMap((node) => disturbance(node, calm, facts) ?? leadership(node, calm, facts) ?? []),
+export function nonMemberViolations(facts: Facts): Check {
+  const findings = watched(facts).flatMap((interval) =>
+    nonMembers(interval).flatMap(
+      (node) => disruption(node, interval, facts) ?? leadership(node, interval, facts) ?? [],
+    ),
   );
-  const observed = watched(facts).flatMap((calm) =>
-    outsiders(calm).filter((node) => during(calm, facts.pollsByNode.get(node)).length > 1),
+  const observed = watched(facts).flatMap((interval) =>
+    nonMembers(interval).filter((node) => during(interval, facts.pollsByNode.get(node)).length > 1),
   );
   const noneObserved = withoutChange(facts, 'no removed node was observed while no fault was active');
   return { findings, ...conclude({ 'non-members': new Set(observed).size }, noneObserved) };
 }
 
-/** For how long a node outside the configuration ran while nothing else could disturb its members. */
+/** Returns the total time for which a non-member was running in an otherwise stable cluster. */
 export function watchedNs(facts: Facts): number {
   return watched(facts)
-    .filter((calm) => outsiders(calm).length > 0)
+    .filter((interval) => nonMembers(interval).length > 0)
     .reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
 }
 
-/** The settled times without their beginnings. */
-function watched({ settled }: Facts): SettledTime[] {
+/** Returns the stable intervals, without the first `settleNs` of each. */
+function watched({ settled }: Facts): StableInterval[] {
   return settled
-    .map((calm) => ({ ...calm, fromNs: calm.fromNs + settleNs }))
+    .map((interval) => ({ ...interval, fromNs: interval.fromNs + settleNs }))
     .filter(({ fromNs, toNs }) => toNs - fromNs >= watchNsMin);
 }
 
-function outsiders({ nodes, configuration: { voters, learners } }: SettledTime): NodeId[] {
+function nonMembers({ nodes, configuration: { voters, learners } }: StableInterval): NodeId[] {
   return nodes.filter((node) => !voters.includes(node) && !learners.includes(node));
 }
 
-function during({ fromNs, toNs }: SettledTime, polls: readonly Poll[] = []): Poll[] {
+function during({ fromNs, toNs }: StableInterval, polls: readonly Poll[] = []): Poll[] {
   return polls.filter(({ askedNs, answeredNs }) => askedNs >= fromNs && answeredNs <= toNs);
 }
 
-/** The members' terms climb while the outsider campaigns. */
-function disturbance(node: NodeId, calm: SettledTime, facts: Facts): Finding | undefined {
+/** Returns a finding if the voters' term keeps rising while the non-member starts elections. */
+function disruption(node: NodeId, interval: StableInterval, facts: Facts): Finding | undefined {
   const { polls, pollsByNode } = facts;
-  const mine = during(calm, pollsByNode.get(node));
-  const members = during(calm, polls).filter((poll) => calm.configuration.voters.includes(poll.node));
-  const [first, last, begun, ended] = [members[0], members.at(-1), mine[0], mine.at(-1)];
-  if (first === undefined || last === undefined || begun === undefined || ended === undefined)
+  const ownPolls = during(interval, pollsByNode.get(node));
+  const members = during(interval, polls).filter((poll) => interval.configuration.voters.includes(poll.node));
+  const [first, last, firstOwn, lastOwn] = [members[0], members.at(-1), ownPolls[0], ownPolls.at(-1)];
+  if (first === undefined || last === undefined || firstOwn === undefined || lastOwn === undefined)
     return undefined;
   const climbed = last.status.term - first.status.term;
-  const campaigns = campaignsBetween(begun, ended);
+  const campaigns = campaignsBetween(firstOwn, lastOwn);
   if (climbed < electionsMin || campaigns < electionsMin) return undefined;
   const evidence: Evidence = {
     summary:
-      `Expected ${node}, which is outside the configuration, to disturb nobody, but from ${seconds(calm.fromNs)} to ${seconds(calm.toNs)}, without a fault ` +
-      `in force, it began ${campaigns} elections and the term of the voters rose from ${first.status.term} to ${last.status.term}.`,
+      `Expected ${node}, which is not a member, not to disrupt the cluster, but from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, with no fault ` +
+      `active, it started ${campaigns} elections and the voters' term rose from ${first.status.term} to ${last.status.term}.`,
     rule: 'removed-ignored',
-    events: [first, begun, ended, last].map(({ index }) => index).toSorted((a, b) => a - b),
+    events: [first, firstOwn, lastOwn, last].map(({ index }) => index).toSorted((a, b) => a - b),
   };
-  // Each time that the machine was short of time explains one election.
-  const holdUps = delaysWithin(facts, { fromNs: calm.fromNs - settleNs, toNs: calm.toNs });
-  if (Math.min(climbed, campaigns) - holdUps >= electionsMin)
+  // Each stall or CPU wait of the machine excuses one election.
+  const delays = delaysWithin(facts, { fromNs: interval.fromNs - settleNs, toNs: interval.toNs });
+  if (Math.min(climbed, campaigns) - delays >= electionsMin)
     return { verdict: 'fail', concern: 'liveness', evidence };
-  const why = `Meanwhile the lab stood still or processes waited for a processor ${holdUps} times, which may have led to so many elections. Run again on a machine with less load.`;
+  const why = `However, the lab stalled or processes waited for a CPU ${delays} times, which may have caused these elections. Run again on a machine with less load.`;
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
 
-function campaignsBetween(begun: Poll, ended: Poll): number {
-  const before = begun.status.electionsStarted;
-  const after = ended.status.electionsStarted;
-  // A node that does not count them is known by its term, which rises with each.
-  return before === undefined || after === undefined ? ended.status.term - begun.status.term : after - before;
+function campaignsBetween(firstOwn: Poll, lastOwn: Poll): number {
+  const before = firstOwn.status.electionsStarted;
+  const after = lastOwn.status.electionsStarted;
+  // If the node does not report electionsStarted, use its term, which rises with each election.
+  return before === undefined || after === undefined
+    ? lastOwn.status.term - firstOwn.status.term
+    : after - before;
 }
 
-/** It still says that it leads, to the end. */
-function leadership(node: NodeId, calm: SettledTime, facts: Facts): Finding | undefined {
-  const [before, last] = during(calm, facts.pollsByNode.get(node)).slice(-2);
+/**
+ * Returns a finding if the non-member still reports being leader in its last two statuses of the interval.
+ */
+function leadership(node: NodeId, interval: StableInterval, facts: Facts): Finding | undefined {
+  const [before, last] = during(interval, facts.pollsByNode.get(node)).slice(-2);
   if (before?.status.role !== 'leader' || last?.status.role !== 'leader') return undefined;
-  const measured = { fromNs: calm.fromNs - settleNs, toNs: last.answeredNs };
+  const measured = { fromNs: interval.fromNs - settleNs, toNs: last.answeredNs };
   return late(facts, measured, settleNs, {
     summary:
-      `Expected ${node}, which is outside the configuration, to step down, but at ${seconds(last.answeredNs)}, ` +
-      `${seconds(measured.toNs - measured.fromNs)} after it was removed or healed, it still said that it leads.`,
+      `Expected ${node}, which is not a member, to step down, but at ${seconds(last.answeredNs)}, ` +
+      `${seconds(measured.toNs - measured.fromNs)} after it was removed or healed, it still reported being the leader.`,
     rule: 'removed-leader-leaves',
     events: [before.index, last.index],
   });

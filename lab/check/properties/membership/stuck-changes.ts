@@ -1,7 +1,7 @@
-/** A change that is asked for again and again while nothing stands in its way comes about. */
+/** Checks that a membership change eventually succeeds if it is retried while no fault is active. */
 import { conclude } from '../../../support/check-outcome.ts';
 import { graceNs } from '../../facts/calm.ts';
-import type { Goal } from '../../facts/changes.ts';
+import type { RequestedChange } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { hasWritten } from '../../../formats/history/operations.ts';
@@ -9,42 +9,47 @@ import { late, type Check, type Evidence } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { counted, listed, nsPerMs, seconds } from '../../words.ts';
 
-/** How long the contract gives a new voter to catch up. */
+/** The contract's time limit for a new voter to catch up. */
 const catchUpMs = 30_000;
 
-export function neverGranted(facts: Facts): Check {
+export function stuckChanges(facts: Facts): Check {
   const pending = facts.goals.filter(
     ({ tries }) => !tries.some(({ completion }) => completion?.type === 'ok'),
   );
-  // A new voter may also still be catching up for a change that was asked for before, and hold up those after
-  // it.
+  // A node that an earlier change added may still be catching up and block later changes. So the longer limit
+  // applies to all pending changes if any of them adds a voter.
   const neededNs = Math.max(graceNs(facts), pending.some(addsVoters) ? catchUpMs * nsPerMs : 0);
   const findings = pending.flatMap((goal) => {
     const { fromNs, toNs } = spanOf(goal);
     return facts.calm
-      .map((calm) => ({ fromNs: Math.max(calm.fromNs, fromNs), toNs: Math.min(calm.toNs, toNs) }))
-      .filter((calm) => calm.toNs - calm.fromNs >= neededNs)
-      .map((calm) => late(facts, calm, neededNs, evidenceOf(goal, calm, facts)));
+      .map((interval) => ({ fromNs: Math.max(interval.fromNs, fromNs), toNs: Math.min(interval.toNs, toNs) }))
+      .filter((interval) => interval.toNs - interval.fromNs >= neededNs)
+      .map((interval) => late(facts, interval, neededNs, evidenceOf(goal, interval, facts)));
   });
   const changes = facts.goals.length - pending.length;
-  return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change was granted')) };
+  return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')) };
 }
 
-/** From the first request to the last answer. A request that is open when the history ends proves nothing. */
-function spanOf({ tries }: Goal): Span {
+/** Returns the span from the first request to the last response. A request that is still open is ignored. */
+function spanOf({ tries }: RequestedChange): Span {
   const last = tries.findLast(({ completion }) => completion !== undefined)?.completion;
   return { fromNs: tries[0]?.invoke.time ?? 0, toNs: last?.time ?? 0 };
 }
 
-function addsVoters({ tries }: Goal): boolean {
+function addsVoters({ tries }: RequestedChange): boolean {
   return tries.some(({ invoke: { value } }) =>
     value.to.voters.some((node) => !value.from.voters.includes(node)),
   );
 }
 
-function evidenceOf({ step, tries }: Goal, { fromNs, toNs }: Span, { operations }: Facts): Evidence {
-  // The change before it is said to be under way still, although entries are committed.
-  const isHeldUp = tries.every(
+function evidenceOf(
+  { step, tries }: RequestedChange,
+  { fromNs, toNs }: Span,
+  { operations }: Facts,
+): Evidence {
+  // If every attempt is rejected with change-in-progress although writes commit, the previous change never
+  // finished.
+  const isBlocked = tries.every(
     ({ completion }) => completion?.error?.includes('change-in-progress') === true,
   );
   const isServing = operations.some(
@@ -53,12 +58,12 @@ function evidenceOf({ step, tries }: Goal, { fromNs, toNs }: Span, { operations 
   const voters = listed(tries[0]?.invoke.value.to.voters ?? []);
   return {
     summary:
-      `Expected the change to voters ${voters} (${step}) to be committed, since from ${seconds(fromNs)} to ${seconds(toNs)} ` +
-      `nothing stood in its way, but of ${tries.length} requests none was granted.`,
-    ...(isHeldUp && isServing ? { rule: 'joint-ends' } : {}),
+      `Expected the change to voters ${voters} (${step}) to be committed, since no fault was active from ${seconds(fromNs)} to ${seconds(toNs)}, ` +
+      `but none of its ${tries.length} requests succeeded.`,
+    ...(isBlocked && isServing ? { rule: 'joint-ends' } : {}),
     events: tries.slice(-3).map(({ invoke, completion }) => completion?.index ?? invoke.index),
     details: counted(
-      tries.map(({ completion }) => `${completion?.node ?? '?'}: ${completion?.error ?? 'no answer'}`),
+      tries.map(({ completion }) => `${completion?.node ?? '?'}: ${completion?.error ?? 'no response'}`),
     ),
   };
 }

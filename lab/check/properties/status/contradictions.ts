@@ -1,17 +1,17 @@
-/** Committed entries never change: two statements about one place of the log always agree. */
+/** Finds statuses that disagree about a committed log index. Committed entries must never change. */
 import type { Status } from '../../../formats/history/history.ts';
 import type { Poll } from '../../facts/polls.ts';
 
-/** A statement of a status about one place of the log. */
+/** What a status reports about one log index, such as the hash or the configuration there. */
 export interface StatusClaim {
   readonly index: number;
   readonly content: string;
 }
 
 /**
- * For each pair of nodes, the first two answers that contradict each other about one place, in the order in
- * which they arrived. A node can contradict itself, too.
- * @param statementIn returns undefined if a status names no committed entry
+ * Returns, for each pair of nodes, the first two statuses that disagree about a log index, in order of
+ * arrival. A node can also contradict itself.
+ * @param statementIn returns undefined if a status reports nothing about a committed entry
  */
 export function contradictions(
   polls: readonly Poll[],
@@ -33,8 +33,8 @@ export function contradictions(
   return [...found.values()];
 }
 
-/** The number of log indices about which several nodes made a statement. The empty log does not count. */
-export function comparedPlaces(
+/** Counts the log indexes on which at least two nodes reported. Index 0, the empty log, is excluded. */
+export function comparedIndexes(
   polls: readonly Poll[],
   statementIn: (status: Status) => StatusClaim | undefined,
 ): number {

@@ -1,6 +1,6 @@
 /**
- * A configuration that is committed is the same at every node, at any time. Once the cluster is quiet, voters
- * that have applied equally far also know the same one to be in force.
+ * Checks that all nodes agree on each committed configuration. Once the cluster is idle, voters with the same
+ * applied index must also report the same current configuration.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Status } from '../../../formats/history/history.ts';
@@ -10,27 +10,27 @@ import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../../words.ts';
-import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
+import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Check {
   const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
-  const configurations = comparedPlaces(facts.polls, committed);
+  const configurations = comparedIndexes(facts.polls, committed);
   return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
 }
 
 function mismatches(facts: Facts): Finding[] {
   const contradicting = contradictions(facts.polls, committed);
-  if (contradicting.length === 0) return differentAtQuiet(facts);
+  if (contradicting.length === 0) return mismatchesWhenIdle(facts);
   return contradicting.map(([one, other]) =>
     violation({
-      summary: `Expected the configuration at index ${one.status.configIndex} to be the same at every node that calls it committed, but ${inWords(one)}, and ${inWords(other)}.`,
+      summary: `Expected the configuration at index ${one.status.configIndex} to be the same at every node that reports it as committed, but ${describeConfiguration(one)}, and ${describeConfiguration(other)}.`,
       rule: [one, other].some(isFromSnapshot) ? 'snapshots-are-whole' : 'committed-never-changes',
       events: [one.index, other.index],
     }),
   );
 }
 
-/** Whether the node has only a snapshot left that could tell it of its configuration. */
+/** Whether the configuration entry is compacted, so that the node's only record of it is its snapshot. */
 function isFromSnapshot({ status }: Poll): boolean {
   return (status.snapshotIndex ?? 0) >= (status.configIndex ?? 0);
 }
@@ -40,10 +40,10 @@ function committed(status: Status): StatusClaim | undefined {
   return configuration && { index: configuration.index, content: nameOf(status) };
 }
 
-function differentAtQuiet(facts: Facts): Finding[] {
-  // While a change may still come about, no node can be asked to know of it.
+function mismatchesWhenIdle(facts: Facts): Finding[] {
+  // If the outcome of a change is unknown, the nodes may legitimately disagree about it.
   if (facts.finalConfigurations.length > 1) return [];
-  const quiet = quietPolls(facts);
+  const quiet = idlePolls(facts);
   const lastPolls = facts.finalVoters
     .flatMap((voter) => quiet.findLast(({ node }) => node === voter) ?? [])
     .filter(({ status }) => status.configIndex !== undefined && status.appliedIndex !== undefined);
@@ -56,7 +56,7 @@ function differentAtQuiet(facts: Facts): Finding[] {
     )
     .map((other) =>
       violation({
-        summary: `Expected voters that have applied the same ${first.status.appliedIndex} entries to know the same configuration, but ${inWords(first)}, and ${inWords(other)}.`,
+        summary: `Expected voters that have applied the same ${first.status.appliedIndex} entries to report the same configuration, but ${describeConfiguration(first)}, and ${describeConfiguration(other)}.`,
         events: [first.index, other.index].toSorted((a, b) => a - b),
       }),
     );
@@ -66,13 +66,13 @@ function nameOf({ voters = [], learners = [], configIndex }: Poll['status']): st
   return `${voters.toSorted().join('+')}/${learners.toSorted().join('+')}@${configIndex ?? ''}`;
 }
 
-function inWords({ node, answeredNs, status }: Poll): string {
+function describeConfiguration({ node, answeredNs, status }: Poll): string {
   const { voters = [], learners = [], configIndex } = status;
-  return `${node} said at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
+  return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
 }
 
-/** Answers after healing, given while no client had an operation open and no node was cut off. */
-function quietPolls({ polls, phases, operations, periods }: Facts): Poll[] {
+/** Returns the statuses after the heal during which no operation was open and no node was isolated. */
+function idlePolls({ polls, phases, operations, periods }: Facts): Poll[] {
   const healedNs = phases.get('recover')?.fromNs;
   if (healedNs === undefined) return [];
   const untilNs = phases.get('stop')?.fromNs ?? Infinity;

@@ -1,4 +1,6 @@
-/** Nodes that have applied equally far have applied the same (Raft §5.4.3, State Machine Safety). */
+/**
+ * Checks that nodes with the same applied index have the same state hash (Raft §5.4.3, State Machine Safety).
+ */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Status } from '../../../formats/history/history.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
@@ -6,7 +8,7 @@ import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../words.ts';
-import { comparedPlaces, contradictions, type StatusClaim } from './contradictions.ts';
+import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentHashes(facts: Facts): Check {
   const uncompared = facts.polls.some(({ status }) => applied(status) !== undefined)
@@ -17,7 +19,7 @@ export function differentHashes(facts: Facts): Check {
     : withoutStatusFields('appliedHash with appliedIndex');
   return {
     findings: mismatches(facts),
-    ...conclude({ hashes: comparedPlaces(facts.polls, applied) }, uncompared),
+    ...conclude({ hashes: comparedIndexes(facts.polls, applied) }, uncompared),
   };
 }
 
@@ -25,12 +27,12 @@ function mismatches(facts: Facts): Finding[] {
   const found = contradictions(facts.polls, applied);
   const [first] = found;
   if (first === undefined) return [];
-  // Later differences may follow from the first.
+  // Diagnose only the first mismatch, which may have caused the later ones.
   const rule = ruleOfDifferentHashes(facts, first);
   return found.map(([one, other]) =>
     violation({
       summary:
-        `Expected equal hashes at equal appliedIndex, but having applied ${one.status.appliedIndex} entries ${one.node} had ${one.status.appliedHash} ` +
+        `Expected equal hashes at equal appliedIndex, but at index ${one.status.appliedIndex} ${one.node} had ${one.status.appliedHash} ` +
         `(at ${seconds(one.answeredNs)}) and ${other.node} had ${other.status.appliedHash} (at ${seconds(other.answeredNs)}): ` +
         `they have not applied the same entries.`,
       rule,

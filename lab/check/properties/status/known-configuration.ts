@@ -1,4 +1,6 @@
-/** A node knows every configuration that it has applied, also one that it found in a snapshot. */
+/**
+ * Checks that a node never reverts to a configuration older than one it has applied, even through a snapshot.
+ */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
@@ -6,11 +8,11 @@ import { violation, type Check } from '../../property.ts';
 import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
-/** For each node, the first time that it goes by a configuration before one that it has applied. */
+/** Finds, for each node, the first status whose configuration is older than one that the node has applied. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  // A system that is spoken to in its own API has no such feature, and its configurations no place in the
-  // log: the lab numbers them.
+  // Systems behind an adapter do not list this feature. The lab numbers their configurations itself, so their
+  // configIndex is not a log index.
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
   const committed = new Map<number, Poll>();
@@ -20,10 +22,10 @@ export function forgottenConfigurations(facts: Facts): Check {
   }
   const latestFirst = [...committed].toSorted(([one], [other]) => other - one);
   let compared = 0;
-  const findings = [...pollsByNode.values()].flatMap((answers) => {
-    for (const [before, after] of successivePolls(answers)) {
-      // A node may change the fields of its status one after the other. So the applied index is taken from an
-      // earlier answer than the configuration.
+  const findings = [...pollsByNode.values()].flatMap((nodePolls) => {
+    for (const [before, after] of successivePolls(nodePolls)) {
+      // The fields of a status need not be updated atomically, so take the applied index from an earlier
+      // status than the configuration.
       const { appliedIndex = -1 } = before.status;
       const { voters = [], configIndex = Infinity } = after.status;
       if (voters.length === 0 || after.askedNs < before.answeredNs) continue;
@@ -33,7 +35,7 @@ export function forgottenConfigurations(facts: Facts): Check {
       if (configIndex >= applied[0]) continue;
       const [index, witness] = applied;
       return violation({
-        summary: `Expected ${after.node} to know the configuration at index ${index}, which ${witness.node} called committed at ${seconds(witness.answeredNs)}: it had applied everything up to ${appliedIndex} at ${seconds(before.answeredNs)}, and went by the one at index ${configIndex} at ${seconds(after.answeredNs)}.`,
+        summary: `Expected ${after.node} to have the configuration at index ${index}, which ${witness.node} reported as committed at ${seconds(witness.answeredNs)}. It had applied up to index ${appliedIndex} at ${seconds(before.answeredNs)}, but still reported the configuration at index ${configIndex} at ${seconds(after.answeredNs)}.`,
         ...((before.status.snapshotIndex ?? 0) >= index && { rule: 'snapshots-are-whole' as const }),
         events: [witness.index, before.index, after.index].toSorted((a, b) => a - b),
       });

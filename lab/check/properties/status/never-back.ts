@@ -1,7 +1,7 @@
 /**
- * These never go back: `term`, `commitIndex`, `appliedIndex` and `snapshotIndex` while a process lives, and
- * `term` and `snapshotIndex` across its restarts. The log's end never falls below the commit index of a
- * living process.
+ * Checks that status fields never decrease: `term`, `commitIndex`, `appliedIndex` and `snapshotIndex` within
+ * one incarnation, and `term` and `snapshotIndex` across restarts too. Within one incarnation, `lastLogIndex`
+ * must also never fall below the commit index.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -10,65 +10,66 @@ import { violation, type Check, type Evidence } from '../../property.ts';
 import { runToTheEnd } from '../skips.ts';
 import { seconds } from '../../words.ts';
 
-const inOneLife = ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const;
-const acrossLives = ['term', 'snapshotIndex'] as const;
+const monotonicPerIncarnation = ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const;
+const monotonicAcrossRestarts = ['term', 'snapshotIndex'] as const;
 
-type Field = (typeof inOneLife)[number];
+type Field = (typeof monotonicPerIncarnation)[number];
 interface Peak {
   readonly value: number;
   readonly poll: Poll;
 }
 type Peaks = Map<Field, Peak>;
 
-/** One piece of evidence for each node and promise, the first time it is broken. */
-export function wentBack({ polls, pollsByNode }: Facts): Check {
+/** Reports the first violation of each of these invariants on each node. */
+export function decreasedFields({ polls, pollsByNode }: Facts): Check {
   return {
-    findings: [...pollsByNode.values()].flatMap((answers) => backwards(answers).map(violation)),
+    findings: [...pollsByNode.values()].flatMap((nodePolls) => decreasesIn(nodePolls).map(violation)),
     ...conclude(
       { 'status pairs': polls.length - pollsByNode.size },
-      { reason: 'no node answered GET /status twice', remedy: runToTheEnd },
+      { reason: 'no node responded to GET /status twice', remedy: runToTheEnd },
     ),
   };
 }
 
-function backwards(answers: readonly Poll[]): Evidence[] {
+function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
   const evidence = new Map<string, Evidence>();
-  const report = (promise: string, one: Evidence): void => {
-    if (!evidence.has(promise)) evidence.set(promise, one);
+  const report = (invariant: string, found: Evidence): void => {
+    if (!evidence.has(invariant)) evidence.set(invariant, found);
   };
   const ever: Peaks = new Map();
-  const lives = new Map<number, Peaks>();
-  const before = answers.values();
+  const peaksByIncarnation = new Map<number, Peaks>();
+  const before = nodePolls.values();
   let earlier = before.next();
 
-  // Polls may overlap, and each tells of some moment between question and answer. So an answer is held only
-  // against those that had arrived before it was asked for.
-  for (const answer of answers.toSorted((a, b) => a.askedNs - b.askedNs)) {
-    while (earlier.done !== true && earlier.value.answeredNs <= answer.askedNs) {
-      raise(ever, acrossLives, earlier.value);
+  // Polls may overlap, and each reflects some instant between its request and its response. So a status is
+  // compared only with those that arrived before it was requested.
+  for (const poll of nodePolls.toSorted((a, b) => a.askedNs - b.askedNs)) {
+    while (earlier.done !== true && earlier.value.answeredNs <= poll.askedNs) {
+      raise(ever, monotonicAcrossRestarts, earlier.value);
       if (earlier.value.life !== undefined)
-        raise(peaksOf(lives, earlier.value.life), inOneLife, earlier.value);
+        raise(peaksOf(peaksByIncarnation, earlier.value.life), monotonicPerIncarnation, earlier.value);
       earlier = before.next();
     }
-    for (const field of acrossLives) {
-      const peak = lower(ever, field, answer);
-      if (peak !== undefined) report(`${field} ever`, fell(field, peak, answer));
+    for (const field of monotonicAcrossRestarts) {
+      const peak = lower(ever, field, poll);
+      if (peak !== undefined) report(`${field} ever`, describeDecrease(field, peak, poll));
     }
-    if (answer.life === undefined) continue;
-    const peaks = peaksOf(lives, answer.life);
-    for (const field of inOneLife) {
-      const peak = lower(peaks, field, answer);
-      if (peak !== undefined && !evidence.has(`${field} ever`)) report(field, fell(field, peak, answer));
+    if (poll.life === undefined) continue;
+    const peaks = peaksOf(peaksByIncarnation, poll.life);
+    for (const field of monotonicPerIncarnation) {
+      const peak = lower(peaks, field, poll);
+      if (peak !== undefined && !evidence.has(`${field} ever`))
+        report(field, describeDecrease(field, peak, poll));
     }
-    const short = logBelowCommit(peaks, answer);
+    const short = logBelowCommit(peaks, poll);
     if (short !== undefined) report('lastLogIndex', short);
   }
   return [...evidence.values()];
 }
 
-function peaksOf(lives: Map<number, Peaks>, life: number): Peaks {
-  const peaks = lives.get(life) ?? new Map<Field, Peak>();
-  lives.set(life, peaks);
+function peaksOf(peaksByIncarnation: Map<number, Peaks>, life: number): Peaks {
+  const peaks = peaksByIncarnation.get(life) ?? new Map<Field, Peak>();
+  peaksByIncarnation.set(life, peaks);
   return peaks;
 }
 
@@ -79,30 +80,30 @@ function raise(peaks: Peaks, fields: readonly Field[], poll: Poll): void {
   }
 }
 
-function lower(peaks: Peaks, field: Field, answer: Poll): Peak | undefined {
+function lower(peaks: Peaks, field: Field, poll: Poll): Peak | undefined {
   const peak = peaks.get(field);
-  const value = answer.status[field];
+  const value = poll.status[field];
   return peak !== undefined && value !== undefined && value < peak.value ? peak : undefined;
 }
 
-function fell(field: Field, peak: Peak, answer: Poll): Evidence {
-  const when = peak.poll.life === answer.life ? 'while a process lives' : 'not even across a restart';
+function describeDecrease(field: Field, peak: Peak, poll: Poll): Evidence {
+  const when = peak.poll.life === poll.life ? 'while the process is running' : 'even across a restart';
   return {
     summary:
-      `Expected ${field} of ${answer.node} never to go back, ${when}, but it was ${peak.value} at ${seconds(peak.poll.answeredNs)} ` +
-      `and ${answer.status[field]} at ${seconds(answer.answeredNs)}.`,
-    events: [peak.poll.index, answer.index],
-    ...ruleOf(field, peak.poll.life === answer.life),
+      `Expected ${field} of ${poll.node} never to decrease, ${when}, but it was ${peak.value} at ${seconds(peak.poll.answeredNs)} ` +
+      `and ${poll.status[field]} at ${seconds(poll.answeredNs)}.`,
+    events: [peak.poll.index, poll.index],
+    ...ruleOf(field, peak.poll.life === poll.life),
   };
 }
 
-function ruleOf(field: Field, isOneLife: boolean): Pick<Evidence, 'rule'> {
-  if (field === 'term') return { rule: isOneLife ? 'terms-grow' : 'term-remembered' };
-  return field === 'snapshotIndex' && !isOneLife ? { rule: 'snapshot-remembered' } : {};
+function ruleOf(field: Field, isSameIncarnation: boolean): Pick<Evidence, 'rule'> {
+  if (field === 'term') return { rule: isSameIncarnation ? 'terms-grow' : 'term-remembered' };
+  return field === 'snapshotIndex' && !isSameIncarnation ? { rule: 'snapshot-remembered' } : {};
 }
 
-function logBelowCommit(peaks: Peaks, answer: Poll): Evidence | undefined {
-  const { commitIndex, lastLogIndex } = answer.status;
+function logBelowCommit(peaks: Peaks, poll: Poll): Evidence | undefined {
+  const { commitIndex, lastLogIndex } = poll.status;
   if (lastLogIndex === undefined) return undefined;
   const earlier = peaks.get('commitIndex');
   const committed = Math.max(commitIndex ?? 0, earlier?.value ?? 0);
@@ -110,9 +111,9 @@ function logBelowCommit(peaks: Peaks, answer: Poll): Evidence | undefined {
   const events = earlier === undefined || commitIndex === committed ? [] : [earlier.poll.index];
   return {
     summary:
-      `Expected the log of ${answer.node} never to be cut below what is committed, but at ${seconds(answer.answeredNs)} its lastLogIndex was ` +
-      `${lastLogIndex} although it had said that ${committed} is committed.`,
+      `Expected the log of ${poll.node} never to be truncated below its commit index, but at ${seconds(poll.answeredNs)} its lastLogIndex was ` +
+      `${lastLogIndex}, although it had reported commitIndex ${committed}.`,
     rule: 'committed-never-changes',
-    events: [...events, answer.index],
+    events: [...events, poll.index],
   };
 }

@@ -1,4 +1,4 @@
-/** At most one leader in a term (Raft §5.2, Election Safety). */
+/** Checks that each term has at most one leader (Raft §5.2, Election Safety). */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -7,8 +7,8 @@ import { violation, type Check } from '../../property.ts';
 import { listed, seconds } from '../../words.ts';
 
 /**
- * A claim to lead: two consecutive answers of one life that agree on role and term. One answer alone does not
- * count, so that a node that is just changing its role is not held to a word it spoke in between.
+ * A claim to leadership: two consecutive statuses of one incarnation with role `leader` and the same term. A
+ * single status is not enough, because it may mix an old role with a new term during a transition.
  */
 interface Claim {
   readonly node: NodeId;
@@ -17,7 +17,7 @@ interface Claim {
   readonly second: Poll;
 }
 
-/** The first claim of each node to each term. */
+/** Returns the first claim of each node in each term. */
 function claims({ pollsByNode }: Facts): Claim[] {
   const found = new Map<string, Claim>();
   for (const [first, second] of [...pollsByNode.values()].flatMap(successivePolls)) {
@@ -29,24 +29,24 @@ function claims({ pollsByNode }: Facts): Claim[] {
   return [...found.values()];
 }
 
-/** One finding for each term that two nodes claimed. */
+/** Reports each term in which more than one node claimed leadership. */
 export function twoLeaders(facts: Facts): Check {
   const all = claims(facts);
   const findings = [...Map.groupBy(all, ({ term }) => term)].flatMap(([term, rivals]) => {
     if (rivals.length < 2) return [];
     const statements = rivals.map(
       ({ node, first, second }) =>
-        `${node} said so at ${seconds(first.answeredNs)} and ${seconds(second.answeredNs)}`,
+        `${node} reported it at ${seconds(first.answeredNs)} and ${seconds(second.answeredNs)}`,
     );
     return violation({
-      summary: `Expected at most one leader in a term, but ${listed(rivals.map(({ node }) => node))} all claimed to lead term ${term}: ${listed(statements)}.`,
+      summary: `Expected at most one leader per term, but ${listed(rivals.map(({ node }) => node))} each claimed to be the leader of term ${term}: ${listed(statements)}.`,
       rule: 'one-leader-a-term',
       events: rivals.flatMap(({ first, second }) => [first.index, second.index]).toSorted((a, b) => a - b),
     });
   });
   const noLeader = {
-    reason: 'no node claimed to lead in two successive responses to GET /status',
-    remedy: 'A run with a stable leader would decide it.',
+    reason: 'no node reported being the leader in two consecutive responses to GET /status',
+    remedy: 'The check needs a run with a stable leader.',
   };
   return { findings, ...conclude({ leaderships: all.length }, noLeader) };
 }

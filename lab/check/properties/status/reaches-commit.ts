@@ -1,4 +1,6 @@
-/** After recovery every voter applies the highest commit reported before the final reads. */
+/**
+ * Checks that after the heal every voter applies the highest commit index reported before the final reads.
+ */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { inconclusive, late, type Check } from '../../property.ts';
@@ -20,36 +22,36 @@ export function behindCommit(facts: Facts): Check {
   const unreported = withoutStatusFields('commitIndex with appliedIndex');
   if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
   const { commitIndex } = highest.status;
-  // A voter that joined by the last change of the configuration had to catch up from then on only.
+  // The time limit starts no earlier than the last membership change, which may have added the voter.
   const changedNs = Math.max(0, ...tries.map(({ invoke, completion }) => (completion ?? invoke).time));
   const fromNs = Math.max(recover.fromNs, highest.answeredNs, changedNs);
   const reached = new Set<string>();
   const findings = finalVoters.flatMap((voter) => {
-    const answers = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
-    const last = answers.at(-1);
+    const nodePolls = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
+    const last = nodePolls.at(-1);
     if (last?.status.appliedIndex === undefined) return [];
-    if (answers.some(({ status }) => (status.appliedIndex ?? 0) >= commitIndex)) {
+    if (nodePolls.some(({ status }) => (status.appliedIndex ?? 0) >= commitIndex)) {
       reached.add(voter);
       return [];
     }
-    const hadNs = last.askedNs - fromNs;
+    const elapsedNs = last.askedNs - fromNs;
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
-    const lag = `${voter} had applied only ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commit ${commitIndex} at ${seconds(highest.answeredNs)}`;
+    const lag = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
     const limitNs = plan.recoverWithinMs * nsPerMs;
-    if (hadNs < limitNs)
+    if (elapsedNs < limitNs)
       return [
         inconclusive(
           'liveness',
-          `${lag}; the run ended ${seconds(Math.max(0, hadNs))} later, too early to tell whether ${voter} catches up. A longer run would decide it.`,
+          `${lag}; the run ended ${seconds(Math.max(0, elapsedNs))} later, too early to tell whether ${voter} catches up. Run longer.`,
           events,
         ),
       ];
-    const summary = `Expected every voter to apply what is committed within ${seconds(limitNs)} after healing, but ${lag}.`;
+    const summary = `Expected every voter to apply all committed entries within ${seconds(limitNs)} of the heal, but ${lag}.`;
     return [late(facts, { fromNs, toNs: last.answeredNs }, limitNs, { summary, events })];
   });
   const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
     ? {
-        reason: 'nothing was committed, or no voter answered GET /status after the heal',
+        reason: 'nothing was committed, or no voter responded to GET /status after the heal',
         remedy: runToTheEnd,
       }
     : unreported;

@@ -1,7 +1,7 @@
 /**
- * A leader leaves when its own removal is committed (Raft §6). A status names the new voters of a joint
- * configuration too, in which the leader still has its place. So only configurations count that the lab was
- * told to be in force.
+ * Checks that a leader steps down once its own removal is committed (Raft §6). During joint consensus a
+ * status lists only the new voters, although the leader is still a member. So only the final configurations
+ * from successful membership change responses count.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -10,35 +10,37 @@ import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../words.ts';
 
-/** The time that it has to tell the others of the commit, and to hand over. */
+/** The minimum time that a removed leader gets to announce the commit and transfer leadership. */
 const leaveWithinMs = 1_000;
 const electionsToLeave = 3;
-/** Answers further apart than this do not follow on each other: the node may have stood still between them. */
-const togetherMs = 500;
+/**
+ * Statuses further apart than this do not count as consecutive, because the node may have stalled in between.
+ */
+const pollGapMsMax = 500;
 
-/** One finding for each node that says on and on that it leads, and that a configuration without it is committed. */
-export function leadsThoughRemoved(facts: Facts): Check {
+/** Finds the nodes that keep reporting both that they are the leader and that their removal is committed. */
+export function removedLeaders(facts: Facts): Check {
   const { plan, pollsByNode, tries } = facts;
   const grantedIndices = new Set(
     tries.flatMap(({ completion }) => {
-      const answer = completion?.type === 'ok' ? completion.value.answer : undefined;
-      return answer?.joint === null ? [answer.index] : [];
+      const response = completion?.type === 'ok' ? completion.value.answer : undefined;
+      return response?.joint === null ? [response.index] : [];
     }),
   );
   const graceNs = Math.max(leaveWithinMs, electionsToLeave * plan.electionMs[1]) * nsPerMs;
-  const findings = [...pollsByNode].flatMap(([node, answers]) => {
+  const findings = [...pollsByNode].flatMap(([node, polls]) => {
     let first: Poll | undefined;
     let previous: Poll | undefined;
-    for (const answer of answers) {
+    for (const poll of polls) {
       const follows =
         previous?.life !== undefined &&
-        previous.life === answer.life &&
-        previous.status.term === answer.status.term &&
-        answer.answeredNs - previous.askedNs <= togetherMs * nsPerMs;
-      previous = answer;
-      if (answer.status.role !== 'leader' || !isRemoved(answer, grantedIndices)) first = undefined;
-      else if (first === undefined || !follows) first = answer;
-      else if (answer.askedNs - first.answeredNs > graceNs) return [leadsOn(node, first, answer)];
+        previous.life === poll.life &&
+        previous.status.term === poll.status.term &&
+        poll.answeredNs - previous.askedNs <= pollGapMsMax * nsPerMs;
+      previous = poll;
+      if (poll.status.role !== 'leader' || !isRemoved(poll, grantedIndices)) first = undefined;
+      else if (first === undefined || !follows) first = poll;
+      else if (poll.askedNs - first.answeredNs > graceNs) return [stillLeaderViolation(node, first, poll)];
     }
     return [];
   });
@@ -57,11 +59,11 @@ function isRemoved({ node, status }: Poll, grantedIndices: ReadonlySet<number>):
   return !configuration.voters.includes(node) && grantedIndices.has(configuration.index);
 }
 
-function leadsOn(node: string, first: Poll, last: Poll): Finding {
+function stillLeaderViolation(node: string, first: Poll, last: Poll): Finding {
   return violation({
     summary:
-      `Expected ${node} to leave once its removal is committed, but from ${seconds(first.answeredNs)} to ${seconds(last.answeredNs)} it said that it leads, ` +
-      `and that the configuration at index ${last.status.configIndex ?? 0}, without it, is committed.`,
+      `Expected ${node} to step down once its removal is committed, but from ${seconds(first.answeredNs)} to ${seconds(last.answeredNs)} it reported being the leader, ` +
+      `although it also reported the configuration at index ${last.status.configIndex ?? 0}, which excludes it, as committed.`,
     rule: 'removed-leader-leaves',
     events: [first.index, last.index],
   });

@@ -2,30 +2,30 @@ import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
-import { statusPromises } from './status-promises.ts';
+import { statusInvariants } from './status-promises.ts';
 import { mentioning, summaryOf } from '../../testdata/evidence.ts';
 
 const leads = (term: number) => ({ role: 'leader' as const, term });
 
 function reasons(run: Facts): string[] {
-  const result = statusPromises(run);
+  const result = statusInvariants(run);
   return 'evidence' in result && result.verdict === 'fail'
     ? result.evidence.map(({ summary }) => summary)
     : [];
 }
 
-describe('one leader a term', () => {
+describe('one leader per term', () => {
   const base = () => new RunBuilder().allUp(1);
 
-  test('two nodes that each say so twice fail', () => {
+  test('fails if two nodes each claim the same term twice', () => {
     const run = base()
       .status(10, 'n1', leads(3))
       .status(20, 'n1', leads(3))
       .status(30, 'n2', leads(3))
       .status(40, 'n2', leads(3))
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(statusPromises(run)).toMatchObject({ evidence: [{ rule: 'one-leader-a-term' }] });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run)).toMatchObject({ evidence: [{ rule: 'one-leader-a-term' }] });
     expect(reasons(run)).toEqual([
       expect.stringMatching(mentioning('n1', 'n2', 3, '0.010 s', '0.020 s', '0.030 s', '0.040 s')),
     ]);
@@ -38,10 +38,10 @@ describe('one leader a term', () => {
       .status(30, 'n2', leads(3))
       .status(40, 'n2', leads(4))
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('two answers that are not consecutive do not agree', () => {
+  test('ignores two claims that are not consecutive', () => {
     const run = base()
       .status(10, 'n1', leads(3))
       .status(20, 'n1', leads(3))
@@ -49,10 +49,10 @@ describe('one leader a term', () => {
       .status(40, 'n2', { role: 'follower', term: 3 })
       .status(50, 'n2', leads(3))
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('answers of two lives do not agree', () => {
+  test('ignores two claims from different incarnations', () => {
     const run = base()
       .status(10, 'n1', leads(3))
       .status(20, 'n1', leads(3))
@@ -61,21 +61,21 @@ describe('one leader a term', () => {
       .life(35, 'n2', 'up', 2)
       .status(40, 'n2', leads(3), { life: 2 })
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a deposed leader that still claims its old term is no second leader', () => {
+  test('allows a deposed leader to still claim its old term', () => {
     const run = base();
     for (let at = 10; at < 100; at += 10) run.status(at, 'n1', leads(3)).status(at + 1, 'n2', leads(4));
-    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
   });
 });
 
-describe('values that never go back', () => {
+describe('monotonic fields', () => {
   const base = () => new RunBuilder().allUp(1);
 
   test.each(['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const)(
-    '%s of a living process',
+    '%s must not decrease within an incarnation',
     (field) => {
       const run = base()
         .status(10, 'n1', { [field]: 9 })
@@ -85,35 +85,41 @@ describe('values that never go back', () => {
     },
   );
 
-  test.each(['term', 'snapshotIndex'] as const)('%s across a restart', (field) => {
-    const run = base()
-      .status(10, 'n1', { [field]: 9 })
-      .life(12, 'n1', 'down', 1)
-      .life(15, 'n1', 'up', 2)
-      .status(20, 'n1', { [field]: 8 }, { life: 2 })
-      .build();
-    expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
-  });
+  test.each(['%s must not decrease across a restart', 'snapshotIndex'] as const)(
+    '%s across a restart',
+    (field) => {
+      const run = base()
+        .status(10, 'n1', { [field]: 9 })
+        .life(12, 'n1', 'down', 1)
+        .life(15, 'n1', 'up', 2)
+        .status(20, 'n1', { [field]: 8 }, { life: 2 })
+        .build();
+      expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
+    },
+  );
 
-  test.each(['commitIndex', 'appliedIndex'] as const)('%s may, across a restart', (field) => {
-    const run = base()
-      .status(10, 'n1', { [field]: 9 })
-      .life(12, 'n1', 'down', 1)
-      .life(15, 'n1', 'up', 2)
-      .status(20, 'n1', { [field]: 0 }, { life: 2 })
-      .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
-  });
+  test.each(['%s may decrease across a restart', 'appliedIndex'] as const)(
+    '%s may, across a restart',
+    (field) => {
+      const run = base()
+        .status(10, 'n1', { [field]: 9 })
+        .life(12, 'n1', 'down', 1)
+        .life(15, 'n1', 'up', 2)
+        .status(20, 'n1', { [field]: 0 }, { life: 2 })
+        .build();
+      expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    },
+  );
 
-  test('an answer that overtook another is not held against it', () => {
+  test('does not compare overlapping polls', () => {
     const run = base()
       .status(30, 'n1', { commitIndex: 9 }, { asked: 20 })
       .status(40, 'n1', { commitIndex: 8 }, { asked: 10 })
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a poll that was under way while the node was restarted belongs to neither life', () => {
+  test('assigns a poll that overlaps a restart to neither incarnation', () => {
     const run = base()
       .status(10, 'n1', { commitIndex: 9 })
       .life(12, 'n1', 'down', 1)
@@ -122,7 +128,7 @@ describe('values that never go back', () => {
       .life(16, 'n1', 'up', 2)
       .status(18, 'n1', { commitIndex: 1 }, { asked: 15, life: 1 })
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
   });
 
   test('the log may shrink, but not below the commit index', () => {
@@ -131,7 +137,7 @@ describe('values that never go back', () => {
         .status(10, 'n1', { commitIndex: 5, lastLogIndex: 9 })
         .status(20, 'n1', { commitIndex: 5, lastLogIndex: to })
         .build();
-    expect(statusPromises(shrinks(5))).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(shrinks(5))).toMatchObject({ verdict: 'pass' });
     expect(reasons(shrinks(4))).toEqual([expect.stringMatching(mentioning('lastLogIndex', 4, 5))]);
   });
 });
@@ -140,19 +146,19 @@ describe('equal hashes', () => {
   const base = () => new RunBuilder().allUp(1);
   const applied = (appliedHash: string, appliedIndex = 7) => ({ appliedIndex, appliedHash });
 
-  test('different hashes at one index fail, during any fault and at any distance', () => {
+  test('fails different hashes at the same index, regardless of faults and of the time between them', () => {
     const run = base()
       .status(10, 'n1', applied('aa'))
       .write('a', { process: 0, from: 105, to: 525 })
       .cutOff(105, ['n3'])
       .status(520, 'n2', applied('bb'));
-    expect(statusPromises(run.build())).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(reasons(run.build())).toEqual([
       expect.stringMatching(mentioning('n1', 'aa', '0.010 s', 'n2', 'bb', '0.520 s')),
     ]);
   });
 
-  test('two nodes that have parted are named once, by the first answers that show it', () => {
+  test('reports two diverged nodes once, with the first statuses that differ', () => {
     const run = base();
     for (let at = 5; at < 50; at += 1)
       run
@@ -161,7 +167,7 @@ describe('equal hashes', () => {
     expect(reasons(run.build())).toEqual([expect.stringMatching(mentioning('n1', 'a9', '0.090 s'))]);
   });
 
-  test('a restarted node that applies the same again agrees with itself', () => {
+  test('a restarted node must reproduce its own earlier hashes', () => {
     const restarted = (appliedHash: string) =>
       base()
         .status(10, 'n1', applied('aa'))
@@ -170,19 +176,21 @@ describe('equal hashes', () => {
         .life(15, 'n1', 'up', 2)
         .status(20, 'n1', applied(appliedHash), { life: 2 })
         .build();
-    expect(statusPromises(restarted('aa'))).toMatchObject({ verdict: 'pass' });
-    expect(statusPromises(restarted('cc'))).toMatchObject({ verdict: 'fail' });
+    expect(statusInvariants(restarted('aa'))).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(restarted('cc'))).toMatchObject({ verdict: 'fail' });
   });
 
-  test('a pass says whether anything was compared', () => {
+  test('a pass reports whether any hashes were compared', () => {
     const compared = base().status(110, 'n1', applied('aa')).status(120, 'n2', applied('aa')).build();
-    expect(statusPromises(compared)).toMatchObject({ examined: { hashes: 1 } });
+    expect(statusInvariants(compared)).toMatchObject({ examined: { hashes: 1 } });
     const alone = base().status(110, 'n1', applied('aa')).status(120, 'n1', applied('aa')).build();
-    expect(statusPromises(alone).skipped?.map(({ name }) => name)).toContain('status-promises/equal-hashes');
+    expect(statusInvariants(alone).skipped?.map(({ name }) => name)).toContain(
+      'status-promises/equal-hashes',
+    );
   });
 });
 
-describe('applied reaches the highest commit', () => {
+describe('every voter applies the highest commit index', () => {
   const base = () =>
     new RunBuilder()
       .allUp(1)
@@ -191,45 +199,45 @@ describe('applied reaches the highest commit', () => {
       .status(150, 'n1', { commitIndex: 50, appliedIndex: 50 })
       .status(150, 'n2', { commitIndex: 50, appliedIndex: 50 });
 
-  test('passes once every voter has been there', () => {
+  test('passes once every voter has applied it', () => {
     const run = base().status(160, 'n3', { appliedIndex: 50 }).phase(170, 'final-reads').phase(200, 'stop');
-    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a voter that stays behind did not recover', () => {
+  test('fails a voter that stays behind', () => {
     const run = base()
       .phase(170, 'final-reads')
       .status(5_200, 'n3', { appliedIndex: 49 })
       .phase(6_000, 'stop');
-    expect(statusPromises(run.build())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
   });
 
-  test('one that had too little time is undecided, and so is one measured while the lab stood still', () => {
+  test('is inconclusive if the voter had too little time, or if the lab stalled', () => {
     const short = base()
       .phase(170, 'final-reads')
       .status(4_000, 'n3', { appliedIndex: 49 })
       .phase(4_100, 'stop');
-    expect(statusPromises(short.build())).toMatchObject({ verdict: 'undecided' });
+    expect(statusInvariants(short.build())).toMatchObject({ verdict: 'undecided' });
     const lagged = base().lag(3_000, 200).phase(170, 'final-reads').status(6_000, 'n3', { appliedIndex: 49 });
-    expect(statusPromises(lagged.build())).toMatchObject({ verdict: 'undecided' });
+    expect(statusInvariants(lagged.build())).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('a voter that is cut off need not have the commits of the final reads', () => {
+  test('does not require an isolated voter to apply entries committed during the final reads', () => {
     const run = base()
       .status(160, 'n3', { appliedIndex: 50 })
       .phase(170, 'final-reads')
       .status(9_000, 'n1', { commitIndex: 90, appliedIndex: 90 })
       .status(9_000, 'n3', { appliedIndex: 50 })
       .phase(9_100, 'stop');
-    expect(statusPromises(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
   });
 });
 
-test('a run in which nobody answered is undecided', () => {
-  expect(statusPromises(new RunBuilder().allUp(1).build())).toMatchObject({ verdict: 'undecided' });
+test('a run without any status response is inconclusive', () => {
+  expect(statusInvariants(new RunBuilder().allUp(1).build())).toMatchObject({ verdict: 'undecided' });
 });
 
-describe('configurations at quiet', () => {
+describe('configurations in an idle cluster', () => {
   const known = (voters: string[], configIndex: number, appliedIndex = 9) => ({
     voters,
     learners: [],
@@ -240,16 +248,16 @@ describe('configurations at quiet', () => {
   const three = ['n1', 'n2', 'n3'];
   const quiet = () => new RunBuilder().allUp(1).phase(10, 'recover');
 
-  test('voters that have applied as much know the same one', () => {
+  test('voters with the same applied index must report the same configuration', () => {
     const run = quiet()
       .status(20, 'n1', known(three, 4))
       .status(20, 'n2', known(['n1', 'n2'], 7))
       .build();
-    expect(statusPromises(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(reasons(run)[0]).toMatch(mentioning('n1', '0.020 s', 'n1, n2 and n3'));
   });
 
-  test('early statuses do not count, nor those of a voter that is still behind', () => {
+  test('ignores all but the last status of each voter, and voters that are still behind', () => {
     const late = quiet()
       .status(20, 'n1', known(three, 4))
       .status(20, 'n2', known(['n1', 'n2'], 2))
@@ -263,7 +271,7 @@ describe('configurations at quiet', () => {
     expect(reasons(behind)).toEqual([]);
   });
 
-  test('a removed node may know an older one', () => {
+  test('a removed node may report an older configuration', () => {
     const run = new RunBuilder()
       .allUp(1)
       .change(2, 3, { from: three, to: ['n1', 'n2'] })
@@ -284,24 +292,24 @@ describe('configurations at any time', () => {
   });
   const two = ['n1', 'n2'];
   const three = ['n1', 'n2', 'n3'];
-  const told = (one: Partial<Status>, other: Partial<Status>) =>
-    statusPromises(new RunBuilder().allUp(1).status(10, 'n1', one).status(900, 'n2', other).build());
+  const checkPair = (one: Partial<Status>, other: Partial<Status>) =>
+    statusInvariants(new RunBuilder().allUp(1).status(10, 'n1', one).status(900, 'n2', other).build());
 
-  test('one that is committed has the same members at every node', () => {
-    const result = told(at(7, 7, three), at(7, 30, two));
+  test('a committed configuration must have the same members on every node', () => {
+    const result = checkPair(at(7, 7, three), at(7, 30, two));
     expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'committed-never-changes', summary: expect.stringMatching(mentioning(7)) }],
     });
-    expect(told(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ verdict: 'fail' });
-    expect(told(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ verdict: 'pass' });
+    expect(checkPair(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ verdict: 'fail' });
+    expect(checkPair(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ verdict: 'pass' });
   });
 
-  test('one that is in force and not committed may give way to another leader’s', () => {
-    expect(told(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'undecided' });
+  test('an uncommitted configuration may be overwritten by another leader', () => {
+    expect(checkPair(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'undecided' });
   });
 
-  test('a node goes by the latest that it has applied', () => {
+  test('a node must not report a configuration older than one it has applied', () => {
     const knows = (appliedIndex: number, configIndex: number) => ({
       ...at(configIndex, 9, two),
       features: ['snapshot' as const],
@@ -310,7 +318,7 @@ describe('configurations at any time', () => {
     const run = (...statuses: readonly Partial<Status>[]) => {
       const built = new RunBuilder().allUp(1).status(10, 'n1', at(7, 7, three));
       for (const [i, status] of statuses.entries()) built.status(20 + 10 * i, 'n2', status);
-      return statusPromises(built.build());
+      return statusInvariants(built.build());
     };
     const forgetful = run(knows(8, 4), knows(9, 4));
     expect(forgetful).toMatchObject({ verdict: 'fail', concern: 'safety' });
@@ -321,35 +329,35 @@ describe('configurations at any time', () => {
     expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ verdict: 'pass' });
   });
 
-  test('a node that waits to be added has none yet', () => {
-    expect(told(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'undecided' });
+  test('a node that is waiting to be added has no configuration', () => {
+    expect(checkPair(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'undecided' });
   });
 });
 
 describe('a removed leader', () => {
   const nodes = ['n1', 'n2', 'n3'];
-  /** The lab was told that the configuration at index 10 is in force. */
+  /** The response to the membership change in these tests has the configuration at index 10. */
   const removed = { ...leads(3), voters: ['n2', 'n3'], configIndex: 10, commitIndex: 10 };
-  const saying = (status: Partial<Status>, untilMs: number, everyMs = 100) => {
+  const reporting = (status: Partial<Status>, untilMs: number, everyMs = 100) => {
     const run = new RunBuilder().allUp(1).change(2, 9, { from: nodes, to: ['n2', 'n3'] });
     for (let ms = 10; ms <= untilMs; ms += everyMs) run.status(ms, 'n1', status);
     return reasons(run.build());
   };
 
-  test('leaves within a second, or fails', () => {
-    expect(saying(removed, 1_000)).toEqual([]);
-    expect(saying(removed, 1_300)).toEqual([
+  test('must step down within a second', () => {
+    expect(reporting(removed, 1_000)).toEqual([]);
+    expect(reporting(removed, 1_300)).toEqual([
       expect.stringMatching(mentioning('n1', '0.010 s', '1.11 s', 10)),
     ]);
   });
 
-  test('may lead on until its removal is committed, while it is a voter, and if it stood still', () => {
-    expect(saying({ ...removed, commitIndex: 9 }, 3_000)).toEqual([]);
-    expect(saying({ ...removed, voters: ['n1', 'n2'] }, 3_000)).toEqual([]);
-    expect(saying(removed, 3_000, 700)).toEqual([]);
+  test('may remain leader while its removal is uncommitted, while it is a voter, or if it stalled', () => {
+    expect(reporting({ ...removed, commitIndex: 9 }, 3_000)).toEqual([]);
+    expect(reporting({ ...removed, voters: ['n1', 'n2'] }, 3_000)).toEqual([]);
+    expect(reporting(removed, 3_000, 700)).toEqual([]);
   });
 
-  test('may lead on in a joint configuration, whose old half its status does not name', () => {
-    expect(saying({ ...removed, configIndex: 8 }, 3_000)).toEqual([]);
+  test('may remain leader during joint consensus, although its status lists only the new voters', () => {
+    expect(reporting({ ...removed, configIndex: 8 }, 3_000)).toEqual([]);
   });
 });
