@@ -1,6 +1,6 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { alive } from './properties/alive.ts';
-import { responseFormat } from './properties/answers.ts';
+import { responseFormat } from './properties/response-format.ts';
 import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
 import { bypassed, findBypass, withBypass } from './bypass.ts';
@@ -18,7 +18,7 @@ import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
-import { statusInvariants } from './properties/status/status-promises.ts';
+import { statusInvariants } from './properties/status/status-invariants.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 

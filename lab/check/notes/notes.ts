@@ -4,7 +4,7 @@ import type { Facts } from '../facts/facts.ts';
 import { stallsIn } from '../standstills.ts';
 import { listed, nsPerMs, seconds } from '../words.ts';
 import { applyOrder } from './apply-order.ts';
-import { lowThroughput } from './few-answers.ts';
+import { lowThroughput } from './low-throughput.ts';
 import { powerEstimate } from './worth.ts';
 
 export function notesOn(facts: Facts): string[] {

@@ -7,9 +7,9 @@ import { allOf, notApplicable, property } from '../../property.ts';
 import { withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../words.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
-import { nonMemberViolations, watchedNs } from './outsiders.ts';
+import { nonMemberViolations, watchedNs } from './non-members.ts';
 import { stuckChanges } from './stuck-changes.ts';
-import { wrongConfigurations, committedDespiteRejection } from './wrong-answers.ts';
+import { wrongConfigurations, committedDespiteRejection } from './change-responses.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);

@@ -4,7 +4,7 @@
 import { allOf, requiredProperty } from '../../property.ts';
 import { differentConfigurations } from './equal-configurations.ts';
 import { differentHashes } from './equal-hashes.ts';
-import { decreasedFields } from './never-back.ts';
+import { decreasedFields } from './monotonic.ts';
 import { forgottenConfigurations } from './known-configuration.ts';
 import { twoLeaders } from './one-leader.ts';
 import { behindCommit } from './reaches-commit.ts';

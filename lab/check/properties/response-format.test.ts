@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { responseFormat } from './answers.ts';
+import { responseFormat } from './response-format.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 
 const badStatus = {

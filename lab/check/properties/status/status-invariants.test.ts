@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
-import { statusInvariants } from './status-promises.ts';
+import { statusInvariants } from './status-invariants.ts';
 import { mentioning, summaryOf } from '../../testdata/evidence.ts';
 
 const leads = (term: number) => ({ role: 'leader' as const, term });
