@@ -38,7 +38,7 @@ export interface DiskView<Entry> {
   holds(entry: Entry): boolean;
 }
 
-export interface CommittedConfig<Config> extends Position {
+interface CommittedConfig<Config> extends Position {
   readonly config: Config;
 }
 

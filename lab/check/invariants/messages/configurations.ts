@@ -2,7 +2,7 @@
 import type { Call, Configuration } from '../../../formats/history/rpc.ts';
 import type { VoterConfig } from '../quorums.ts';
 
-export interface LoggedVoterConfig extends VoterConfig {
+interface LoggedVoterConfig extends VoterConfig {
   /** The log index of the configuration. */
   readonly index: number;
 }

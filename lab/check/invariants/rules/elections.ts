@@ -119,7 +119,7 @@ export function checkLeaderHasQuorum(
 }
 
 /** How a voter reacted to one vote request. */
-export interface VoteReaction {
+interface VoteReaction {
   readonly candidate: NodeId;
   readonly term: number;
   readonly hasResponded: boolean;
