@@ -85,31 +85,25 @@ describe('monotonic fields', () => {
     },
   );
 
-  test.each(['%s must not decrease across a restart', 'snapshotIndex'] as const)(
-    '%s across a restart',
-    (field) => {
-      const run = base()
-        .status(10, 'n1', { [field]: 9 })
-        .life(12, 'n1', 'down', 1)
-        .life(15, 'n1', 'up', 2)
-        .status(20, 'n1', { [field]: 8 }, { life: 2 })
-        .build();
-      expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
-    },
-  );
+  test.each(['term', 'snapshotIndex'] as const)('%s must not decrease across a restart', (field) => {
+    const run = base()
+      .status(10, 'n1', { [field]: 9 })
+      .life(12, 'n1', 'down', 1)
+      .life(15, 'n1', 'up', 2)
+      .status(20, 'n1', { [field]: 8 }, { life: 2 })
+      .build();
+    expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
+  });
 
-  test.each(['%s may decrease across a restart', 'appliedIndex'] as const)(
-    '%s may, across a restart',
-    (field) => {
-      const run = base()
-        .status(10, 'n1', { [field]: 9 })
-        .life(12, 'n1', 'down', 1)
-        .life(15, 'n1', 'up', 2)
-        .status(20, 'n1', { [field]: 0 }, { life: 2 })
-        .build();
-      expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
-    },
-  );
+  test.each(['commitIndex', 'appliedIndex'] as const)('%s may decrease across a restart', (field) => {
+    const run = base()
+      .status(10, 'n1', { [field]: 9 })
+      .life(12, 'n1', 'down', 1)
+      .life(15, 'n1', 'up', 2)
+      .status(20, 'n1', { [field]: 0 }, { life: 2 })
+      .build();
+    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+  });
 
   test('does not compare overlapping polls', () => {
     const run = base()
