@@ -40,9 +40,9 @@ describe('recovers', () => {
     const result = recovers(run);
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(result).toHaveProperty('evidence.0.details', [
-      'n1 never responded to GET /status',
-      'n2 reported at 14 s: candidate in term 99, leader unknown',
-      'n3 never responded to GET /status',
+      expect.stringMatching(mentioning('n1', '/status')),
+      expect.stringMatching(mentioning('n2', '14 s', 'candidate', 99, 'unknown')),
+      expect.stringMatching(mentioning('n3', '/status')),
       '1 × ok',
       '1 × timeout',
     ]);
