@@ -19,7 +19,7 @@ import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { LoneNodes } from '../lab/conformance/runner/lone-nodes.ts';
+import { NodeLauncher } from '../lab/conformance/runner/lone-nodes.ts';
 import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';
@@ -91,7 +91,7 @@ function raftLab(...argv: readonly string[]): string {
 /** Returns the outcome of each replay. For a correct node, a busy loop runs during half of them to provoke false alarms. */
 async function replayOutcomes(reproducer: Reproducer, choice: Choice): Promise<readonly string[]> {
   const node = await chooseNode({ cluster: 'process', ...choice }, () => undefined);
-  await using nodes = await LoneNodes.prepare({ ...node, env: {} });
+  await using nodes = await NodeLauncher.prepare({ ...node, env: {} });
   await using runner = new TestRunner(nodes);
   // The same as `raft-lab replay --times 1`.
   const replay = () =>

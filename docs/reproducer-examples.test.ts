@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
-import { loneSimulatedNode } from '../lab/sim/rules.ts';
+import { simulatedSingleNode } from '../lab/sim/rules.ts';
 import { readReproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { replayOn } from '../lab/conformance/reproducer/replay.ts';
 
@@ -24,7 +24,7 @@ test('each example reproduces its own violation and no other', async () => {
     const reproducer = await readReproducer(file);
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
-      const result = await replayOn({ open: loneSimulatedNode(node) }, reproducer, { times: 1 });
+      const result = await replayOn({ open: simulatedSingleNode(node) }, reproducer, { times: 1 });
       if (result.outcome !== 'passed')
         found.push(`${mutant}: ${'rule' in result ? result.rule : result.outcome}`);
     }

@@ -1,7 +1,7 @@
 /** Checks that the results pages list every property, every field of results.json and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { drawPlan } from '../lab/formats/plan/draw-plan.ts';
+import { generatePlan } from '../lab/formats/plan/draw-plan.ts';
 import { renderResults } from '../lab/results/report/results.ts';
 import { judge } from '../lab/check/verdict.ts';
 
@@ -16,7 +16,7 @@ function firstColumnUnder(heading: string): string[] {
 }
 
 const run = {
-  plan: drawPlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 }),
+  plan: generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 }),
   history: [],
 };
 const judgement = judge(run);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../lab/support/mutants.ts';
-import { questions as all } from '../lab/conformance/cases/all-cases.ts';
+import { allCases as all } from '../lab/conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../lab/sim/rules.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'rules-power.md'), 'utf8');

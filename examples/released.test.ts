@@ -5,14 +5,14 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { anchorsIn } from '../docs/testing/markdown.ts';
-import { drawPlan } from '../lab/formats/plan/draw-plan.ts';
+import { generatePlan } from '../lab/formats/plan/draw-plan.ts';
 import { faultKinds } from '../lab/formats/plan/plan.ts';
 import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
 import { releasedBugs } from './released/bugs.ts';
 
 describe.each(releasedBugs)('$name', ({ name, plan }) => {
   test('has a valid plan', async () => {
-    const defaults = drawPlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: faultKinds, rate: 400 });
+    const defaults = generatePlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: faultKinds, rate: 400 });
     expect((await readPlanFile(join(import.meta.dirname, 'released', plan), defaults)).nodes).toHaveLength(3);
   });
 

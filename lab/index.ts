@@ -2,7 +2,10 @@
 import './support/needs-node.ts';
 
 export type { ClusterOptions, NodeSource } from './cluster/cluster.ts';
-export type { CreateOwnCluster as CreateCluster, OwnCluster as Cluster } from './cluster/own-cluster.ts';
+export type {
+  CreateCustomCluster as CreateCluster,
+  CustomCluster as Cluster,
+} from './cluster/own-cluster.ts';
 export { createDockerCluster } from './cluster/create-docker-cluster.ts';
 export { createProcessCluster } from './cluster/process/process-cluster.ts';
 export type { Adapter, LaunchSettings, NodeHandle } from './cluster/adapters/adapter.ts';

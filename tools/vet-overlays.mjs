@@ -7,7 +7,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readCourseFolder } from '../lab/course/course-folder.ts';
-import { layCourse } from '../lab/course/lay-course.ts';
+import { writeBridgeInto } from '../lab/course/lay-course.ts';
 
 const samples = [
   { sample: 'examples/mit', raftFolder: '.' },
@@ -19,7 +19,7 @@ for (const { sample, raftFolder } of samples) {
   try {
     await cp(join(import.meta.dirname, '..', sample), copy, { recursive: true });
     const { root } = await readCourseFolder(join(copy, raftFolder), copy);
-    await layCourse(copy, raftFolder);
+    await writeBridgeInto(copy, raftFolder);
     const { status } = spawnSync('go', ['vet', '-trimpath', './...'], { cwd: root, stdio: 'inherit' });
     if (status !== 0) {
       process.stderr.write(`go vet failed on ${sample} with the files of lab/course/bridge.\n`);

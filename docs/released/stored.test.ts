@@ -12,7 +12,7 @@ import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
 import { findSubmissions } from '../../lab/grade/submission/find-submissions.ts';
 import { jobContents } from '../../lab/grade/work/journal.ts';
 import { keyVariable } from '../../lab/grade/work/journal-key.ts';
-import { drawPlan } from '../../lab/formats/plan/draw-plan.ts';
+import { generatePlan } from '../../lab/formats/plan/draw-plan.ts';
 import { readPlan } from '../../lab/formats/plan/read-plan.ts';
 import type { Results } from '../../lab/results/report/results.ts';
 import { recheckRun } from './recheck-run.ts';
@@ -50,7 +50,7 @@ test.each(entriesOf(...[first, second, third].map((version) => join(version, 'ru
 );
 
 test.each(entriesOf(join(first, 'plans'), join(second, 'plans')))('the plan %s', (_, file) => {
-  const base = drawPlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
+  const base = generatePlan({ seed: 1, nodes: 5, durationMs: 10_000, kinds: [], rate: 100 });
   expect(readPlan(readFileSync(file, 'utf8'), file, base).schedule).not.toEqual([]);
 });
 
@@ -105,7 +105,7 @@ test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
         rubric: await readRubric(join(stored, 'class-rubric.yaml')),
         ...{ out: copy, workers: 1, queue: undefined, cluster: 'process', signal: stopping.signal },
         // Calibration precedes any job, so it shows that the grader wants to redo finished work.
-        say: (line) => line.startsWith('Calibrating') && stopping.abort(),
+        logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),
       });
     } finally {
       replaced.restore();

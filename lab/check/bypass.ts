@@ -10,7 +10,7 @@ import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
-import { mayDeliver, reached, reachesOf, type Reach } from './facts/reach.ts';
+import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/reach.ts';
 import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
 import { listed, seconds } from './words.ts';
 
@@ -47,7 +47,7 @@ export function withBypass(bypass: Evidence, results: readonly Result[]): readon
 export function findBypass(facts: Facts): Evidence | undefined {
   const flows = valueFlows(facts.operations);
   // Nodes that were added outside the lab are unknown to it, and may relay messages around a partition.
-  const reaches = facts.plan.othersChangeVoters === true ? [] : reachesOf(facts, []);
+  const reaches = facts.plan.othersChangeVoters === true ? [] : connectivityOf(facts, []);
   const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
   const proof =
     withoutBytes(facts, flows) ?? valueAcrossCut(partitions, flows) ?? commitAcrossCut(partitions, facts);
@@ -126,15 +126,18 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
   };
 }
 
-function isReachable(partition: Reach, from: readonly NodeId[], to: NodeId): boolean {
-  return reached(partition, from, (one, other) => mayDeliver(partition, one, other)).has(to);
+function isReachable(partition: Connectivity, from: readonly NodeId[], to: NodeId): boolean {
+  return reachableFrom(partition, from, (one, other) => mayDeliver(partition, one, other)).has(to);
 }
 
 /**
  * Finds a value that was written on one side of a partition, and read on the other before the partition was
  * healed.
  */
-function valueAcrossCut(partitions: readonly Reach[], flows: readonly ValueFlow[]): Evidence | undefined {
+function valueAcrossCut(
+  partitions: readonly Connectivity[],
+  flows: readonly ValueFlow[],
+): Evidence | undefined {
   const byStart = flows.toSorted((a, b) => a.write.startNs - b.write.startNs);
   let at = 0;
   for (const flow of byStart) {
@@ -156,7 +159,7 @@ function valueAcrossCut(partitions: readonly Reach[], flows: readonly ValueFlow[
  * Finds a follower whose commit index kept up with a leader that could not reach it. This works without
  * follower reads.
  */
-function commitAcrossCut(partitions: readonly Reach[], { polls }: Facts): Evidence | undefined {
+function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts): Evidence | undefined {
   let at = 0;
   for (const partition of partitions) {
     const during: Poll[] = [];

@@ -9,7 +9,7 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import { hadTime } from '../formats/history/hold-ups.ts';
+import { exceededLimit } from '../formats/history/hold-ups.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { RaftRuleName } from './invariants/catalogue.ts';
@@ -219,7 +219,8 @@ export function overloaded(concern: Concern, summary: string, events: readonly n
  * @param measured from the start of the time limit until the node was seen to be late
  */
 export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {
-  if (hadTime(facts, measured, limitNs / nsPerMs)) return { verdict: 'fail', concern: 'liveness', evidence };
+  if (exceededLimit(facts, measured, limitNs / nsPerMs))
+    return { verdict: 'fail', concern: 'liveness', evidence };
   const why =
     `However, the machine was overloaded during these ${seconds(measured.toNs - measured.fromNs)} (the lab stalled, or processes waited for a CPU), ` +
     `so the node may not have had its full ${seconds(limitNs)}. Run the test again on a machine with less load.`;

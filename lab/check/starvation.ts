@@ -6,11 +6,11 @@
 import { isQuorum } from '../formats/history/configurations.ts';
 import { loadDuring } from '../formats/history/hold-ups.ts';
 import { wasOverloaded } from '../support/overload.ts';
-import { disturbs } from '../formats/plan/plan.ts';
+import { impairsNodes } from '../formats/plan/plan.ts';
 import { graceNs } from './facts/calm.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import { strikes } from './facts/steps.ts';
+import { injectedSteps } from './facts/steps.ts';
 import { inconclusive, overloaded, type Finding } from './property.ts';
 import { seconds } from './words.ts';
 
@@ -67,7 +67,9 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
  * Returns how much of an outage the plan explains: its longest fault, or the time without a running majority.
  */
 function plannedNs(facts: Facts, outage: Span): number {
-  const faults = strikes(facts.steps).filter(({ fault }) => disturbs(fault) || fault.kind === 'rest');
+  const faults = injectedSteps(facts.steps).filter(
+    ({ fault }) => impairsNodes(fault) || fault.kind === 'rest',
+  );
   const longestNs = faults.reduce((longest, fault) => Math.max(longest, overlapNs(fault, outage)), 0);
   // On an overloaded machine, slow restarts are caused by the load and not by the plan.
   if (wasOverloaded(loadDuring(facts, outage))) return longestNs;

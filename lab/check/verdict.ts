@@ -8,7 +8,7 @@ import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
 import type { formatCause } from './violation-formats.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
-import { coverage, coverageCounts, skippedNeeds, type CoverageCount } from './properties/coverage.ts';
+import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
 import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
@@ -86,7 +86,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
 
 export const propertyNames: readonly string[] = Object.keys(properties);
 
-export function promiseOf(name: string): string {
+export function describeProperty(name: string): string {
   return properties[name]?.[1] ?? '';
 }
 
@@ -107,7 +107,7 @@ export function judge(run: Run): Judgement {
     properties: judged,
     notJudged,
     skipped: [
-      ...skippedNeeds(facts, counts),
+      ...skippedRequirements(facts, counts),
       ...notJudged.map(({ name, notJudged: reason, remedy }) => ({ name, reason, remedy })),
       ...judged.flatMap(({ skipped = [] }) => skipped),
     ],

@@ -11,9 +11,9 @@ import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { replayReproducer, testCaseOf, timesUsual } from '../conformance/reproducer/replay.ts';
 import {
-  exitCodeOfPlays,
-  playsToJunit,
-  renderPlay,
+  exitCodeOfReplays,
+  replaysToJunit,
+  renderReplay,
   renderSteps,
   type ReplayedFile,
 } from '../conformance/report/render-reproducer.ts';
@@ -23,8 +23,8 @@ import { resultWithoutRun, type TestResult } from '../conformance/runner/test-re
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';
-import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
+import { logLine } from './say.ts';
 
 interface ReproducerOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -35,7 +35,7 @@ interface ReproducerOptions extends NodeOptions {
 /** Defines `again`, the hidden former name of `replay FILES`. */
 export function defineAgain(command: Command, finish: (exitCode: number) => void): void {
   command.argument('<files...>', 'reproducer files, such as my-bug.json');
-  addReproducerOptions(addSpeaksOption(addNodeOptions(command, 'replay them against')))
+  addReproducerOptions(addAdapterOption(addNodeOptions(command, 'replay them against')))
     .addOption(clusterOption())
     .action(async (files: readonly string[], options: ReproducerOptions) =>
       finish(await replayReproducers(files, options)),
@@ -66,22 +66,22 @@ export async function replayReproducers(
   const replays: ReplayedFile[] = [];
   for (const { file, reproducer, node } of prepared) {
     process.stdout.write(`${file}\n${renderSteps(reproducer)}\n`);
-    for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) say(`Note: ${message}.`);
-    if (node.notice !== undefined) say(node.notice);
+    for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
+    if (node.notice !== undefined) logLine(node.notice);
     const startMs = performance.now();
     const result = await replayFile(reproducer, node, options, interrupt.signal);
     const ms = performance.now() - startMs;
     replays.push({ file, result, ms });
-    process.stdout.write(`${renderPlay(result, ms)}\n`);
+    process.stdout.write(`${renderReplay(result, ms)}\n`);
     if (interrupt.signal.aborted) break;
   }
   if (junit !== undefined)
     await replaceFile(
       junit,
-      playsToJunit(replays),
+      replaysToJunit(replays),
       'Free some disk space, or choose another path with --junit.',
     );
-  return exitCodeOfPlays(replays);
+  return exitCodeOfReplays(replays);
 }
 
 async function prepare(file: string, options: ReproducerOptions) {
@@ -98,7 +98,7 @@ async function replayFile(
 ): Promise<TestResult<CheckName>> {
   const node = await chooseNode(
     { ...choice, cluster: clusterKindForSuite(choice.image, cluster) },
-    say,
+    logLine,
     signal,
   );
   requireReadable(node);

@@ -3,14 +3,14 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as jestTest } from '@jest/globals';
 import { renderSteps } from '../conformance/report/render-reproducer.ts';
-import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
 const test = jestTest.concurrent;
 const timeoutMs = 240_000;
 
-const lostLog = smallTest({
+const lostLog = createReproducer({
   mistake: 'log-remembered',
   seen: 'n1 refuses what follows entry 1',
   voters: 5,

@@ -11,14 +11,14 @@ import {
   type CheckFinding,
 } from '../conformance/api/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
-import { suiting } from '../cluster/adapters/systems.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
 import { describeNode } from './describe-node.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { clusterOption } from './option-values.ts';
-import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
+import { logLine } from './say.ts';
 
 interface DoctorOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -28,7 +28,7 @@ interface DoctorOptions extends NodeOptions {
 const readyTimeoutMs = 10_000;
 
 export function defineDoctor(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(addNodeOptions(command, 'test'))
+  addAdapterOption(addNodeOptions(command, 'test'))
     .addOption(clusterOption())
     .option('--json', 'print the findings as JSON on standard output', false)
     .action(async (options: DoctorOptions) => finish(await doctor(options)));
@@ -36,15 +36,15 @@ export function defineDoctor(command: Command, finish: (exitCode: number) => voi
 
 async function doctor(options: DoctorOptions): Promise<number> {
   using interrupt = interruptSignal();
-  const chosen = await chooseNode(options, say, interrupt.signal);
+  const chosen = await chooseNode(options, logLine, interrupt.signal);
   const print = options.json
-    ? say
+    ? logLine
     : (line: string) => process.stdout.write(`${wrapLines(line, process.stdout)}\n`);
   await using cleanup = new AsyncDisposableStack();
   const cluster = await clusterToExamine(cleanup, chosen, {
     runId: `doctor-${process.pid}-${Date.now().toString(36)}`,
     env: options.env,
-    ...(await suiting(options.adapter)).times,
+    ...(await planOptionsForAdapter(options.adapter)).times,
     readyTimeoutMs,
   });
   print(`Testing the API of ${describeNode(options, chosen.kind)}\n`);

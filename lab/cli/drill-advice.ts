@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
-import type { ItemStanding } from '../grade/score/item-standing.ts';
+import type { ItemStatus } from '../grade/score/item-standing.ts';
 
 /**
  * Maximum number of detail lines shown for a run: the last ones, since its report has them all. A doctor
@@ -33,7 +33,7 @@ const chapters: Readonly<Record<string, string>> = {
  * Returns the drill's advice for an item that did not pass: the missing behaviour, the evidence, and a page
  * to read.
  */
-export function drillAdvice(part: Part, item: Item, standing: ItemStanding): string {
+export function drillAdvice(part: Part, item: Item, standing: ItemStatus): string {
   const [{ findings, run } = { findings: [], run: undefined }] =
     'shown' in standing ? standing.shown.slice(-1) : [];
   const [first, ...others] = findings;

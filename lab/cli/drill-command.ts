@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import type { ItemStanding } from '../grade/score/item-standing.ts';
+import type { ItemStatus } from '../grade/score/item-standing.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
 import { startDrill, type Drill, type ItemResult } from '../grade/drill/drill.ts';
 import {
-  forgetMistake,
-  keepQuestion,
-  mistakeFile,
-  mistakesOf,
-  type FoundMistake,
+  deleteSavedReproducer,
+  saveFailedCase,
+  savedReproducerFile,
+  savedReproducersOf,
+  type SavedReproducer,
 } from '../grade/drill/mistakes.ts';
 import {
   itemKey,
-  keepPassed,
+  writePassed,
   partsLeft,
   partsNotPassed,
   readPassed,
@@ -26,9 +26,9 @@ import { probeDisks } from '../grade/work/probe-disks.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
-import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
+import type { SingleNode } from '../conformance/runner/lone-nodes.ts';
 import { replayReproducer } from '../conformance/reproducer/replay.ts';
-import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
+import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { listed } from '../check/words.ts';
@@ -38,7 +38,7 @@ import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption } from './option-values.ts';
 import { addNodeOptions, sameNode, type NodeOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 interface DrillOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -76,14 +76,14 @@ async function drill(options: DrillOptions): Promise<number> {
 
   using interrupt = interruptSignal();
   const choice = { cluster, cmd, image, mutant, course, hint };
-  const chosen = await chooseNode(choice, say, interrupt.signal);
+  const chosen = await chooseNode(choice, logLine, interrupt.signal);
   print(`Drilling ${describeNode(choice, chosen.kind, 'drill')}`);
   if (isResuming) print('Resuming where the last drill stopped. Use --from-start to start over.');
 
   const rerunCommand = [labCommand, 'drill', ...flags].join(' ');
   const nodeUnderTest = { ...chosen, choice, env };
   const record = nodeRecord(choice, chosen, env);
-  for (const saved of fromStart ? [] : await mistakesOf(out, record)) {
+  for (const saved of fromStart ? [] : await savedReproducersOf(out, record)) {
     if (await isFixed(saved, nodeUnderTest, interrupt.signal)) continue;
     print(`\nAfter the fix, resume with:\n  ${rerunCommand}`);
     return 1;
@@ -95,24 +95,24 @@ async function drill(options: DrillOptions): Promise<number> {
   const skips = new Map(noDiskFaults && carried.map((key) => [key, noDiskFaults]));
   for (const part of partsLeft(rubric, new Set([...passed, ...carried]), only)) {
     const exitCode = await drillPart(trial, part, async (item, result) => {
-      const hasPassed = result?.standing.state === 'earned';
-      const file = mistakeFile(out, part, item);
+      const hasPassed = result?.status.state === 'earned';
+      const file = savedReproducerFile(out, part, item);
       if (result?.judgement !== undefined && result.exitCode !== 0)
         await reproducerOfRun(result.judgement, nodeUnderTest, {
           file,
           record,
           signal: interrupt.signal,
-          say,
+          logLine,
         });
       else if (result !== undefined && item.kind === 'rules')
-        await keepQuestion(file, result.standing, record);
+        await saveFailedCase(file, result.status, record);
       if (hasPassed) passed.add(itemKey(part, item));
       else passed.delete(itemKey(part, item));
-      const skip = result?.standing.state === 'skipped' ? result.standing.skipped : undefined;
+      const skip = result?.status.state === 'skipped' ? result.status.skipped : undefined;
       if (skip !== undefined) skips.set(itemKey(part, item), skip);
       if (skip?.lacks === undefined) passed.delete(skippedKey(part, item));
       else passed.add(skippedKey(part, item));
-      await keepPassed(out, node, passed);
+      await writePassed(out, node, passed);
     });
     if (exitCode === 0) continue;
     print(`\nTo resume:\n  ${[rerunCommand, ...flag('--part', only)].join(' ')}`);
@@ -129,13 +129,13 @@ async function drill(options: DrillOptions): Promise<number> {
     print(`\n${describeSuccess(skipped, isResuming)}`);
     print(`Next, test with random faults:\n  ${[labCommand, 'test', ...sameNode(choice, env)].join(' ')}`);
     // Reset the progress, so that the next drill starts over.
-    await keepPassed(out, node, new Set());
+    await writePassed(out, node, new Set());
   } else print(`\nPart ${only} passed. To run the other parts:\n  ${rerunCommand}`);
   return skips.size === 0 ? 0 : inconclusiveExitCode;
 }
 
 /** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
-async function announceSkips(parts: readonly Part[], node: LoneNode): Promise<Skip | undefined> {
+async function announceSkips(parts: readonly Part[], node: SingleNode): Promise<Skip | undefined> {
   const items = diskFaultItems(parts, node.labSyncsWrites === true);
   const skip = items.length === 0 ? undefined : await probeDisks(node);
   if (skip !== undefined) print(diskFaultNotice(items, skip));
@@ -157,13 +157,13 @@ function notTested(skips: ReadonlyMap<string, Skip>): string {
  * Replays a reproducer from an earlier drill, which takes about a second, and deletes it if it passes.
  * Returns false only if the bug is still there.
  */
-async function isFixed(saved: FoundMistake, node: LoneNode, signal: AbortSignal): Promise<boolean> {
+async function isFixed(saved: SavedReproducer, node: SingleNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
   const result = await replayReproducer(saved.test, node, { signal }).catch(ignoreNodeError);
-  if (result?.outcome === 'passed') await forgetMistake(saved);
+  if (result?.outcome === 'passed') await deleteSavedReproducer(saved);
   if (result?.outcome !== 'failed') return true;
   print(`\nA bug from the last drill is not fixed yet:\n${renderSteps(saved.test)}`);
-  print(`${renderPlay(result, performance.now() - began)}\n\n  ${replayCommand(saved.file)}`);
+  print(`${renderReplay(result, performance.now() - began)}\n\n  ${replayCommand(saved.file)}`);
   return false;
 }
 
@@ -191,7 +191,7 @@ async function drillPart(
   part: Part,
   onResult: (item: Item, result: ItemResult | undefined) => Promise<void>,
 ): Promise<number> {
-  const missing = trial.lackingFor(part);
+  const missing = trial.missingFeaturesFor(part);
   if (missing.length > 0) {
     print(`\n${part.name}: skipped because your node does not list the feature ${listed(missing)}.`);
     return 0;
@@ -201,7 +201,7 @@ async function drillPart(
     const result = await withProgress(item, trial.try(part, item));
     await onResult(item, result);
     if (result?.exitCode === 0) continue;
-    print(result === undefined ? '\nInterrupted.' : drillAdvice(part, item, result.standing));
+    print(result === undefined ? '\nInterrupted.' : drillAdvice(part, item, result.status));
     return result?.exitCode ?? inconclusiveExitCode;
   }
   return 0;
@@ -242,18 +242,18 @@ async function withProgress(
     return result;
   } finally {
     clearInterval(dots);
-    print(result === undefined ? '' : ` ${describeStatus(result.standing)}`);
+    print(result === undefined ? '' : ` ${describeStatus(result.status)}`);
   }
 }
 
-function describeStatus(standing: ItemStanding): string {
-  switch (standing.state) {
+function describeStatus(status: ItemStatus): string {
+  switch (status.state) {
     case 'earned':
       return 'ok';
     case 'unsupported':
-      return standing.why;
+      return status.why;
     case 'skipped':
-      return `skipped: ${describeSkip(standing.skipped)}`;
+      return `skipped: ${describeSkip(status.skipped)}`;
     case 'lost':
       return 'FAIL';
     case 'not-graded':

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ManualDriver } from '../run/hand-conductor.ts';
 import { messageOf } from '../support/lab-error.ts';
-import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
+import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
 import type { ChosenCluster, NodeChoice } from '../cluster/choose-cluster.ts';
@@ -15,7 +15,7 @@ import { flag, labCommand } from '../support/lab-command.ts';
 import { nodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { Progress } from '../run/progress.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
-import { createRunDirectory, keepPlan, type RunDirectory } from '../results/run-store/run-directory.ts';
+import { createRunDirectory, writePlanFile, type RunDirectory } from '../results/run-store/run-directory.ts';
 import { runInto } from '../results/run-store/stored-run.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -23,7 +23,7 @@ import { replayNotes } from './replay-notes.ts';
 import { report } from './report.ts';
 import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 export interface ExecuteOptions extends RunOptions {
   readonly plan: Plan;
@@ -46,14 +46,14 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
   const { choice, env, out, json, driver } = options;
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
-  const chosen = await chooseNode(choice, say, interrupt.signal);
-  if (chosen.reason !== undefined) say(`Using processes: ${chosen.reason}`);
+  const chosen = await chooseNode(choice, logLine, interrupt.signal);
+  if (chosen.reason !== undefined) logLine(`Using processes: ${chosen.reason}`);
   const record = nodeRecord(choice, chosen, env);
   const directory = await createRunDirectory(out, chosen.name, options.plan, record);
   await showRun(options, directory);
   const outcome = await runWithProgress(options, chosen, directory, interrupt.signal);
-  const plan = driver?.played() ?? options.plan;
-  if (driver !== undefined) await keepPlan(directory.path, plan);
+  const plan = driver?.executedPlan() ?? options.plan;
+  if (driver !== undefined) await writePlanFile(directory.path, plan);
   // A command that cannot be started is a usage error, and there is no run to report.
   if (outcome.failure?.code === 'usage') throw outcome.failure;
   // The nodes' logs are complete only after the cluster is removed.
@@ -71,7 +71,11 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
           using shrinkInterrupt = interruptSignal();
           const signal = AbortSignal.any([interrupt.signal, shrinkInterrupt.signal]);
           const file = join(folder, 'small-test.json');
-          return await reproducerOfRun(judgement, { ...chosen, env }, { file, record, signal, say, onError });
+          return await reproducerOfRun(
+            judgement,
+            { ...chosen, env },
+            { file, record, signal, logLine, onError },
+          );
         },
       }),
       info: {
@@ -165,7 +169,7 @@ function replayCommand(
 ): string {
   const keepGoingFlag = keepGoing ? ['--keep-going'] : [];
   const folder = join(out, runId);
-  if (pinsSomething(pinsOf(history)))
+  if (hasReplayableFaults(pinsOf(history)))
     return [`${labCommand} replay`, shellWord(folder), ...keepGoingFlag].join(' ');
   return [
     `${labCommand} test`,
@@ -187,7 +191,7 @@ async function waitForRemoval({ removed }: RunOutcome): Promise<void> {
     ref: false,
   });
   const problem = await Promise.race([removed.then(() => undefined, messageOf), late]);
-  if (problem !== undefined) say(`Cleanup failed: ${problem}`);
+  if (problem !== undefined) logLine(`Cleanup failed: ${problem}`);
 }
 
 /** Serves the run's live page, for `--open` and `play`. If that fails, the run continues without it. */
@@ -195,16 +199,16 @@ async function showRun({ out, open, driver }: ExecuteOptions, { runId }: RunDire
   if (!open && driver === undefined) return;
   try {
     // Loaded lazily, because these modules are slow to load and most runs do not need them.
-    const { startCompanion } = await import('../results/serve/companion.ts');
-    const { driveByHand } = await import('../results/serve/drive-by-hand.ts');
+    const { startServerProcess } = await import('../results/serve/companion.ts');
+    const { performAction } = await import('../results/serve/drive-by-hand.ts');
     const { openBrowser } = await import('../results/serve/open-browser.ts');
-    const drive = driver && ((act: Parameters<typeof driveByHand>[1]) => driveByHand(driver, act));
-    const link = await startCompanion(resolve(out), runId, drive);
-    say(`Live: ${link}`);
+    const drive = driver && ((act: Parameters<typeof performAction>[1]) => performAction(driver, act));
+    const link = await startServerProcess(resolve(out), runId, drive);
+    logLine(`Live: ${link}`);
     const problem = open ? await openBrowser(link) : undefined;
     if (problem !== undefined)
-      say(`Could not open a browser because ${problem}. Open the link above instead.`);
+      logLine(`Could not open a browser because ${problem}. Open the link above instead.`);
   } catch (error) {
-    say(`The run continues without its live page: ${messageOf(error)}`);
+    logLine(`The run continues without its live page: ${messageOf(error)}`);
   }
 }

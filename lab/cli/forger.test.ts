@@ -18,7 +18,7 @@ import { noEvidence } from '../grade/work/job.ts';
 import { Journal } from '../grade/work/journal.ts';
 import type { Manifest, Submission } from '../grade/submission/submission.ts';
 import { prepare } from '../grade/work/prepare.ts';
-import type { ClusterWish } from '../grade/work/task.ts';
+import type { GradingCluster } from '../grade/work/task.ts';
 
 const containerCases = await describeWithEngine();
 const caseTimeoutMs = 600_000;
@@ -66,7 +66,7 @@ async function openJournal(): Promise<Journal> {
     path: join(out, 'journal.jsonl'),
     key: Buffer.alloc(32, 1),
     circumstances: { jobs: new Map([['prepare', 'p']]), cluster: 'process' },
-    say: (line) => warnings.push(line),
+    logLine: (line) => warnings.push(line),
   });
   await journal.begin({ cluster: 'process', rubric: smallRubric, submissions: [forger({})] });
   return journal;
@@ -80,7 +80,7 @@ const forger = (manifest: Partial<Manifest>): Submission => ({
 });
 
 /** Builds the submission as grading does. */
-async function prepared(cluster: ClusterWish, manifest: Partial<Manifest>) {
+async function prepared(cluster: GradingCluster, manifest: Partial<Manifest>) {
   await using _journal = await openJournal();
   const submission = forger(manifest);
   const places = { source: submission.directory, copy: join(out, 'work', 'forger-d'), outputs: out };

@@ -10,13 +10,13 @@ import type { Grade } from '../grade/score/grade.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../grade/submission/class-listing.ts';
 import { readClass } from '../grade/submission/find-submissions.ts';
-import { shareNamed, type Share } from '../grade/submission/share.ts';
+import { parseShare, type Share } from '../grade/submission/share.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 interface GradeCommandOptions {
   readonly rubric: string;
@@ -78,7 +78,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     .option(
       '--share <part/whole>',
       'grade one share of the class, such as 2/8; merge combines the shares',
-      shareNamed,
+      parseShare,
     )
     .addOption(
       new Option('--cluster <kind>', 'the cluster for submissions that support both')
@@ -117,13 +117,14 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const rubric = await readRubric(options.rubric);
   const found = await readClass(directory, options);
   const { submissions } = found;
-  for (const line of classListing(found, listedNamesMax)) say(line);
+  for (const line of classListing(found, listedNamesMax)) logLine(line);
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
-  say(
+  logLine(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
-  if (submissions.length === 0) say('This share has no submissions: there are more shares than submissions.');
+  if (submissions.length === 0)
+    logLine('This share has no submissions: there are more shares than submissions.');
   using interrupt = interruptSignal();
   const { out, queue, cluster, slurm, regrade } = options;
   const { signal } = interrupt;
@@ -132,13 +133,13 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
   const grades =
     slurm === undefined
-      ? await grade({ submissions, rubric, out, workers, queue, cluster, regrade, signal, say })
+      ? await grade({ submissions, rubric, out, workers, queue, cluster, regrade, signal, logLine })
       : await gradeWithSlurm({
-          ...{ gradedClass: { submissions, rubric, cluster }, out, regrade, signal, say },
+          ...{ gradedClass: { submissions, rubric, cluster }, out, regrade, signal, logLine },
           ...slurmJobs(options, directory, submissions.length, workers),
         });
   if (signal.aborted) {
-    say(`Interrupted. Run the same command to resume. The grades so far are in ${options.out}.`);
+    logLine(`Interrupted. Run the same command to resume. The grades so far are in ${options.out}.`);
     return interruptedExitCode;
   }
   return printGrades(grades, options.out);
@@ -182,7 +183,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     .option('--out <directory>', 'output folder; grades that it already has are kept', 'grades')
     .action(async (folders: [string, ...string[]], { out }: { readonly out: string }) => {
       const { merge } = await import('../grade/merge/merge.ts');
-      finish(printGrades(await merge(folders, out, say), out));
+      finish(printGrades(await merge(folders, out, logLine), out));
     });
 }
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { layClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/lay-class.ts';
 import { probeMachine } from '../grade/work/probe-disks.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
@@ -32,7 +32,7 @@ let directory: string;
 let hasDisks: boolean;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-grade-power-'));
-  await layClass(directory, { eve: { name: 'Eve', mutant: 'never-flushes' } }, rubric);
+  await writeClass(directory, { eve: { name: 'Eve', mutant: 'never-flushes' } }, rubric);
   hasDisks = (await probeMachine('process')) === undefined;
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));

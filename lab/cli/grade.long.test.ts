@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { layClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/lay-class.ts';
 import { eventually } from '../cluster/testdata/eventually.ts';
 import { hasInEnvironment, livingProcesses } from '../cluster/process/proc.ts';
 
@@ -40,7 +40,7 @@ parts:
 let directory: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-grade-test-'));
-  await layClass(directory, classOf, rubric);
+  await writeClass(directory, classOf, rubric);
   await mkdir(join(directory, 'class', 'nameless'));
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));

@@ -2,15 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { phaseWords } from '../run/progress.ts';
-import { brief, folder, loneCommand, raftLab } from './testdata/command-line.ts';
+import { phaseLabels } from '../run/progress.ts';
+import { brief, folder, singleNodeCommand, raftLab } from './testdata/command-line.ts';
 
 test('SIGTERM stops the lab while it checks a run', async () => {
   const cwd = await folder();
   let signalled: Promise<void> | undefined;
-  const args = ['test', '--cmd', loneCommand, ...brief, '--cluster', 'process', '--time', '2'];
+  const args = ['test', '--cmd', singleNodeCommand, ...brief, '--cluster', 'process', '--time', '2'];
   const { exitCode, stdout } = await raftLab(args, cwd, (pid, printed) => {
-    if (signalled !== undefined || !printed().includes(phaseWords.faults)) return;
+    if (signalled !== undefined || !printed().includes(phaseLabels.faults)) return;
     // Only the check of the finished run reads this log, and it blocks until the pipe is closed.
     const pipe = join(cwd, 'store/latest/nodes/extra.log');
     execFileSync('mkfifo', [pipe]);

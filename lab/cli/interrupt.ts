@@ -1,4 +1,4 @@
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 const parentPollIntervalMs = 500;
 
@@ -12,7 +12,7 @@ export function interruptSignal(): Disposable & { readonly signal: AbortSignal }
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
   const interrupt = (name: string) => {
     if (controller.signal.aborted) process.exit(130);
-    say(`\n${name}: healing and stopping. Press Ctrl-C again to exit immediately.`);
+    logLine(`\n${name}: healing and stopping. Press Ctrl-C again to exit immediately.`);
     controller.abort(name);
   };
   for (const name of names) process.on(name, interrupt);

@@ -4,17 +4,17 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test as inTurn } from '@jest/globals';
-import { beforeTakenPort } from '../cluster/testdata/taken-port.ts';
+import { rangeWithTakenPort } from '../cluster/testdata/taken-port.ts';
 import type { Phase } from '../formats/history/history.ts';
 import { readHistory } from '../formats/history/read-history.ts';
-import { phaseWords } from '../run/progress.ts';
+import { phaseLabels } from '../run/progress.ts';
 import {
   brief,
   directory,
   folder,
   latest,
-  lone,
-  loneCommand,
+  testSingleNode,
+  singleNodeCommand,
   main,
   raftLab,
 } from './testdata/command-line.ts';
@@ -40,7 +40,7 @@ describe('usage', () => {
     ['a file as the folder for grades', ['grade', classes, '--out', main], /main\.ts.*\bfile\b.*--out/],
     [
       'an unwritable folder for runs',
-      ['test', '--cmd', loneCommand, '--out', '/proc/x/y'],
+      ['test', '--cmd', singleNodeCommand, '--out', '/proc/x/y'],
       /\/proc\/x\/y.*\/proc\b(?!\/)/,
     ],
     ['an unwritable folder for results', ['sim', '--out', '/proc/x/y'], /\/proc\/x\/y.*\/proc\b(?!\/)/],
@@ -137,7 +137,7 @@ test('a failed test case prints the command that reruns it on the same node', as
 describe('a run', () => {
   test('of a correct node passes, stores all its files, and gets the same verdict from check', async () => {
     const cwd = await folder();
-    const { exitCode, stdout } = await lone(cwd, undefined, '--time', '3');
+    const { exitCode, stdout } = await testSingleNode(cwd, undefined, '--time', '3');
     expect(stdout).toMatch(/^PASS /m);
     expect(exitCode).toBe(0);
     const results = JSON.parse(await latest(cwd, 'results.json')) as Record<string, unknown>;
@@ -167,7 +167,7 @@ describe('a run', () => {
     expect(JSON.parse(killed.stdout)).toMatchObject({
       run: results.run,
       cluster: 'process',
-      node: loneCommand,
+      node: singleNodeCommand,
       verdict: 'pass',
       durationsMs: { start, run: (await phaseMs('stop')) - start },
     });
@@ -183,7 +183,7 @@ describe('a run', () => {
     'of a node %s fails the matching property, prints the evidence, and stores its history',
     async (_name, bug, name, evidence, more = []) => {
       const cwd = await folder();
-      const { exitCode, stdout, stderr } = await lone(cwd, bug, ...more);
+      const { exitCode, stdout, stderr } = await testSingleNode(cwd, bug, ...more);
       expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(evidence);
       expect(exitCode).toBe(1);
       expect((await latest(cwd, 'history.jsonl')).split('\n').length).toBeGreaterThan(1);
@@ -195,15 +195,15 @@ describe('a run', () => {
   );
 
   test('with --json prints only its results on standard output', async () => {
-    const { stdout, stderr } = await lone(await folder(), undefined, '--json');
+    const { stdout, stderr } = await testSingleNode(await folder(), undefined, '--json');
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass' });
     expect(stderr).toContain('raft-lab');
   });
 
   test('on a port that is in use names the port, and exits with 4', async () => {
-    await using taken = await beforeTakenPort();
+    await using taken = await rangeWithTakenPort();
     const first = ['--nodes', '3', '--first-port', String(taken.firstPort)];
-    const { exitCode, stderr, stdout } = await lone(await folder(), undefined, ...first);
+    const { exitCode, stderr, stdout } = await testSingleNode(await folder(), undefined, ...first);
     expect(stdout + stderr).toContain(`port ${taken.firstPort + 2}`);
     expect(exitCode).toBe(4);
   });
@@ -211,9 +211,9 @@ describe('a run', () => {
   test('that is interrupted stops cleanly, writes its results and is inconclusive', async () => {
     let interrupted = false;
     const cwd = await folder();
-    const args = ['test', '--cmd', loneCommand, ...brief, '--time', '60'];
+    const args = ['test', '--cmd', singleNodeCommand, ...brief, '--time', '60'];
     const output = await raftLab(args, cwd, (pid, stdout) => {
-      if (interrupted || !stdout().includes(phaseWords.faults)) return;
+      if (interrupted || !stdout().includes(phaseLabels.faults)) return;
       interrupted = true;
       process.kill(pid, 'SIGINT');
     });

@@ -1,7 +1,7 @@
 /** Parsers of option values. An invalid value is a usage error that names the flag and its allowed values. */
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
-import { generatedKinds, whyNoFault, type FaultKind } from '../formats/plan/plan.ts';
+import { generatedKinds, adviceForUnknownFault, type FaultKind } from '../formats/plan/plan.ts';
 
 /** The largest seed. */
 export const seedMax = 2 ** 32 - 1;
@@ -51,7 +51,7 @@ export function nemesisList(text: string): readonly FaultKind[] {
   if (text === 'none') return [];
   return text.split(',').map((name) => {
     const kind = generatedKinds.find((known) => known === name.trim());
-    const why = whyNoFault(name);
+    const why = adviceForUnknownFault(name);
     if (kind === undefined)
       throw usage(
         `Unknown fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or a list of: ${generatedKinds.join(', ')}.`,

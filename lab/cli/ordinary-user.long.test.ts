@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
-import { layClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/lay-class.ts';
 import type { Results } from '../results/report/results.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { retryTest } from '../support/testing/retry-test.ts';
@@ -90,7 +90,7 @@ parts:
     items:
       - { name: once, points: 1, says: Votes once., rules: [one-vote] }
 `;
-  await layClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
+  await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
   const { exitCode } = await user.run(
     './raft-lab grade class --rubric rubric.yaml --cluster process --out grades -j 1',
   );

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { ManualDriver } from '../run/hand-conductor.ts';
-import { planByHand } from '../formats/plan/plan-by-hand.ts';
+import { manualPlan } from '../formats/plan/plan-by-hand.ts';
 import { randomSeed } from '../formats/plan/draw-plan.ts';
-import { suiting } from '../cluster/adapters/systems.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
 import { executeRun } from './execute-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
@@ -23,12 +23,12 @@ export function definePlay(command: Command, finish: (exitCode: number) => void)
 
 async function play(options: PlayOptions): Promise<number> {
   const { nodes, rate } = options;
-  const plan = planByHand({
+  const plan = manualPlan({
     seed: randomSeed(),
     nodes,
     spares: 1,
     rate,
-    ...(await suiting(options.adapter)),
+    ...(await planOptionsForAdapter(options.adapter)),
   });
   const driver = new ManualDriver(plan);
   void driver.work(plan.workload);

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { layClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/lay-class.ts';
 import { isRoot } from '../cluster/process/own-user.ts';
 import { password, RedisServer } from '../grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../grade/queue/testdata/with-redis.ts';
@@ -65,7 +65,7 @@ describeWithRedis('grading through a queue', () => {
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-queue-test-'));
     redis = await RedisServer.start();
-    await layClass(directory, classOf, rubric);
+    await writeClass(directory, classOf, rubric);
     await writeFile(join(directory, 'class/zoe/node.mjs'), 'process.exit(3);\n');
     await writeFile(join(directory, 'class/mal/thief.mjs'), thief(redis.url));
   });

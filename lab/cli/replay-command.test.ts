@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { directory, raftLab } from './testdata/command-line.ts';
 
 beforeAll(async () => {
@@ -10,7 +10,7 @@ beforeAll(async () => {
   await writeFile(join(directory, 'empty.json'), '{}');
   await writeReproducer(
     join(directory, 'bug.json'),
-    smallTest({
+    createReproducer({
       ...{ mistake: 'log-remembered', seen: '', voters: 5, snapshotEntries: 8, node: undefined },
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
-import { pinsOf, pinsSomething, type Pins } from '../run/nemesis/pins.ts';
+import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { addReproducerOptions, replayReproducers } from './again-command.ts';
@@ -112,7 +112,7 @@ async function readRecorded(run: string): Promise<RecordedRun> {
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
-  if (plan.schedule.length === 0 || pinsSomething(pins)) return { plan, pins, diskFaultsOptional };
+  if (plan.schedule.length === 0 || hasReplayableFaults(pins)) return { plan, pins, diskFaultsOptional };
   throw usage(
     `${run} has no fault targets to replay, because it ended before any fault became active. To rerun its plan: ${labCommand} test --plan ${planFile}`,
   );

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { fallbackId } from '../run/nemesis/disks.ts';
 import type { Pins } from '../run/nemesis/pins.ts';
-import { concernsDisks } from '../formats/plan/plan.ts';
+import { affectsDisks } from '../formats/plan/plan.ts';
 
 /** Maximum number of differences that the note lists. */
 const remarksMax = 5;
@@ -23,7 +23,7 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
   for (const event of history) {
     if (event.process !== 'nemesis') continue;
     const { step, stage, fault, reason } = event.value;
-    if (skippedDiskFaults !== undefined && concernsDisks(fault)) uncounted.add(step).add(fallbackId(step));
+    if (skippedDiskFaults !== undefined && affectsDisks(fault)) uncounted.add(step).add(fallbackId(step));
     if (uncounted.has(step)) continue;
     const pin = pins.get(step);
     if (stage === 'in-force' && pin !== undefined) pinned += 1;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
 import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 
 /** The tests run concurrently. Each has its own run. */
 const test = inTurn.concurrent;
@@ -99,9 +99,9 @@ describe('a replay', () => {
 
 describe('a run that cannot be replayed exits with 64, or with 4 if its history is corrupt', () => {
   const plan = JSON.stringify({
-    ...drawPlan({ seed: 1, nodes: 3, durationMs: 9_000, kinds: ['kill'], rate: 10 }),
+    ...generatePlan({ seed: 1, nodes: 3, durationMs: 9_000, kinds: ['kill'], rate: 10 }),
   });
-  const quiet = JSON.stringify(drawPlan({ seed: 1, nodes: 3, durationMs: 2_000, kinds: [], rate: 10 }));
+  const quiet = JSON.stringify(generatePlan({ seed: 1, nodes: 3, durationMs: 2_000, kinds: [], rate: 10 }));
   const start = '{"index":0,"time":0,"process":"observer","type":"info","f":"phase","value":"start"}\n';
   const nodeFlags = /--cmd.*--course.*--image.*--mutant/;
 

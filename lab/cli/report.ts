@@ -6,7 +6,7 @@ import { realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { LabError } from '../support/lab-error.ts';
-import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
+import { pinsOf, hasReplayableFaults } from '../run/nemesis/pins.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import type { RunInfo, ReproducerInfo } from '../results/report/run-info.ts';
 import { renderSummary } from '../results/report/summary.ts';
@@ -123,7 +123,7 @@ async function killedRunInfo(directory: string, history: readonly HistoryEvent[]
     command: labCommand,
     durationsMs: { start: startMs, run: Math.round(endNs / nsPerMs) - startMs },
     notes: ['The run was aborted before it was checked. The verdict covers the history up to that point.'],
-    ...(record !== undefined && pinsSomething(pinsOf(history))
+    ...(record !== undefined && hasReplayableFaults(pinsOf(history))
       ? { replay: `${labCommand} replay ${relative(process.cwd(), folder)}` }
       : {}),
   };

@@ -12,7 +12,7 @@ import { resultsPage } from '../conformance/report/html.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { nodesAtATime, testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import { LoneNodes, type LoneNode } from '../conformance/runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../conformance/runner/lone-nodes.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import {
@@ -28,12 +28,12 @@ import {
 import { fuzz, summaryOf, type FuzzResult, type FuzzOptions } from '../conformance/fuzz/fuzz.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { requireWire } from '../cluster/adapters/systems.ts';
+import { requirePeerProtocol } from '../cluster/adapters/systems.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption, numberOption, seedMax } from './option-values.ts';
-import { addNodeOptions, addSpeaksOption, sameNode, type NodeOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
+import { logLine } from './say.ts';
 
 interface RulesOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -48,7 +48,7 @@ interface RulesOptions extends NodeOptions {
 const resultFiles = ['rules.html', 'rules.json', 'junit.xml'] as const;
 
 export function defineRules(command: Command, finish: (exitCode: number) => void): void {
-  addSpeaksOption(addNodeOptions(command, 'test'))
+  addAdapterOption(addNodeOptions(command, 'test'))
     .option('--only <which>', 'run only one section of the paper (5.4), one rule or one test case')
     .option('--list', 'list the test cases, with projects that had these bugs, and run nothing', false)
     .addOption(
@@ -69,7 +69,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
 }
 
 async function rules(options: RulesOptions): Promise<number> {
-  const print = options.json ? say : (line: string) => void process.stdout.write(`${line}\n`);
+  const print = options.json ? logLine : (line: string) => void process.stdout.write(`${line}\n`);
   if (options.list) {
     const listed = selectCases(options.only);
     const json = (): string => JSON.stringify(listed.map(caseToJson), undefined, 2);
@@ -78,7 +78,7 @@ async function rules(options: RulesOptions): Promise<number> {
   }
   if (options.seed !== undefined && options.fuzz === undefined)
     throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
-  if (options.adapter !== undefined) await requireWire(options.adapter);
+  if (options.adapter !== undefined) await requirePeerProtocol(options.adapter);
   // With a seed, fuzzing starts at once, unless --only also selects test cases.
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   await openOutput(options.out);
@@ -86,7 +86,7 @@ async function rules(options: RulesOptions): Promise<number> {
     await openOutputFile(join(options.out, name), '--out');
   using interrupt = interruptSignal();
   const choice = { ...options, cluster: clusterKindForSuite(options.image, options.cluster) };
-  const chosen = await chooseNode(choice, say, interrupt.signal);
+  const chosen = await chooseNode(choice, logLine, interrupt.signal);
   requireReadable(chosen);
   const cluster = options.cluster === 'auto' ? [] : ['--cluster', options.cluster];
   const rerunCommand = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
@@ -152,14 +152,14 @@ function notRun(
 
 /** Fuzzes the node until it fails, the time is up, or the user interrupts. */
 async function fuzzFor(
-  node: LoneNode,
+  node: SingleNode,
   ms: number,
   options: Omit<FuzzOptions, 'atATime' | 'signal'>,
 ): Promise<FuzzResult> {
-  say(`Fuzzing for ${ms / 1_000} s, starting at seed ${options.firstSeed}. Press Ctrl-C to stop.`);
+  logLine(`Fuzzing for ${ms / 1_000} s, starting at seed ${options.firstSeed}. Press Ctrl-C to stop.`);
   const signal = AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]);
   try {
-    await using nodes = await LoneNodes.prepare(node);
+    await using nodes = await NodeLauncher.prepare(node);
     return await fuzz(nodes, { ...options, atATime: nodesAtATime(node), signal });
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
 import { flag, nodeFlags } from '../support/lab-command.ts';
-import { systemNames } from '../cluster/adapters/systems.ts';
+import { adapterNames } from '../cluster/adapters/systems.ts';
 import { isSecret } from '../results/run-store/node-record.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
@@ -51,10 +51,10 @@ export function addNodeOptions(command: Command, verb: string): Command {
 }
 
 /** Adds `--adapter`, for commands that also work with a node that has its own client API. */
-export function addSpeaksOption(command: Command): Command {
+export function addAdapterOption(command: Command): Command {
   command.option(
     '--adapter <system>',
-    `for a node with its own API: ${systemNames.join(', ')}, or the file of your adapter (docs/adapter.md)`,
+    `for a node with its own API: ${adapterNames.join(', ')}, or the file of your adapter (docs/adapter.md)`,
   );
   return addFlagAlias(command, '--adapter', '--speaks');
 }
@@ -72,7 +72,7 @@ export function sameNode(choice: Omit<NodeChoice, 'cluster'>, env: NodeOptions['
 }
 
 export function addRunOptions(command: Command): Command {
-  return addSpeaksOption(addNodeOptions(command, 'test'))
+  return addAdapterOption(addNodeOptions(command, 'test'))
     .option('--out <directory>', 'where runs are stored', 'store')
     .addOption(numberOption('--first-port <port>', 'process cluster: the first port to use', [1_024, 65_000]))
     .option(

@@ -4,7 +4,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as inTurn } from '@jest/globals';
 import type { Results } from '../results/report/results.ts';
-import { directory, folder, latest, lone, raftLab } from './testdata/command-line.ts';
+import { directory, folder, latest, testSingleNode, raftLab } from './testdata/command-line.ts';
 
 /** The tests run concurrently. Each has its own folder. */
 const test = inTurn.concurrent;
@@ -30,7 +30,7 @@ test.each<[string, string[]]>([
 );
 
 test('a node that never becomes ready exits with 2, or with 3 if the machine was overloaded', async () => {
-  const { exitCode, stdout } = await lone(await folder(), 'never-ready', '--json');
+  const { exitCode, stdout } = await testSingleNode(await folder(), 'never-ready', '--json');
   const alive = (JSON.parse(stdout) as Results).properties.find(({ name }) => name === 'alive');
   expect(alive?.evidence[0]?.summary).toMatch(/n1.*GET \/status/);
   expect(exitCode).toBe(alive?.evidence[0]?.overloaded === true ? 3 : 2);
@@ -38,7 +38,7 @@ test('a node that never becomes ready exits with 2, or with 3 if the machine was
 
 test('a node that responds slowly passes, with a note that names the planned rate', async () => {
   // The note needs at least two seconds without faults.
-  const { stdout } = await lone(await folder(), 'responds-late', '--json', '--time', '3');
+  const { stdout } = await testSingleNode(await folder(), 'responds-late', '--json', '--time', '3');
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'pass',
     notes: [expect.stringMatching(/\b200\b/)],
@@ -54,7 +54,14 @@ if (!canMount) console.warn('SKIPPED: the test of a full disk mounts a small fil
     await mkdir(small);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=100k', 'tmpfs', small]);
     try {
-      const { exitCode, stdout } = await lone(await folder(), undefined, '--out', small, '--time', '20');
+      const { exitCode, stdout } = await testSingleNode(
+        await folder(),
+        undefined,
+        '--out',
+        small,
+        '--time',
+        '20',
+      );
       expect(stdout).toContain('ENOSPC');
       expect(exitCode).toBe(4);
       expect(

@@ -1,4 +1,4 @@
 /** Prints a progress line on standard error, so that standard output has only the results. */
-export function say(line: string): void {
+export function logLine(line: string): void {
   process.stderr.write(`${line}\n`);
 }

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from '@jest/globals';
 import type { Fault } from '../formats/plan/plan.ts';
 import { RunBuilder } from '../check/testdata/run-builder.ts';
-import { phaseWords, Progress } from '../run/progress.ts';
+import { phaseLabels, Progress } from '../run/progress.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { frame } from './screen.ts';
 
@@ -30,7 +30,7 @@ function phaseAfter(seconds: number): string | undefined {
   const nowNs = (1 + seconds) * 1e9;
   for (const event of history) if (event.time <= nowNs) progress.see(event);
   const rows = stripVTControlCharacters(frame(plan, 'a run', progress, nowNs)).split('\n');
-  return rows.find((row) => row.startsWith('  phase'))?.split(phaseWords.faults)[1];
+  return rows.find((row) => row.startsWith('  phase'))?.split(phaseLabels.faults)[1];
 }
 
 test('shows the remaining time and, after it, the steps that are still running', () => {

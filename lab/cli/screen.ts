@@ -3,7 +3,7 @@ import { createLogUpdate } from 'log-update';
 import type { Phase } from '../formats/history/history.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import type { Plan, Step } from '../formats/plan/plan.ts';
-import { phaseWords, type Progress } from '../run/progress.ts';
+import { phaseLabels, type Progress } from '../run/progress.ts';
 
 /** Shows a run's progress until it is closed. */
 export interface Screen {
@@ -47,7 +47,7 @@ export function frame(plan: Plan, title: string, progress: Progress, nowNs: numb
   const row = (name: string, value: string) => `  ${styleText('dim', name.padEnd(8))} ${value}`;
   return [
     styleText('bold', title),
-    row('phase', `${phaseWords[progress.phase]}${timeLeft(plan, progress, nowNs)}`),
+    row('phase', `${phaseLabels[progress.phase]}${timeLeft(plan, progress, nowNs)}`),
     row(
       'clients',
       `${progress.okPerSecond(nowNs)} ok/s   ${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`,
@@ -79,7 +79,7 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
     const faults = progress.faults.size === 0 ? '' : `; ${[...progress.faults.values()].join(' · ')}`;
     const done = `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`;
     stream.write(
-      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseWords[phase]}${timeLeft(plan, progress, now)}: ${done}; ${leader}${faults}\n`,
+      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseLabels[phase]}${timeLeft(plan, progress, now)}: ${done}; ${leader}${faults}\n`,
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { shellWord } from '../support/shell-word.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { numberOption } from './option-values.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 interface ServeOptions {
   readonly port: number;
@@ -31,14 +31,14 @@ async function serve(store = 'store', { port, open }: ServeOptions): Promise<voi
   await requireStore(store);
   await using server = await startServer({ store, port });
   const { length } = await runsOf(store);
-  say(
+  logLine(
     length === 0
       ? `${store} has no runs yet. To create one: ${labCommand} test --out ${shellWord(store)}`
       : `${length} ${length === 1 ? 'run' : 'runs'} in ${store}`,
   );
-  say(`Open ${server.url}  (Ctrl-C to stop)`);
+  logLine(`Open ${server.url}  (Ctrl-C to stop)`);
   const problem = open ? await openBrowser(server.url) : undefined;
-  if (problem !== undefined) say(`Could not open a browser because ${problem}.`);
+  if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
   await new Promise((resolve) => {
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(name, resolve);
   });

@@ -6,7 +6,7 @@ import { renderSteps } from '../conformance/report/render-reproducer.ts';
 import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
+import type { SingleNode } from '../conformance/runner/lone-nodes.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
@@ -31,8 +31,8 @@ import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
-import { addNodeOptions, addSpeaksOption, type NodeOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
+import { logLine } from './say.ts';
 
 interface ShrinkOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -49,7 +49,7 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
     '<run>',
     'the folder of a failed run, such as store/latest, or of failed conformance tests',
   );
-  addSpeaksOption(addNodeOptions(command, 'shrink it with'))
+  addAdapterOption(addNodeOptions(command, 'shrink it with'))
     .addOption(clusterOption())
     .option('--out <file>', 'where to write the reproducer', 'my-bug.json')
     .addOption(
@@ -98,7 +98,7 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   await openOutputFile(options.out, '--out');
   const { cmd, course, image, mutant } = options;
   if ((cmd ?? course ?? image ?? mutant) === undefined) {
-    say(
+    logLine(
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );
     return report(
@@ -118,14 +118,14 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
 async function searchWith(
   { choice, env, notice }: NamedNode,
   options: ShrinkOptions,
-  search: (node: LoneNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
+  search: (node: SingleNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
 ): Promise<number> {
   await openOutputFile(options.out, '--out');
-  if (notice !== undefined) say(notice);
+  if (notice !== undefined) logLine(notice);
   using interrupt = interruptSignal();
   const { signal } = interrupt;
   const cluster = clusterKindForSuite(choice.image, options.cluster);
-  const node = await chooseNode({ ...choice, cluster }, say, signal);
+  const node = await chooseNode({ ...choice, cluster }, logLine, signal);
   requireReadable(node);
   const record = nodeRecord(choice, node, env);
   try {
@@ -135,7 +135,7 @@ async function searchWith(
     );
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    say(renderNotTestable(error));
+    logLine(renderNotTestable(error));
     return noReproducerExitCode;
   }
 }
@@ -143,7 +143,7 @@ async function searchWith(
 /** Writes and prints the reproducer, or prints why there is none. Returns the exit code. */
 async function report(outcome: Shrunk | NoReproducer, { out }: ShrinkOptions): Promise<number> {
   if ('reason' in outcome) {
-    say(describeNoReproducer(outcome));
+    logLine(describeNoReproducer(outcome));
     return noReproducerExitCode;
   }
   const { reproducer, runSteps } = outcome;

@@ -13,11 +13,11 @@ import { mutantTable } from '../sim/campaign/mutant-table.ts';
 import { measureDiagnosis } from '../sim/campaign/diagnosis-accuracy.ts';
 import { outOfReach } from '../sim/campaign/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
-import { rulesPower } from '../sim/campaign/rules-power.ts';
-import type { ManyRuns } from '../sim/campaign/workers.ts';
+import { conformancePower } from '../sim/campaign/rules-power.ts';
+import type { CampaignOptions } from '../sim/campaign/workers.ts';
 import { interruptSignal } from './interrupt.ts';
 import { readResults } from './read-results.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */
@@ -26,7 +26,15 @@ const realRate = 400;
 export async function campaign(options: SimCommandOptions): Promise<number> {
   using interrupt = interruptSignal();
   const { firstSeed, seeds, mutant, workers } = options;
-  const runs = { ...runOptions(options), firstSeed, seeds, mutant, workers, signal: interrupt.signal, say };
+  const runs = {
+    ...runOptions(options),
+    firstSeed,
+    seeds,
+    mutant,
+    workers,
+    signal: interrupt.signal,
+    logLine,
+  };
   if (options.mutants) return await mutantBank(runs, options);
   if (options.power) return await power({ ...runs, rate: realRate }, options);
   if (options.rules) return await rules(runs, options);
@@ -35,7 +43,7 @@ export async function campaign(options: SimCommandOptions): Promise<number> {
 }
 
 /** Runs each seed, and writes the combined results to `sim-latest.json`. */
-async function manySeeds(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
+async function manySeeds(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   await openOutput(options.out);
   const result = await runCampaign(runs, (seed) => replayCommand(options, seed));
   const { exitCode, ...stored } = result;
@@ -64,7 +72,7 @@ function summary(result: CampaignResult): string {
  * Runs every mutant until it is caught. Returns exit code 1 if the reference core failed, or if a mutant was
  * missed that is not listed as out of reach.
  */
-async function mutantBank(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
+async function mutantBank(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { json, table } = options;
   const file = await resultFile<MutantBank>(options, 'sim-mutants.json', { mutants: [], reference: null });
   const bank = await runMutantBank(runs, file);
@@ -88,7 +96,7 @@ function bankSummary({ mutants: catches, reference }: MutantBank, missed: readon
  * Measures how many mutants a default black-box run catches. Returns exit code 1 if the reference core
  * failed.
  */
-async function power(runs: ManyRuns, options: SimCommandOptions): Promise<number> {
+async function power(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { table, figures } = options;
   const powers = await measurePower(
     runs,
@@ -99,8 +107,8 @@ async function power(runs: ManyRuns, options: SimCommandOptions): Promise<number
   return powers.some((run) => run.mutant === null && findingsOf(run).length > 0) ? 1 : 0;
 }
 
-async function rules(runs: ManyRuns, { table }: SimCommandOptions): Promise<number> {
-  const page = await rulesPower(runs);
+async function rules(runs: CampaignOptions, { table }: SimCommandOptions): Promise<number> {
+  const page = await conformancePower(runs);
   if (page === undefined) return 3;
   await showPage(page, table);
   return 0;
@@ -110,7 +118,7 @@ async function rules(runs: ManyRuns, { table }: SimCommandOptions): Promise<numb
  * Searches for faults that make a mutant's bug visible to clients, and saves each as a plan for `raft-lab
  * test`.
  */
-async function mine(runs: ManyRuns, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
+async function mine(runs: CampaignOptions, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
   if (mutant === undefined) throw usage('--mine needs a mutant. Specify it with --mutant (docs/mutants.md).');
   const folder = join(out, 'mined');
   await openOutput(folder);

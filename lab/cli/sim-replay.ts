@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { mutantNamed } from '../support/mutants.ts';
-import { Overheard } from '../sim/overheard.ts';
+import { SimMessageCapture } from '../sim/overheard.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { report } from './report.ts';
@@ -11,7 +11,7 @@ import { createRunDirectory } from '../results/run-store/run-directory.ts';
 /** Simulates one seed, and stores and reports it like a run of a real cluster. */
 export async function replay(options: SimCommandOptions, seed: number): Promise<number> {
   const mutant = options.mutant === undefined ? undefined : mutantNamed(options.mutant);
-  const capture = new Overheard();
+  const capture = new SimMessageCapture();
   const outcome = await simulate({ seed, ...runOptions(options) }, mutant, (cluster) =>
     cluster.onEvent((event, atNs) => capture.see(event, atNs)),
   );

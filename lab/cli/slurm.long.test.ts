@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { layClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/lay-class.ts';
 import { describeWithSlurm } from '../grade/slurm/testdata/with-slurm.ts';
 
 const classOf: Readonly<Record<string, unknown>> = {
@@ -27,7 +27,7 @@ parts:
 let directory: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-slurm-test-'));
-  await layClass(directory, classOf, rubric);
+  await writeClass(directory, classOf, rubric);
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 

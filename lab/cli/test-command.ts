@@ -1,10 +1,10 @@
 import { Option, type Command } from 'commander';
-import { drawPlan, randomSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
+import { generatePlan, randomSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
 import { type FaultKind, generatedKinds } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { requestedPlan } from '../formats/plan/requested-plan.ts';
 import { usage } from '../support/lab-error.ts';
-import { notPromised, suiting } from '../cluster/adapters/systems.ts';
+import { unsupportedFaultsOf, planOptionsForAdapter } from '../cluster/adapters/systems.ts';
 import { worthwhileRuns } from '../check/notes/worth.ts';
 import { executeRun } from './execute-run.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type ClusterChoice,
 } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 interface TestOptions extends RunOptions {
   readonly cluster: ClusterChoice;
@@ -70,32 +70,32 @@ async function test(options: TestOptions): Promise<number> {
   const runs = worthwhileRuns();
   const firstSeed = options.seed ?? randomSeed();
   for (let run = 1; run <= runs; run += 1) {
-    say(`Run ${run} of ${runs}`);
+    logLine(`Run ${run} of ${runs}`);
     const seed = (firstSeed + run - 1) % (seedMax + 1);
     // Open the browser only once. The page of the first run links to the others.
     const exitCode = await testOnce({ ...options, seed, open: options.open && run === 1 });
     if (exitCode !== 0) return exitCode;
   }
-  say(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
+  logLine(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
   return 0;
 }
 
 async function testOnce(options: TestOptions): Promise<number> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
   const isDefaultPlan = nemesis === generatedKinds && file === undefined;
-  const leftOut = isDefaultPlan ? await notPromised(options.adapter) : [];
+  const leftOut = isDefaultPlan ? await unsupportedFaultsOf(options.adapter) : [];
   const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
   const wanted: PlanOptions = {
     ...{ seed, nodes, durationMs: options.time * 1_000, kinds, rate },
     ...(concurrency === undefined ? {} : { concurrency }),
-    ...(await suiting(options.adapter)),
+    ...(await planOptionsForAdapter(options.adapter)),
   };
   const { plan, notes } =
     file === undefined
       ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, givesTime: options.givesTime })
-      : { plan: await readPlanFile(file, drawPlan({ ...wanted, requiredKinds: [] })), notes: [] };
+      : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
   // Print the notes before the run too, so that the user can restart with another --time.
-  for (const note of notes) say(note);
+  for (const note of notes) logLine(note);
   if (leftOut.length > 0)
     notes.push(
       `This system does not guarantee that writes survive a power cut, so the plan has no ${leftOut.join(' and no ')}. Use --nemesis to request them.`,

@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
-import { say } from './say.ts';
+import { logLine } from './say.ts';
 
 interface WorkerCommandOptions {
   readonly queue: string;
@@ -33,6 +33,6 @@ async function work({ queue, jobs, name }: WorkerCommandOptions): Promise<void> 
   using interrupt = interruptSignal();
   // Loaded lazily, because the queue client is slow to load.
   const { workForQueue } = await import('../grade/queue/queue-worker.ts');
-  await workForQueue({ url: queue, name, processes: jobs, signal: interrupt.signal, say });
-  say(`${name} has stopped. Other workers take over its unfinished jobs.`);
+  await workForQueue({ url: queue, name, processes: jobs, signal: interrupt.signal, logLine });
+  logLine(`${name} has stopped. Other workers take over its unfinished jobs.`);
 }

@@ -31,7 +31,7 @@ export interface NodeChoice {
    * Whether the node is untrusted code, as in grading. If so, an engine that does not isolate nodes is
    * rejected.
    */
-  readonly isStrangers?: boolean;
+  readonly isUntrusted?: boolean;
 }
 
 export interface ChosenCluster {
@@ -130,7 +130,7 @@ function needsImage(code: 'usage' | 'environment', where: string, cmd: Command):
 }
 
 async function inContainers(
-  { cmd, directory, image, mutant, isStrangers = false }: NodeChoice,
+  { cmd, directory, image, mutant, isUntrusted = false }: NodeChoice,
   progress: (line: string) => void,
 ): Promise<ChosenCluster> {
   const command = referenceCommand('node', 'node', mutant);
@@ -138,7 +138,7 @@ async function inContainers(
   const { requireEngine } = await import('./docker/engine.ts');
   const { requireIsolation } = await import('./docker/isolation.ts');
   const engine = await requireEngine();
-  await requireIsolation(engine, isStrangers, progress);
+  await requireIsolation(engine, isUntrusted, progress);
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster, reason: undefined } as const;
   const { requireImage } = await import('./docker/images/pull-image.ts');

@@ -96,7 +96,7 @@ export interface NodeExit {
  * The path of a request to a node. `clients` uses the client link, which is subject to faults. `observer`
  * uses a link that faults never affect.
  */
-export type Entrance = 'clients' | 'observer';
+export type AccessPath = 'clients' | 'observer';
 
 /** The proxy that injects network faults. */
 export interface ProxyInfo {
@@ -161,7 +161,7 @@ export interface Cluster extends AsyncDisposable {
   wipe(node: NodeId): Promise<void>;
 
   /** The HTTP endpoint of a node. Usable whether the node runs or not. */
-  endpoint(node: NodeId, via: Entrance): Endpoint;
+  endpoint(node: NodeId, via: AccessPath): Endpoint;
   /** Calls `listener` once for each exit of a node that the lab did not cause. */
   onExit(listener: (exit: NodeExit) => void): void;
   /**

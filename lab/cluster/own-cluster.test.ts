@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Endpoint } from './adapters/endpoint.ts';
-import { completed, type OwnCluster } from './own-cluster.ts';
+import { withFallbacks, type CustomCluster } from './own-cluster.ts';
 
 /** A cluster written for the first release. It has `door` and none of the later methods. */
 class FirstReleaseCluster {
@@ -19,7 +19,7 @@ class FirstReleaseCluster {
 }
 
 test('a cluster written for the first release gets fallbacks for the later methods', async () => {
-  const cluster = completed(new FirstReleaseCluster() as unknown as OwnCluster);
+  const cluster = withFallbacks(new FirstReleaseCluster() as unknown as CustomCluster);
   cluster.endpoint('n1', 'clients');
   await cluster.cutPower('n2');
   await Promise.all([cluster.stallDisk('n1'), cluster.resumeDisk('n1'), cluster.failDisk('n1', 'full')]);
@@ -28,7 +28,7 @@ test('a cluster written for the first release gets fallbacks for the later metho
 });
 
 test('a cluster that has the later members keeps them', () => {
-  const whole = { steadyPower: undefined, endpoint: () => 'mine' } as unknown as OwnCluster;
-  expect(completed(whole)).toMatchObject({ steadyPower: undefined });
-  expect(completed(whole).endpoint('n1', 'clients')).toBe('mine');
+  const whole = { steadyPower: undefined, endpoint: () => 'mine' } as unknown as CustomCluster;
+  expect(withFallbacks(whole)).toMatchObject({ steadyPower: undefined });
+  expect(withFallbacks(whole).endpoint('n1', 'clients')).toBe('mine');
 });

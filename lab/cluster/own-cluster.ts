@@ -2,22 +2,22 @@
  * Custom clusters that library users implement. A cluster written for the first release may omit the methods
  * added since.
  */
-import type { Cluster, ClusterOptions, Entrance } from './cluster.ts';
+import type { Cluster, ClusterOptions, AccessPath } from './cluster.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
 
 type AddedMembers = 'endpoint' | 'steadyPower' | 'cutPower' | 'stallDisk' | 'resumeDisk' | 'failDisk' | 'log';
 
-type DeprecatedEndpointMethod = (node: string, via: Entrance) => Endpoint;
+type DeprecatedEndpointMethod = (node: string, via: AccessPath) => Endpoint;
 
-export interface OwnCluster extends Omit<Cluster, AddedMembers>, Partial<Pick<Cluster, AddedMembers>> {
+export interface CustomCluster extends Omit<Cluster, AddedMembers>, Partial<Pick<Cluster, AddedMembers>> {
   /** @deprecated Use `endpoint`. A cluster must have one of the two. */
   door?: DeprecatedEndpointMethod;
 }
 
-export type CreateOwnCluster = (options: ClusterOptions) => Promise<OwnCluster>;
+export type CreateCustomCluster = (options: ClusterOptions) => Promise<CustomCluster>;
 
 /** Adds fallbacks for the missing methods to the cluster, and returns it. */
-export function completed(cluster: OwnCluster): Cluster {
+export function withFallbacks(cluster: CustomCluster): Cluster {
   const nothing = (): Promise<void> => Promise.resolve();
   const substitutes: Pick<Cluster, AddedMembers> = {
     endpoint(node, via) {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { parseAddress } from './proxy/address.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import type { Answer, Call } from '../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../formats/history/rpc.ts';
 
 export interface PeerEvents {
   /**
@@ -11,7 +11,7 @@ export interface PeerEvents {
    * its first call counts.
    * @param lose drops the RPC. This closes the connection in protocols that match responses by order.
    */
-  onCall(to: NodeId, call: Call, respond: (response: Answer) => void, lose?: () => void): void;
+  onCall(to: NodeId, call: Call, respond: (response: RpcResponse) => void, lose?: () => void): void;
   /** Called when the node sends data that is invalid in its peer protocol. */
   onBadLine(to: NodeId, problem: string): void;
 }
@@ -22,7 +22,7 @@ export interface PeerSimulator extends AsyncDisposable {
    * connection closes first. The RPCs of one peer arrive in order.
    * @param isHeartbeat whether the RPC is a pure heartbeat
    */
-  call(from: NodeId, call: Call, isHeartbeat?: boolean): Promise<Answer | undefined>;
+  call(from: NodeId, call: Call, isHeartbeat?: boolean): Promise<RpcResponse | undefined>;
   /** Closes every connection between a peer and the node. The next RPC reconnects. */
   hangUp(peer: NodeId): void;
 }
@@ -48,7 +48,7 @@ export interface PeersCluster {
 export interface FakePeer {
   /** Accepts the node's connections. `openEach` starts and closes it. */
   readonly server: Server;
-  call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined>;
+  call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined>;
   hangUp(): void;
   /**
    * Closes the connections permanently, because another node may be listening on the same address by the next

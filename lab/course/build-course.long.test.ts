@@ -8,7 +8,7 @@ import { runConformanceTests } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
 import { whyNotReadable } from './choose-node.ts';
 import { goCaches } from './go-environment.ts';
-import { layCourse } from './lay-course.ts';
+import { writeBridgeInto } from './lay-course.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/course did not run. They need Go.\n\n');
@@ -117,7 +117,7 @@ const minutes = 60_000;
         process.env.HOME = '/dev/null';
         const copy = join(home, 'copy');
         await cp(sample, copy, { recursive: true });
-        const line = await layCourse(copy, '.', { buildsHere: true });
+        const line = await writeBridgeInto(copy, '.', { buildsHere: true });
         const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
         expect(built).toMatchObject({ status: 0, stderr: '' });
       },

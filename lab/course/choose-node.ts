@@ -27,31 +27,31 @@ const suggestedImage = 'debian:trixie-slim';
 const progressIntervalMs = 10_000;
 
 /**
- * @param say receives progress messages for the user
+ * @param logLine receives progress messages for the user
  * @param signal aborts the build
  */
 export async function chooseNode(
   choice: NodeChoice,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
   signal?: AbortSignal,
 ): Promise<ChosenNode> {
   const { course, hint, ...others } = choice;
   if (course === undefined) {
     if (hint !== undefined)
       throw usage('--hint requires --course: it maps the message fields of the Raft in that folder.');
-    return { ...(await chooseCluster(choice, say)), unread: [] };
+    return { ...(await chooseCluster(choice, logLine)), unread: [] };
   }
   rejectOtherNodeFlags(choice);
   requireImageIfNeeded(choice);
   const hints = hint === undefined ? {} : await readHints(hint);
   const directory = await createBuildFolder();
   const program = join(directory, 'node');
-  using _ = reportProgress(say, `Building ${course}`);
+  using _ = reportProgress(logLine, `Building ${course}`);
   await buildCourse(course, program, { hints, signal });
   const unread = await whyNotReadable(program);
   const cmd = [choice.image === undefined ? program : './node'] as const;
   return {
-    ...(await chooseCluster({ ...others, cmd, directory }, say)),
+    ...(await chooseCluster({ ...others, cmd, directory }, logLine)),
     name: 'course',
     unread,
     labSyncsWrites: true,
@@ -99,12 +99,12 @@ async function createBuildFolder(): Promise<string> {
 /**
  * Reports progress until disposed. The first build is slow, because it also compiles Go's standard library.
  */
-function reportProgress(say: (line: string) => void, what: string): Disposable {
+function reportProgress(logLine: (line: string) => void, what: string): Disposable {
   const beganMs = performance.now();
   const seconds = (): number => Math.round((performance.now() - beganMs) / 1_000);
-  say(`${what} …`);
+  logLine(`${what} …`);
   const timer = setInterval(
-    () => say(`${what} … ${seconds()} s; later builds are faster`),
+    () => logLine(`${what} … ${seconds()} s; later builds are faster`),
     progressIntervalMs,
   );
   return { [Symbol.dispose]: () => clearInterval(timer) };

@@ -22,7 +22,11 @@ export const courseProgram = 'raft-lab-course';
  * @param buildsHere whether the current user runs the command on this machine, rather than in a container
  * @throws LabError `usage` if the folder has no course Raft; `environment` if Go does not work here
  */
-export async function layCourse(copy: string, folder: string, { buildsHere = false } = {}): Promise<string> {
+export async function writeBridgeInto(
+  copy: string,
+  folder: string,
+  { buildsHere = false } = {},
+): Promise<string> {
   const course = await readCourseFolder(join(copy, folder), copy);
   const { overlay, program } = await overlayFor(course, {});
   for (const [path, text] of overlay) {

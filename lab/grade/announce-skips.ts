@@ -6,7 +6,7 @@ import type { Grade } from './score/grade.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
 import { clusterFor } from './work/node-under-test.ts';
-import type { ClusterWish } from './work/task.ts';
+import type { GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 /**
@@ -19,23 +19,23 @@ export async function announceSkips(
   { rubric, submissions, cluster: preferred }: GradedClass,
   grades: readonly Grade[],
   pool: Pick<WorkerPool, 'whyNoDiskFaults'>,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<(submission: SubmissionRecord) => boolean> {
-  const needed = new Map<ClusterWish, Map<string, DiskFaultItem>>();
+  const needed = new Map<GradingCluster, Map<string, DiskFaultItem>>();
   for (const [at, submission] of submissions.entries()) {
     const cluster = clusterFor(submission, preferred);
     for (const item of openItems(rubric, submission, grades[at]))
       needed.set(cluster, (needed.get(cluster) ?? new Map<string, DiskFaultItem>()).set(item.name, item));
   }
-  const skips = new Map<ClusterWish, Skip>();
+  const skips = new Map<GradingCluster, Skip>();
   for (const [cluster, items] of needed) {
     const skip = await pool.whyNoDiskFaults(cluster);
     if (skip === undefined) continue;
     skips.set(cluster, skip);
-    say(diskFaultNotice([...items.values()], skip));
+    logLine(diskFaultNotice([...items.values()], skip));
   }
   if (skips.size > 0)
-    say(
+    logLine(
       'Skipped points are neither awarded nor deducted. To grade them, run the same command on a machine that supports disk faults.',
     );
   return (submission) => !skips.has(clusterFor(submission, preferred));
@@ -46,7 +46,7 @@ const openStates: readonly string[] = ['pending', 'skipped', 'not-graded'];
 function openItems(rubric: Rubric, submission: SubmissionRecord, grade: Grade | undefined): DiskFaultItem[] {
   const open = (grade?.parts ?? []).flatMap((part) =>
     part.items
-      .filter(({ standing }) => openStates.includes(standing.state))
+      .filter(({ status }) => openStates.includes(status.state))
       .map(({ name }) => `${part.name}/${name}`),
   );
   return diskFaultItems(rubric.parts, isCourse(submission)).filter(({ name }) => open.includes(name));

@@ -13,7 +13,7 @@ import { beginGrading, jobContents } from './work/journal.ts';
 
 let out: string;
 let printed: string[];
-const say = (line: string): void => void printed.push(line);
+const logLine = (line: string): void => void printed.push(line);
 beforeEach(async () => {
   out = await mkdtemp(join(tmpdir(), 'raft-lab-class-rubric-'));
   printed = [];
@@ -50,7 +50,12 @@ async function gradeWithOneCase(keepsSelectors: boolean): Promise<Rubric> {
   const parts = now.parts.map((part) => ({ ...part, items: part.items.map(older) }));
   const rubric = withDigest({ ...now, parts });
   await using cleanup = new AsyncDisposableStack();
-  const journal = await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, say);
+  const journal = await beginGrading(
+    cleanup,
+    out,
+    { cluster: 'process', rubric, submissions: [ada] },
+    logLine,
+  );
   const took = { ms: 1, by: { worker: 'here', widening: 1 } };
   const check = { check: oldCase, section: 'votes-remembered', says: '', outcome: 'pass', text: '' } as const;
   await journal.done(ada, 'prepare', pass, took);
@@ -65,7 +70,7 @@ describe.each([
 ])('a class that was graded by %s', (_, keepsSelectors) => {
   test('stays graded, and the new test cases are reported', async () => {
     await gradeWithOneCase(keepsSelectors);
-    const options = { submissions: [ada], rubric: await rubricWith(byRule), out, say, workers: 1 };
+    const options = { submissions: [ada], rubric: await rubricWith(byRule), out, logLine, workers: 1 };
     // The signal is already aborted, so that a job that is wrongly considered pending does not start nodes.
     const signal = AbortSignal.abort();
     const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
@@ -79,7 +84,7 @@ describe.each([
       submissions: [ada],
       rubric: await rubricWith(byRule, 'Reworded.'),
       out,
-      say,
+      logLine,
       workers: 1,
     };
     const grades = await grade({
@@ -93,22 +98,22 @@ describe.each([
 
   test('keeps its test cases for late submissions, and its digest for merging', async () => {
     const { digest } = await gradeWithOneCase(keepsSelectors);
-    const rubric = await classRubric(await rubricWith(byRule), { out, say });
+    const rubric = await classRubric(await rubricWith(byRule), { out, logLine });
     expect(caseNamesOf(rubric)).toEqual([oldCase]);
     expect(rubric.digest).toBe(digest);
   });
 
   test('adopts the new test cases with --regrade, and still uses them afterwards', async () => {
     await gradeWithOneCase(keepsSelectors);
-    const rubric = await classRubric(await rubricWith(byRule), { out, say, regrade: true });
+    const rubric = await classRubric(await rubricWith(byRule), { out, logLine, regrade: true });
     expect(caseNamesOf(rubric)).toContain(newCase);
     {
       await using cleanup = new AsyncDisposableStack();
       const gradedClass = { cluster: 'process', rubric, submissions: [ada] } as const;
-      const journal = await beginGrading(cleanup, out, gradedClass, say);
+      const journal = await beginGrading(cleanup, out, gradedClass, logLine);
       expect([...journal.progressOf(ada).keys()]).toEqual(['prepare', 'contract']);
     }
-    expect(await classRubric(await rubricWith(byRule), { out, say })).toEqual(rubric);
+    expect(await classRubric(await rubricWith(byRule), { out, logLine })).toEqual(rubric);
   });
 
   test.each(['rules: [votes-remembered, one-vote]', 'rules: [one-vote]'])(
@@ -116,7 +121,7 @@ describe.each([
     async (edited) => {
       await gradeWithOneCase(keepsSelectors);
       const rubric = await rubricWith(edited);
-      expect(await classRubric(rubric, { out, say })).toEqual(rubric);
+      expect(await classRubric(rubric, { out, logLine })).toEqual(rubric);
       expect(printed).toEqual([]);
     },
   );
@@ -130,7 +135,7 @@ test('plans are not run again when the lab gains a property', async () => {
   }));
   const rubric = withDigest({ ...now, parts });
   await using cleanup = new AsyncDisposableStack();
-  await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, say);
-  expect(jobContents(await classRubric(now, { out, say }))).toEqual(jobContents(rubric));
+  await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
+  expect(jobContents(await classRubric(now, { out, logLine }))).toEqual(jobContents(rubric));
   expect(printed.join('\n')).toContain('p: messages');
 });

@@ -11,13 +11,13 @@ export interface ClassRubricOptions {
   readonly out: string;
   /** Adopt the test cases of this version of the lab. */
   readonly regrade?: boolean;
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
 }
 
 /** Pins the rubric to the test cases recorded in the journal in `out`, and reports any newer ones. */
 export async function classRubric(
   rubric: Rubric,
-  { out, regrade = false, say }: ClassRubricOptions,
+  { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
   const path = join(out, journalName);
   // Without a journal the class is new. Any other problem is reported when the journal is opened for writing.
@@ -26,11 +26,11 @@ export async function classRubric(
   const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);
   if (regrade) {
     const none = '--regrade: no test case was added since this class was first graded.';
-    say(added.length === 0 ? none : ['Regrading with these new test cases:', ...added].join('\n'));
+    logLine(added.length === 0 ? none : ['Regrading with these new test cases:', ...added].join('\n'));
     return rubric;
   }
   if (added.length > 0)
-    say(
+    logLine(
       [
         'The lab has new test cases since this class was first graded:',
         ...added,

@@ -2,19 +2,19 @@
  * Finds the items and tasks that need power cuts or disk faults, and formats the notice about skipping them.
  */
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
-import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
+import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
 import { needsDiskFaults } from '../conformance/harness/test-case.ts';
-import { questions } from '../conformance/cases/all-cases.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import type { Item, Part } from './rubric/rubric.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
 function planNeedsDiskFaults({ schedule }: Plan): boolean {
-  return schedule.some(({ fault }) => concernsDisks(fault));
+  return schedule.some(({ fault }) => affectsDisks(fault));
 }
 
 function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean): boolean {
-  return questions.some(
+  return allCases.some(
     (testCase) => names.includes(testCase.name) && needsDiskFaults(testCase, labSyncsWrites),
   );
 }

@@ -44,13 +44,13 @@ async function grade(builds: (JobOutcome | 'interrupted')[], plansMax = 4) {
 async function gradeWith(pool: Pick<WorkerPool, 'do'>, signal = new AbortController().signal) {
   const printed: string[] = [];
   const about = { rubric: smallRubric, cluster: 'process' } as const;
-  const say = (line: string): void => void printed.push(line);
+  const logLine = (line: string): void => void printed.push(line);
   await using journal = await Journal.open({
-    ...{ path: join(out, 'journal.jsonl'), key: Buffer.alloc(32), say },
+    ...{ path: join(out, 'journal.jsonl'), key: Buffer.alloc(32), logLine },
     circumstances: circumstancesOf(about),
   });
   const write = (): Promise<void> => Promise.resolve();
-  await gradeSubmission({ ...about, out, copies: copies(), journal, pool, signal, say, write }, ada, 1);
+  await gradeSubmission({ ...about, out, copies: copies(), journal, pool, signal, logLine, write }, ada, 1);
   return printed.join('\n');
 }
 

@@ -11,17 +11,23 @@ import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
 import { nameOf, isAttempted, type Submission, type SubmissionRecord } from './submission/submission.ts';
-import { jobKey, labsFault, type Job, type JobOutcome, type SubmissionProgress } from './work/job.ts';
+import {
+  jobKey,
+  inconclusiveOutcome,
+  type Job,
+  type JobOutcome,
+  type SubmissionProgress,
+} from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
-import { buildLogOf, reproducerFile, type ClusterWish, type TaskFolders, type Task } from './work/task.ts';
+import { buildLogOf, reproducerFile, type GradingCluster, type TaskFolders, type Task } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
-import { itemStanding } from './score/item-standing.ts';
+import { itemStatus } from './score/item-standing.ts';
 import { findBlocker } from './score/blocker.ts';
 
 export interface Grading {
   readonly rubric: Rubric;
-  readonly cluster: ClusterWish;
+  readonly cluster: GradingCluster;
   /** The output folder. */
   readonly out: string;
   /** The folder for the built copies of the submissions. */
@@ -31,14 +37,14 @@ export interface Grading {
   /** Whether the worker pool can inject disk faults for this submission. False by default. */
   readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
   readonly signal: AbortSignal;
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
   /** Rewrites the output files. */
   readonly write: () => Promise<void>;
 }
 
 /** @param rank the submission's priority in the queue; a lower rank goes first */
 export async function gradeSubmission(grading: Grading, submission: Submission, rank: number): Promise<void> {
-  const { rubric, journal, pool, signal, say } = grading;
+  const { rubric, journal, pool, signal, logLine } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
   // The origin includes the user id. Root must not reuse a copy that another user built, because its programs
@@ -85,7 +91,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     const buildProblem = job.kind === 'prepare' ? undefined : await whyNotBuilt();
     if (interrupted()) return;
     if (buildProblem !== undefined) {
-      say(
+      logLine(
         `${id}  not finished: its built copy is missing and cannot be rebuilt (${buildProblem}). This costs no points. Run the same command to resume.`,
       );
       return;
@@ -96,13 +102,13 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     attemptsMade.set(jobKey(job), (attemptsMade.get(jobKey(job)) ?? 0) + 1);
     await journal.done(submission, jobKey(job), outcome, result);
     await result.forget?.();
-    say(`${id}  ${jobKey(job)}: ${describeOutcome(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
+    logLine(`${id}  ${jobKey(job)}: ${describeOutcome(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
     await grading.write();
   }
   if (interrupted()) return;
   const grade = gradeOf(rubric, submission, journal.progressOf(submission));
   const open = ungradedPoints(grade) === 0 ? '' : `, ${ungradedPoints(grade)} not graded`;
-  say(`${id}  graded: ${nameOf(submission)} has ${grade.earned} of ${grade.maximum} points${open}`);
+  logLine(`${id}  graded: ${nameOf(submission)} has ${grade.earned} of ${grade.maximum} points${open}`);
 }
 
 /**
@@ -120,8 +126,8 @@ export function nextJob(
   for (const part of rubric.parts) {
     if (!isAttempted(submission, part.name)) continue;
     for (const item of part.items) {
-      const standing = itemStanding(part.name, item, progress);
-      if (standing.state === 'pending' && standing.next !== undefined) return standing.next;
+      const status = itemStatus(part.name, item, progress);
+      if (status.state === 'pending' && status.next !== undefined) return status.next;
     }
   }
   return undefined;
@@ -172,7 +178,7 @@ function outcomeOf({ response }: TaskResult): JobOutcome | undefined {
     case 'stopped':
       return undefined;
     case 'failed':
-      return labsFault('lab', response.message);
+      return inconclusiveOutcome('lab', response.message);
   }
 }
 

@@ -15,7 +15,7 @@ import { outputsIn } from './outputs/outputs.ts';
 import { gradeOf, type Grade } from './score/grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
-import type { ClusterWish } from './work/task.ts';
+import type { GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
@@ -28,12 +28,12 @@ export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric'
 
 /** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
 export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
-  const { submissions, out, workers, cluster, say } = options;
+  const { submissions, out, workers, cluster, logLine } = options;
   const rubric = await classRubric(options.rubric, options);
   await using cleanup = new AsyncDisposableStack();
-  const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, say);
+  const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, logLine);
   const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
-  const copies = runAsOthers ? await accessibleWorkFolder(out, say) : join(out, 'work');
+  const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
   const pool = cleanup.use(await createPool(options));
   const writeOutputs = outputsIn(out);
   const grades = (): Grade[] =>
@@ -45,7 +45,7 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();
-  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, say);
+  const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, logLine);
   const grading = { ...options, rubric, copies, journal, pool, hasDiskFaults, write };
   await Promise.all(
     Array.from({ length: workers }, async () => {
@@ -58,16 +58,22 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   return grades();
 }
 
-async function createPool({ queue, workers, out, signal: shutdown, say }: GradeOptions): Promise<WorkerPool> {
+async function createPool({
+  queue,
+  workers,
+  out,
+  signal: shutdown,
+  logLine,
+}: GradeOptions): Promise<WorkerPool> {
   if (queue === undefined)
-    return startLocalPool({ name: hostname(), processes: workers, folder: out, shutdown, say });
+    return startLocalPool({ name: hostname(), processes: workers, folder: out, shutdown, logLine });
   // Imported lazily, because the queue client is slow to load.
   const { createQueuePool } = await import('./queue/queue-pool.ts');
-  return createQueuePool(queue, shutdown, say);
+  return createQueuePool(queue, shutdown, logLine);
 }
 
 /** Returns whether the submission's code runs directly on this machine, outside a container. */
-function runsHere({ manifest }: Submission, preferred: ClusterWish): boolean {
+function runsHere({ manifest }: Submission, preferred: GradingCluster): boolean {
   if ('problem' in manifest || clusterOf(manifest, preferred) !== 'process') return false;
   return (manifest.command ?? manifest.build ?? manifest.course) !== undefined;
 }

@@ -86,23 +86,23 @@ async function gradeOn(machine: Machine) {
     whyNoDiskFaults: () => Promise.resolve(machine.hasDisks ? undefined : noDisks),
   };
   const gradedClass = { rubric, cluster: 'process', submissions: [ada] } as const;
-  const say = (): void => undefined;
+  const logLine = (): void => undefined;
   const path = join(out, 'journal.jsonl');
   await using journal = await Journal.open({
     path,
     key: Buffer.alloc(32),
-    say,
+    logLine,
     circumstances: circumstancesOf(gradedClass),
   });
   const grade = () => gradeOf(rubric, ada, journal.progressOf(ada));
   const hasDiskFaults = await announceSkips(gradedClass, [grade()], pool, (line) => notices.push(line));
-  const rest = { out, copies: join(out, 'work'), signal: new AbortController().signal, say };
+  const rest = { out, copies: join(out, 'work'), signal: new AbortController().signal, logLine };
   await gradeSubmission(
     { ...gradedClass, ...rest, journal, pool, hasDiskFaults, write: () => Promise.resolve() },
     ada,
     1,
   );
-  const states = Object.fromEntries(itemsOf(grade()).map(({ name, standing }) => [name, standing.state]));
+  const states = Object.fromEntries(itemsOf(grade()).map(({ name, status }) => [name, status.state]));
   return { done, states, notice: notices.join('\n'), grade: grade() };
 }
 

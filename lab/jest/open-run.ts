@@ -3,9 +3,9 @@ import { join, relative } from 'node:path';
 import { expect } from '@jest/globals';
 import { chooseNode } from '../course/choose-node.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { createRunDirectory, keepPlan } from '../results/run-store/run-directory.ts';
+import { createRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
 import { judgeAndReport, runInto } from '../results/run-store/stored-run.ts';
-import { pinsOf, pinsSomething } from '../run/nemesis/pins.ts';
+import { pinsOf, hasReplayableFaults } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { skipLines } from '../results/report/skips.ts';
 import type { RunDriver } from '../run/phases.ts';
@@ -44,9 +44,9 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
       // The nodes' logs are complete only after the cluster is removed. The caller also awaits the removal,
       // and reports its failure.
       await removed.catch(() => undefined);
-      if (executed !== plan) await keepPlan(path, executed);
+      if (executed !== plan) await writePlanFile(path, executed);
       const recorded = { plan: executed, history, rest };
-      const replayArguments = pinsSomething(pinsOf(history))
+      const replayArguments = hasReplayableFaults(pinsOf(history))
         ? `replay ${directory}`
         : `test --plan ${join(directory, 'plan.json')}`;
       const { judgement, info } = await judgeAndReport(recorded, {

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { smallTest, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { replayReproducer } from './index.ts';
 
 test('a correct node passes, and a faulty node fails with the steps', async () => {
@@ -11,7 +11,7 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   const file = join(folder, 'lost-log.json');
   await writeReproducer(
     file,
-    smallTest({
+    createReproducer({
       ...{ mistake: 'log-remembered', seen: '', voters: 5, snapshotEntries: 8, node: undefined },
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),

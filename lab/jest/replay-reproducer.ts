@@ -1,7 +1,7 @@
 /** Replays a reproducer from a Jest test, as a regression test for a bug that was found earlier. */
 import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
-import { renderPlay, renderSteps } from '../conformance/report/render-reproducer.ts';
+import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { toStoredReplayResult, type StoredReplayResult } from '../conformance/runner/stored-result.ts';
 import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
@@ -50,5 +50,5 @@ export async function replayReproducer(
 ): Promise<ReproducerResult> {
   const test = await readReproducer(file);
   const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
-  return new ReproducerResult(test, toStoredReplayResult(result), renderPlay(result, result.ms));
+  return new ReproducerResult(test, toStoredReplayResult(result), renderReplay(result, result.ms));
 }

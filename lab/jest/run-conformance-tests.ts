@@ -7,7 +7,7 @@ import type { TestResult } from '../conformance/runner/test-result.ts';
 import { toStoredCaseResult, type StoredCaseResult } from '../conformance/runner/stored-result.ts';
 import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
 import { testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import type { LoneNode } from '../conformance/runner/lone-nodes.ts';
+import type { SingleNode } from '../conformance/runner/lone-nodes.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult, renderNotTestable, renderSkipped } from '../conformance/report/render-results.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
@@ -82,7 +82,7 @@ export async function runConformanceTests({
  */
 export async function withNode<Result>(
   { env = {}, ...node }: Omit<ConformanceSettings, 'only'>,
-  work: (node: LoneNode, signal: AbortSignal) => Promise<Result>,
+  work: (node: SingleNode, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
   const choice = choiceFrom({ ...node, cluster: clusterKindForSuite(node.image, node.cluster) });

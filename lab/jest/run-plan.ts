@@ -1,5 +1,5 @@
-import { suiting } from '../cluster/adapters/systems.ts';
-import { drawPlan, randomSeed } from '../formats/plan/draw-plan.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
+import { generatePlan, randomSeed } from '../formats/plan/draw-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
 import type { RunHistory } from './run-history.ts';
@@ -24,8 +24,8 @@ const durationMsDefault = 10_000;
  */
 export async function runPlan(file: string, settings: PlanSettings = {}): Promise<RunHistory> {
   const { nodes = nodesDefault, rate = rateDefault, seed = randomSeed() } = settings;
-  const suited = await suiting(adapterOf(settings));
-  const base = drawPlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
+  const suited = await planOptionsForAdapter(adapterOf(settings));
+  const base = generatePlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);
   requireTime(plan.durationMs);
   using time = outOfTime();

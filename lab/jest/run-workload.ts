@@ -63,7 +63,7 @@ export async function runWorkload(
   time.signal.addEventListener('abort', () => stop(time.signal.reason));
   const finished = (async () => {
     await work();
-    return opened.finish(await outcome, driver.played());
+    return opened.finish(await outcome, driver.executedPlan());
   })();
   // The `await` is needed, because returning disposes of the timeout watcher.
   return await Promise.race([finished, time.expired]);

@@ -1,10 +1,10 @@
 import { randomSeed } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { suiting } from '../cluster/adapters/systems.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
 import { ManualDriver } from '../run/hand-conductor.ts';
 import { openRun, type OpenRun } from './open-run.ts';
-import { planByHand } from '../formats/plan/plan-by-hand.ts';
+import { manualPlan } from '../formats/plan/plan-by-hand.ts';
 import { adapterOf, type NodeSettings } from './settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { TestCluster } from './test-cluster.ts';
@@ -48,8 +48,8 @@ const nodesDefault = 3;
 export async function startCluster(settings: ClusterSettings = {}): Promise<TestCluster> {
   const { nodes = nodesDefault, spares = 0, seed = randomSeed() } = settings;
   using time = outOfTime();
-  const suited = await suiting(adapterOf(settings));
-  const plan = planByHand({ seed, nodes, spares, rate: rateDefault, ...suited });
+  const suited = await planOptionsForAdapter(adapterOf(settings));
+  const plan = manualPlan({ seed, nodes, spares, rate: rateDefault, ...suited });
   const opened = await openRun(settings, plan);
   const driver = new ManualDriver(plan);
   const stopping = new AbortController();

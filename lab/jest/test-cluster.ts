@@ -116,7 +116,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
   injectFault(fault: Fault): Promise<ActiveFault> {
-    return this.#driver.strike(fault);
+    return this.#driver.injectFault(fault);
   }
 
   /** @deprecated Use `injectFault`. */
@@ -163,7 +163,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #liftOf(kinds: readonly Fault['kind'][], verb: string, node: NodeId | undefined): Promise<void> {
-    const active = this.#driver.inForce.filter(({ fault }) => kinds.includes(fault.kind));
+    const active = this.#driver.activeFaults.filter(({ fault }) => kinds.includes(fault.kind));
     const concerned = node === undefined ? active : active.filter(({ nodes }) => nodes.includes(node));
     if (node !== undefined && concerned.length === 0)
       throw usage(`${node} is not currently ${verb} by this test.`);

@@ -5,7 +5,7 @@ import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import {
-  concernsDisks,
+  affectsDisks,
   faultSchema,
   stallMsMax,
   type Fault,
@@ -117,7 +117,7 @@ export class ManualDriver implements RunDriver {
    * invalid, with a `LabError` `environment` if the cluster cannot inject it, and with a plain error if it
    * has no target.
    */
-  async strike(wanted: Fault): Promise<ActiveFault> {
+  async injectFault(wanted: Fault): Promise<ActiveFault> {
     const { clock, recorder, signal } = this.stage;
     this.#injections += 1;
     const step: Step = {
@@ -162,16 +162,16 @@ export class ManualDriver implements RunDriver {
   }
 
   /** The active faults, in the order in which they were injected. */
-  get inForce(): readonly ActiveFault[] {
+  get activeFaults(): readonly ActiveFault[] {
     return this.#driven.filter(({ endedNs }) => endedNs === undefined);
   }
 
   async liftAll(which: (fault: ActiveFault) => boolean): Promise<void> {
-    await Promise.all(this.inForce.filter(which).map(({ lift }) => lift()));
+    await Promise.all(this.activeFaults.filter(which).map(({ lift }) => lift()));
   }
 
   /** Returns a plan of the actions so far. Running it repeats them without the test. */
-  played(): Plan {
+  executedPlan(): Plan {
     const workload = this.#chosen;
     const { from, to } = this.#phaseNs ?? { from: 0 };
     const durationMs = Math.max(1, Math.ceil(((to ?? from) - from) / 1e6));
@@ -191,7 +191,7 @@ export class ManualDriver implements RunDriver {
     const [problem] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
     if (problem !== undefined) throw usage(problem.message);
     const { steadyPower } = this.stage.cluster;
-    if (steadyPower !== undefined && concernsDisks(step.fault))
+    if (steadyPower !== undefined && affectsDisks(step.fault))
       throw new LabError(
         'environment',
         `${step.fault.kind} was skipped: ${describeSkip(withoutDiskFaults(steadyPower))}`,

@@ -1,6 +1,6 @@
 import { createWriteStream } from 'node:fs';
 import { readHistory } from '../formats/history/read-history.ts';
-import { notStored, type LabError } from '../support/lab-error.ts';
+import { writeError, type LabError } from '../support/lab-error.ts';
 import type { HistorySink } from './recorder.ts';
 
 /**
@@ -12,7 +12,7 @@ export function historyFile(path: string, onFailure: (error: LabError) => void):
   let failure: LabError | undefined;
   stream.on('error', (cause) => {
     const advice = 'The history up to that point is kept. Free some disk space, or choose another --out.';
-    failure ??= notStored(`cannot write ${path}`, cause, advice);
+    failure ??= writeError(`cannot write ${path}`, cause, advice);
     onFailure(failure);
   });
   return {

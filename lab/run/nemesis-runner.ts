@@ -7,7 +7,7 @@ import { nemesisFor } from './nemesis/nemeses.ts';
 import type { Context, Resolution, ResolvedFault, View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
-import { concernsDisks, disturbs, type Fault, type Step } from '../formats/plan/plan.ts';
+import { affectsDisks, impairsNodes, type Fault, type Step } from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
 import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
@@ -106,7 +106,7 @@ export class NemesisRunner {
     // Later steps may refer to these nodes even if this step is skipped.
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
-    if (cluster.steadyPower === undefined || !concernsDisks(fault))
+    if (cluster.steadyPower === undefined || !affectsDisks(fault))
       return this.#inject(step, found, remark, random, signal);
     this.#record('skipped', found, withoutDiskFaults(cluster.steadyPower).reason);
     const fallback = fallbackFor(fault);
@@ -220,7 +220,7 @@ export class NemesisRunner {
     const beganNs = clock.nowNs();
     const waitedMs = () => (clock.nowNs() - beganNs) / 1e6;
     const leftMs = plan.durationMs - (beganNs - runBeganNs) / 1e6;
-    const withinMs = disturbs(step.fault)
+    const withinMs = impairsNodes(step.fault)
       ? targetWithinMs
       : Math.max(targetWithinMs, Math.min(leaderWithinMs, leftMs));
     for (;;) {

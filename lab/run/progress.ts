@@ -3,7 +3,7 @@ import type { HistoryEvent, NemesisEvent, Phase } from '../formats/history/histo
 import { describeFault } from '../formats/plan/describe-fault.ts';
 
 /** The display name of each phase. */
-export const phaseWords: Readonly<Record<Phase, string>> = {
+export const phaseLabels: Readonly<Record<Phase, string>> = {
   start: 'starting nodes',
   faults: 'running clients and faults',
   heal: 'healing',

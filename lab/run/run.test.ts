@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { OwnCluster } from '../cluster/own-cluster.ts';
+import type { CustomCluster } from '../cluster/own-cluster.ts';
 import { LabError } from '../support/lab-error.ts';
 import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { run, type RunSettings } from './run.ts';
@@ -49,7 +49,7 @@ test('a cluster is given the exact origin of the history’s clock', async () =>
 
 test('Ctrl-C does not wait for a cluster that is still being created, but removes it afterwards', async () => {
   const interrupt = new AbortController();
-  const making = Promise.withResolvers<OwnCluster>();
+  const making = Promise.withResolvers<CustomCluster>();
   let isRemoved = false;
   const { interrupted, removed } = await run({
     ...settings,
@@ -60,13 +60,13 @@ test('Ctrl-C does not wait for a cluster that is still being created, but remove
     signal: interrupt.signal,
   });
   expect({ interrupted, isRemoved }).toEqual({ interrupted: true, isRemoved: false });
-  const cluster: Partial<OwnCluster> = {
+  const cluster: Partial<CustomCluster> = {
     [Symbol.asyncDispose]: () => {
       isRemoved = true;
       return Promise.resolve();
     },
   };
-  making.resolve(cluster as OwnCluster);
+  making.resolve(cluster as CustomCluster);
   await removed;
   expect(isRemoved).toBe(true);
 });

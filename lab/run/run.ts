@@ -5,12 +5,12 @@
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
-import { completed, type CreateOwnCluster } from '../cluster/own-cluster.ts';
+import { withFallbacks, type CreateCustomCluster } from '../cluster/own-cluster.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
-import type { Rest, StoredHistory } from '../formats/history/read-history.ts';
+import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { LabError } from '../support/lab-error.ts';
-import { concernsDisks, type Plan } from '../formats/plan/plan.ts';
+import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
@@ -19,7 +19,7 @@ import { Stage } from './stage.ts';
 
 export interface RunSettings extends PhaseSettings {
   readonly plan: Plan;
-  readonly createCluster: CreateOwnCluster;
+  readonly createCluster: CreateCustomCluster;
   /** The cluster options that the plan does not determine. */
   readonly clusterOptions: Omit<
     ClusterOptions,
@@ -60,7 +60,7 @@ export interface RunSettings extends PhaseSettings {
 export interface RunOutcome {
   readonly history: readonly HistoryEvent[];
   /** Set if the tail of the history did not fit in memory. */
-  readonly rest?: Rest | undefined;
+  readonly rest?: HistoryTail | undefined;
   /** `start` is the time until every node was up, and `run` the time from then until the last operation. */
   readonly durationsMs: { readonly start: number; readonly run: number };
   /**
@@ -113,19 +113,19 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       electionMs: plan.electionMs,
       snapshotEntries: plan.snapshotEntries,
       // A manual driver may inject any fault.
-      powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => concernsDisks(fault)),
+      powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => affectsDisks(fault)),
       strikesMessages: plan.schedule.some(({ fault }) => fault.kind === 'message'),
     });
     // A busy container engine may need a minute to create the cluster, and Ctrl-C must not wait for that.
     if (await isDoneBefore(signal, creating)) {
       const own = await creating;
       void own.failure?.then(stopWith);
-      stage = new Stage({ plan, cluster: completed(own), recorder, signal, stopWith });
+      stage = new Stage({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
       recordSetup(recorder, stage.cluster, settings);
       await runPhases(stage, durationsMs, settings);
     } else {
       removed = creating.then(
-        (own) => completed(own)[Symbol.asyncDispose](),
+        (own) => withFallbacks(own)[Symbol.asyncDispose](),
         () => undefined,
       );
     }
@@ -174,8 +174,7 @@ function recordSetup(
   { proxy, captureSkipped, steadyPower }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
-  const skipsDiskFaults =
-    steadyPower !== undefined && plan.schedule.some(({ fault }) => concernsDisks(fault));
+  const skipsDiskFaults = steadyPower !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
   const value = {
     ...(proxy && { proxy }),
     ...(captureSkipped && { captureSkipped }),

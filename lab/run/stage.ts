@@ -5,7 +5,7 @@
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
 import {
-  hadTime,
+  exceededLimit,
   delaysOf,
   waitReportIntervalMs,
   type Delays,
@@ -91,7 +91,7 @@ export class Stage implements Parts {
     return () => {
       const nowNs = recorder.timeNs();
       if (nowNs - fromNs >= atMostMs * 1e6) return false;
-      return !hadTime(this.#delays, { fromNs, toNs: nowNs - unrecordedNs }, limitMs);
+      return !exceededLimit(this.#delays, { fromNs, toNs: nowNs - unrecordedNs }, limitMs);
     };
   }
 

@@ -1,7 +1,7 @@
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
-import { hadTime, delaysOf } from '../formats/history/hold-ups.ts';
+import { exceededLimit, delaysOf } from '../formats/history/hold-ups.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
-import { holdsUp } from '../formats/plan/plan.ts';
+import { blocksNode } from '../formats/plan/plan.ts';
 
 /** A node is stalled after this long without a response, in which it was polled about thirty times. */
 const silenceMsMin = 3_000;
@@ -15,7 +15,7 @@ export function stalledNodes(
   const delays = delaysOf(history);
   return running.filter((node) => {
     const last = history.findLast((event) => isActivityOf(node, event) || isBlockedByFault(node, event));
-    return hadTime(delays, { fromNs: last?.time ?? 0, toNs: nowNs }, silenceMsMin);
+    return exceededLimit(delays, { fromNs: last?.time ?? 0, toNs: nowNs }, silenceMsMin);
   });
 }
 
@@ -29,5 +29,5 @@ function isActivityOf(node: NodeId, event: HistoryEvent): boolean {
 }
 
 function isBlockedByFault(node: NodeId, event: HistoryEvent): boolean {
-  return event.process === 'nemesis' && holdsUp(event.value.fault) && event.value.nodes.includes(node);
+  return event.process === 'nemesis' && blocksNode(event.value.fault) && event.value.nodes.includes(node);
 }

@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
@@ -13,7 +13,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
-import { selectCases, questions } from '../conformance/cases/all-cases.ts';
+import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
 import { runCasesInVirtualTime } from './rules.ts';
 import { withoutRoot } from './testdata/without-root.ts';
@@ -49,21 +49,21 @@ function runWithDefect(cases: readonly TestCase[], { sends, hangsAt, rejects }: 
   let [isActive, hangs] = [false, false];
   const parts =
     hangsAt === undefined
-      ? says((outgoing) => {
+      ? rewriteOutgoing((outgoing) => {
           const message = isActive && sends !== undefined ? sends(outgoing.message) : outgoing.message;
           return message && { ...outgoing, message };
         })
-      : hears((message, node) => {
+      : rewriteIncoming((message, node) => {
           hangs ||= isActive && hangsAt(message, node.status.term);
           return hangs ? null : message;
         });
   const change = (cluster: Cluster): Cluster => {
     const endpoint = cluster.endpoint.bind(cluster);
-    cluster.endpoint = (node, entrance) => ({
+    cluster.endpoint = (node, via) => ({
       send: (request) =>
         isActive && rejects?.(request) === true
           ? Promise.resolve(unsupported)
-          : endpoint(node, entrance).send(request),
+          : endpoint(node, via).send(request),
     });
     return cluster;
   };
@@ -91,8 +91,8 @@ describe('no test case passes for a node that', () => {
     ['serves /status, and sends nothing to its peers', { sends: () => null, rejects: allButStatus }],
     ['refuses everything', { sends: refusal, rejects: allButStatus }],
   ])('%s', async (_, defect) => {
-    const results = await runWithDefect(questions, defect);
-    expect(results).toHaveLength(questions.length);
+    const results = await runWithDefect(allCases, defect);
+    expect(results).toHaveLength(allCases.length);
     expect(namesOf(results, 'passed')).toEqual([]);
   });
 });
@@ -141,7 +141,7 @@ test.each<[string, Defect, readonly string[]]>([
     ['hands-over-whole-log', 'hands-over-to-voter'],
   ],
 ])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
-  const cases = questions.filter(({ name }) => names.includes(name));
+  const cases = allCases.filter(({ name }) => names.includes(name));
   expect(cases).toHaveLength(names.length);
   expect(namesOf(await runWithDefect(cases, defect), 'passed')).toEqual([]);
 });
@@ -157,9 +157,9 @@ test('a node that takes no snapshot passes no test case about its own snapshots'
 });
 
 describe('on a machine without disk faults', () => {
-  const withDisks = questions.filter(({ cluster }) => cluster?.powerCuts === true);
+  const withDisks = allCases.filter(({ cluster }) => cluster?.powerCuts === true);
   const needing = (labSyncsWrites: boolean): string[] =>
-    questions.flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : [])).toSorted();
+    allCases.flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : [])).toSorted();
 
   test('a node that never flushes passes no test case that needs one', async () => {
     const results = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });

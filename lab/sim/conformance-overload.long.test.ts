@@ -5,7 +5,7 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../cluster/played-peers.ts';
-import { questions } from '../conformance/cases/all-cases.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import { runSuite } from '../conformance/runner/run-suite.ts';
 import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
@@ -14,7 +14,7 @@ import { SimCluster } from './world/sim-cluster.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 /** The delays make some test cases inconclusive. If most were, the absence of failures would prove nothing. */
-const passedMin = 0.9 * questions.length;
+const passedMin = 0.9 * allCases.length;
 
 const busy = {
   ...realConditions,
@@ -62,7 +62,7 @@ test.each(seeds)('a correct node on an overloaded machine fails no test case (se
     },
   });
   const results = [];
-  for await (const result of runSuite(runner, questions)) results.push(result);
+  for await (const result of runSuite(runner, allCases)) results.push(result);
   const failed = results.filter(({ outcome }) => outcome === 'failed');
   expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
   expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);

@@ -4,18 +4,20 @@
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, says } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
-import { questions } from '../conformance/cases/all-cases.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './rules.ts';
 
-const ignoresLargeEntries: Mutation = { parts: hears((message) => (isLarge(message) ? null : message)) };
+const ignoresLargeEntries: Mutation = {
+  parts: rewriteIncoming((message) => (isLarge(message) ? null : message)),
+};
 const sendsNoLargeEntries: Mutation = {
-  parts: says((outgoing) => (isLarge(outgoing.message) ? null : outgoing)),
+  parts: rewriteOutgoing((outgoing) => (isLarge(outgoing.message) ? null : outgoing)),
 };
 const neverCampaigns: Mutation = {
-  parts: says((outgoing) => (outgoing.message.kind === 'vote-request' ? null : outgoing)),
+  parts: rewriteOutgoing((outgoing) => (outgoing.message.kind === 'vote-request' ? null : outgoing)),
 };
 
 function isLarge(message: Message): boolean {
@@ -31,7 +33,7 @@ function run(
   return runCasesInVirtualTime({
     seed: 1,
     mutant: { name: 'faulty', ...mutation },
-    cases: questions.filter(({ name }) => names.includes(name)),
+    cases: allCases.filter(({ name }) => names.includes(name)),
     wrapCluster: (cluster) =>
       isOverloaded ? Object.assign(cluster, { processorWaitMs: () => cluster.clock.nowNs() / 1e6 }) : cluster,
   });

@@ -1,6 +1,6 @@
 /** Responses to clients and operators are checked against the node's messages in every test case. */
 import { expect, test } from '@jest/globals';
-import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.ts';
+import type { ChangeResult, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
@@ -93,7 +93,7 @@ class AcknowledgesAppendedChanges extends Raft {
     const effects = super.takeEffects();
     const isBegun = effects.append?.entries.some(({ payload }) => payload.kind === 'configuration');
     if (isBegun !== true) return effects;
-    const changes = this.#pending.map((request): ChangeAnswer => ({ request, outcome: 'done' }));
+    const changes = this.#pending.map((request): ChangeResult => ({ request, outcome: 'done' }));
     this.#pending = [];
     return { ...effects, changes };
   }

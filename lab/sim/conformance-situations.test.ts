@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './rules.ts';
-import { asksOneAtATime, situations } from './testdata/situations.ts';
+import { oneVoteRequestAtATime, situations } from './testdata/situations.ts';
 
 test.each(Object.entries(situations))('%s', async (name, mutation) => {
   const options = { seed: 1, cases: selectCases(name) };
@@ -21,7 +21,7 @@ test.each([1, 2, 3, 4, 5])(
   'the timeout of a lost request is not confused with an election timeout: seed %d',
   async (seed) => {
     const cases = selectCases('time-outs-drawn-anew');
-    const results = await runCasesInVirtualTime({ seed, cases, mutant: asksOneAtATime });
+    const results = await runCasesInVirtualTime({ seed, cases, mutant: oneVoteRequestAtATime });
     expect(results).toMatchObject([{ outcome: 'passed' }]);
   },
 );

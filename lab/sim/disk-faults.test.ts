@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { pinsOf } from '../run/nemesis/pins.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
 import { timelineData } from '../results/report/timeline-data.ts';
@@ -17,7 +17,7 @@ const schedule: Plan['schedule'] = [
   { id: 'cut', afterMs: 600, forMs: 300, fault: { kind: 'power-cut', target: 'like:stall' } },
   { id: 'full', afterMs: 2_000, forMs: 300, fault: { kind: 'failing-disk', target: 'n2', how: 'full' } },
 ];
-const base = drawPlan({ seed: 1, nodes: 3, durationMs: 3_000, kinds: [], rate: 40 });
+const base = generatePlan({ seed: 1, nodes: 3, durationMs: 3_000, kinds: [], rate: 40 });
 const plan: Plan = { ...base, schedule, coverage: stepNeeds(schedule) };
 const diskFaults = ['fault:failing-disk', 'fault:power-cut', 'fault:stalled-disk'];
 const noRoot = 'the lab does not run as root';
@@ -53,7 +53,7 @@ test('a test can stall a disk if the cluster supports disk faults', async () => 
   const finished = historyOf({ plan: base, conductor: driver }, true);
   await driver.staged;
   await driver.work(base.workload);
-  await driver.strike({ kind: 'stalled-disk', target: 'n1' }).finally(() => driver.finish());
+  await driver.injectFault({ kind: 'stalled-disk', target: 'n1' }).finally(() => driver.finish());
   expect(atStage(await finished, 'in-force')).toMatchObject([{ f: 'stalled-disk' }]);
 });
 
@@ -114,7 +114,7 @@ describe('disk faults that cannot be injected', () => {
     const finished = historyOf({ plan: base, conductor: driver });
     await driver.staged;
     try {
-      await expect(driver.strike({ ...fault, target: 'n1' })).rejects.toMatchObject({
+      await expect(driver.injectFault({ ...fault, target: 'n1' })).rejects.toMatchObject({
         code: 'environment',
         message: expect.stringMatching(new RegExp(`${noRoot}.*sudo`)),
       });

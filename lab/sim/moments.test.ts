@@ -26,10 +26,10 @@ test('a reconstructed past state equals the state seen at that time, and log len
   });
   expect(seen.length).toBeGreaterThan(10);
   for (const before of seen) {
-    const { nodes, cuts, passages } = moments.at(before.atNs);
+    const { nodes, cuts, transmissions } = moments.at(before.atNs);
     expect(nodes).toEqual(before.nodes);
     expect(cuts).toEqual(before.cuts);
-    expect(passages.map(({ id }) => id)).toEqual(before.passages.map(({ id }) => id));
+    expect(transmissions.map(({ id }) => id)).toEqual(before.transmissions.map(({ id }) => id));
   }
   expect(seen.some(({ cuts }) => cuts.length > 0)).toBe(true);
   expect(seen.some(({ nodes }) => nodes.some(({ registers }) => registers.size > 0))).toBe(true);

@@ -5,17 +5,17 @@
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import {
-  unheard,
+  initialNode,
   type LinkCut,
   type LoggedEntry,
   type Mark,
   type Moment,
   type NodeMoment,
   type NodeRole,
-  type Passage,
-  type Stretch,
+  type Transmission,
+  type TimeWindow,
 } from '../results/diagram/moment.ts';
-import { Standings } from '../results/diagram/standings.ts';
+import { RoleSpans } from '../results/diagram/standings.ts';
 import { describeEntry, describeMessage } from './describe-message.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
@@ -56,13 +56,13 @@ export class Moments {
   /** Checkpoints: the frame before each event whose number is a multiple of `checkpointInterval`. */
   readonly #checkpoints: Frame[] = [];
   /** All messages in the order of sending. The message with id `n` is at index `n - 1`. */
-  readonly #passages: Passage[] = [];
-  readonly #standings = new Standings();
+  readonly #transmissions: Transmission[] = [];
+  readonly #roleSpans = new RoleSpans();
   readonly #marks: Mark[] = [];
 
   constructor(nodes: readonly string[]) {
     this.#present = {
-      nodes: new Map(nodes.map((id) => [id, { ...unheard(id), writes: [] }])),
+      nodes: new Map(nodes.map((id) => [id, { ...initialNode(id), writes: [] }])),
       inFlightIds: new Set(),
       cuts: [],
     };
@@ -76,7 +76,7 @@ export class Moments {
     advance(this.#present, event, atNs);
     const changed = event.kind === 'sent' ? event.from : 'node' in event ? event.node : '';
     const node = this.#present.nodes.get(changed);
-    if (node !== undefined) this.#standings.take(node.id, node, atNs);
+    if (node !== undefined) this.#roleSpans.take(node.id, node, atNs);
   }
 
   mark(mark: Mark): void {
@@ -98,20 +98,20 @@ export class Moments {
     return {
       atNs,
       nodes: [...frame.nodes.values()],
-      passages: [...frame.inFlightIds].flatMap((id) => this.#passages[id - 1] ?? []),
+      transmissions: [...frame.inFlightIds].flatMap((id) => this.#transmissions[id - 1] ?? []),
       cuts: frame.cuts,
     };
   }
 
-  between(fromNs: number, toNs: number): Stretch {
-    const first = firstAfter(this.#passages, fromNs - flightNsMax, ({ sentNs }) => sentNs);
-    const last = firstAfter(this.#passages, toNs, ({ sentNs }) => sentNs);
+  between(fromNs: number, toNs: number): TimeWindow {
+    const first = firstAfter(this.#transmissions, fromNs - flightNsMax, ({ sentNs }) => sentNs);
+    const last = firstAfter(this.#transmissions, toNs, ({ sentNs }) => sentNs);
     return {
       fromNs,
       toNs,
       nodes: [...this.#present.nodes.keys()],
-      standings: this.#standings.between(fromNs, toNs),
-      passages: this.#passages.slice(first, last).filter(({ endNs = Infinity }) => endNs > fromNs),
+      roleSpans: this.#roleSpans.between(fromNs, toNs),
+      transmissions: this.#transmissions.slice(first, last).filter(({ endNs = Infinity }) => endNs > fromNs),
       marks: this.#marks.filter(({ atNs }) => atNs >= fromNs && atNs <= toNs),
     };
   }
@@ -132,14 +132,14 @@ export class Moments {
    * other than heartbeats.
    */
   #notableTimes(fromNs: number, toNs: number): number[] {
-    const { passages, standings, marks } = this.between(fromNs, toNs);
+    const { transmissions, roleSpans, marks } = this.between(fromNs, toNs);
     return [
-      ...passages
+      ...transmissions
         .filter(({ topic }) => topic !== 'heartbeat')
-        .flatMap(({ sentNs, endNs, fate }) =>
-          fate === 'under way' || endNs === undefined ? [sentNs] : [sentNs, endNs],
+        .flatMap(({ sentNs, endNs, delivery }) =>
+          delivery === 'under way' || endNs === undefined ? [sentNs] : [sentNs, endNs],
         ),
-      ...standings.map((standing) => standing.fromNs),
+      ...roleSpans.map((standing) => standing.fromNs),
       ...marks.map((mark) => mark.atNs),
     ];
   }
@@ -156,17 +156,17 @@ export class Moments {
   #follow(event: WorldEvent, atNs: number): void {
     if (event.kind === 'sent') {
       const { id, from, to, message } = event;
-      const inFlight = { sentNs: atNs, endNs: undefined, fate: 'under way' } as const;
-      this.#passages[id - 1] = { id, from, to, ...describeMessage(message), ...inFlight };
+      const inFlight = { sentNs: atNs, endNs: undefined, delivery: 'under way' } as const;
+      this.#transmissions[id - 1] = { id, from, to, ...describeMessage(message), ...inFlight };
     } else if (event.kind === 'due') this.#updateTransmission(event.id, { endNs: event.atNs });
     else if (event.kind === 'arrived' || event.kind === 'lost')
-      this.#updateTransmission(event.id, { endNs: atNs, fate: event.kind });
+      this.#updateTransmission(event.id, { endNs: atNs, delivery: event.kind });
     else if (event.kind === 'violation') this.mark({ node: event.node, atNs, kind: 'rule' });
   }
 
-  #updateTransmission(id: number, change: Partial<Passage>): void {
-    const passage = this.#passages[id - 1];
-    if (passage !== undefined) this.#passages[id - 1] = { ...passage, ...change };
+  #updateTransmission(id: number, change: Partial<Transmission>): void {
+    const passage = this.#transmissions[id - 1];
+    if (passage !== undefined) this.#transmissions[id - 1] = { ...passage, ...change };
   }
 }
 
@@ -200,7 +200,7 @@ function change(
   id: string,
   changeOfNode: (node: NodeFrame) => Partial<NodeFrame> | undefined,
 ): void {
-  const node = frame.nodes.get(id) ?? { ...unheard(id), writes: [] };
+  const node = frame.nodes.get(id) ?? { ...initialNode(id), writes: [] };
   const changed = changeOfNode(node);
   if (changed !== undefined) frame.nodes.set(id, { ...node, ...changed });
 }

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import { Overheard } from './overheard.ts';
+import { SimMessageCapture } from './overheard.ts';
 import { simulate } from './sim-run.ts';
 
 test('each heartbeat is paired with its own response', async () => {
-  const options = { seed: 3, nodes: 3, durationMs: 2_000, rate: 50, blackBox: true, overheard: true };
+  const options = { seed: 3, nodes: 3, durationMs: 2_000, rate: 50, blackBox: true, captured: true };
   const { judgement } = await simulate({ ...options, schedule: [] });
   const messages = judgement.facts.messages ?? [];
   const responses = new Map(messages.flatMap((line) => ('answer' in line ? [[line.re, line]] : [])));
@@ -27,7 +27,7 @@ test.each<[string, Message]>([
     { kind: 'heartbeat-ack', term: 1, round: 1, matched: 1, missing: true },
   ],
 ])('captures %s', (_, acknowledgement) => {
-  const capture = new Overheard();
+  const capture = new SimMessageCapture();
   const entries = [1, 2].map((index) => ({ index, term: 1, payload: { kind: 'no-op' as const } }));
   let id = 0;
   const deliver = (from: string, to: string, message: Message) => {
@@ -42,7 +42,7 @@ test.each<[string, Message]>([
 });
 
 test('captures entries that no valid log can contain, without throwing', () => {
-  const capture = new Overheard();
+  const capture = new SimMessageCapture();
   const entries = [2, 1].map((term, at) => ({ index: at + 1, term, payload: { kind: 'no-op' as const } }));
   const message = { kind: 'append', term: 2, previous: { index: 0, term: 0 }, entries, commit: 0 } as const;
   for (const kind of ['sent', 'arrived'] as const)

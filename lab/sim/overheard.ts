@@ -4,7 +4,7 @@ import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import { MalformedLine } from '@raft-lab/node/transport/rpc/fields.ts';
 import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
 import type { NodeId } from '../formats/history/history.ts';
-import { compactResponse, shortCall, type MessageLine } from '../formats/history/messages.ts';
+import { compactResponse, compactRequest, type MessageLine } from '../formats/history/messages.ts';
 import { isCall, type Call } from '../formats/history/rpc.ts';
 import type { WorldEvent } from './world/world-event.ts';
 
@@ -27,7 +27,7 @@ interface Heartbeat {
 
 const nothing: InFlight = { from: '', to: '', lines: [] };
 
-export class Overheard {
+export class SimMessageCapture {
   readonly passed: MessageLine[] = [];
   /** The codec of each node for each of its peers. */
   readonly #codecs = new Map<string, RpcCodec>();
@@ -67,7 +67,7 @@ export class Overheard {
       this.passed.push({
         ...{ time, from, to },
         id: this.#idOf(from, to, line.id),
-        call: shortCall(line as unknown as Call),
+        call: compactRequest(line as unknown as Call),
       });
   }
 

@@ -21,9 +21,9 @@ const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
  */
 function plain(cluster: SimCluster): void {
   const endpoint = cluster.endpoint.bind(cluster);
-  cluster.endpoint = (node, entrance) => ({
+  cluster.endpoint = (node, via) => ({
     async send(request) {
-      const response = await endpoint(node, entrance).send(request);
+      const response = await endpoint(node, via).send(request);
       if (request.path !== '/status') return response;
       await cluster.clock.sleep(300);
       return { ...response, body: response.body.replace('"idempotency",', '') };

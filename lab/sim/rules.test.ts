@@ -10,11 +10,11 @@ import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
-import { says } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { selectCases, questions } from '../conformance/cases/all-cases.ts';
+import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './rules.ts';
@@ -23,7 +23,7 @@ import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 test('the reference node passes every test case', async () => {
   const results = await runCasesInVirtualTime({ seed: 1 });
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-  expect(results).toHaveLength(questions.length);
+  expect(results).toHaveLength(allCases.length);
   expect(exitCodeOf(results)).toBe(0);
 });
 
@@ -41,7 +41,7 @@ test('a voter that rejects a log equal to its own fails', async () => {
 });
 
 test('a correct node may accept one entry per append and report that in matchIndex', async () => {
-  const takesOne = questions.map((testCase) => ({
+  const takesOne = allCases.map((testCase) => ({
     ...testCase,
     run(harness: Harness) {
       const send = harness.peers.call.bind(harness.peers);
@@ -85,7 +85,7 @@ test('a node that commits to the end of its log gets only a hint if, as leader, 
     return { outcome: result?.outcome, isAdvice: result?.testCase.isAdvice };
   };
   expect(await runWith(() => ({}))).toEqual({ outcome: 'failed' });
-  const namesNoLaterCommits = says((outgoing) => {
+  const namesNoLaterCommits = rewriteOutgoing((outgoing) => {
     const { message } = outgoing;
     if (message.kind !== 'append') return outgoing;
     const end = message.previous.index + message.entries.length;
@@ -185,7 +185,7 @@ test.each([
 });
 
 test('a slow node passes the read index test cases', async () => {
-  const names = questions.map(({ name }) => name).filter((name) => name.includes('read-index'));
+  const names = allCases.map(({ name }) => name).filter((name) => name.includes('read-index'));
   const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });

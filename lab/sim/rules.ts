@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { questions } from '../conformance/cases/all-cases.ts';
+import { allCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { runSuite, type SuiteOptions } from '../conformance/runner/run-suite.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
@@ -25,7 +25,7 @@ interface VirtualSuiteOptions extends SimulatedNode, SuiteOptions, Omit<TestTarg
 }
 
 /** Returns a factory for simulated clusters in which a single node runs. */
-export function loneSimulatedNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
+export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
   return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
     const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
     const conditions = { ...realConditions, snapshotEntries };
@@ -35,8 +35,8 @@ export function loneSimulatedNode({ seed, mutant, wrapCluster }: SimulatedNode):
 }
 
 export async function runCasesInVirtualTime(options: VirtualSuiteOptions): Promise<readonly TestResult[]> {
-  const { cases = questions, labSyncsWrites, stalls } = options;
-  await using runner = new TestRunner({ open: loneSimulatedNode(options), labSyncsWrites, stalls });
+  const { cases = allCases, labSyncsWrites, stalls } = options;
+  await using runner = new TestRunner({ open: simulatedSingleNode(options), labSyncsWrites, stalls });
   const results: TestResult[] = [];
   for await (const result of runSuite(runner, cases, options)) results.push(result);
   return results;

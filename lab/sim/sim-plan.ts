@@ -1,6 +1,6 @@
 /** Generates the plan and the conditions of a simulated run from its seed. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { generateConditions, realConditions, type Conditions } from './world/conditions.ts';
 
@@ -23,7 +23,7 @@ export interface SimRunOptions {
   /** Whether the nodes print trace lines, which are then checked too (`docs/trace.md`). */
   readonly traced?: boolean | undefined;
   /** Whether the messages between the nodes are captured and checked. */
-  readonly overheard?: boolean | undefined;
+  readonly captured?: boolean | undefined;
   /** Replaces the generated schedule. Used only with `blackBox`. */
   readonly schedule?: Plan['schedule'] | undefined;
 }
@@ -49,7 +49,7 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
   readonly conditions: Conditions;
 } {
   if (blackBox === true) {
-    const plan = drawPlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
+    const plan = generatePlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
     return {
       conditions: realConditions,
       plan: schedule === undefined ? plan : { ...plan, schedule, coverage: [] },
@@ -62,7 +62,7 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
     .filter(() => random.chance(faultChance))
     // Membership changes come either from the simulator's churn or from the plan, never from both.
     .filter((kind) => kind !== 'membership' || conditions.churnEveryMs === null);
-  const plan = drawPlan({
+  const plan = generatePlan({
     seed,
     nodes,
     durationMs,

@@ -6,14 +6,14 @@ import { expect, test } from '@jest/globals';
 import { SimCluster } from './world/sim-cluster.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { run } from '../run/run.ts';
 
 const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };
 const { conditions } = generateSimRun(options);
 // Use only faults that the lab injects directly, since a cluster can reject requests such as membership
 // changes.
-const plan = drawPlan({ ...options, kinds: ['partition', 'latency', 'kill', 'pause'] });
+const plan = generatePlan({ ...options, kinds: ['partition', 'latency', 'kill', 'pause'] });
 
 /** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */
 async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {

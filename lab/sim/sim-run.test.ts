@@ -45,7 +45,7 @@ describe('a campaign', () => {
     seeds: 3,
     workers: 1,
     signal: new AbortController().signal,
-    say: () => undefined,
+    logLine: () => undefined,
   };
   const replay = (seed: number) => `again ${seed}`;
 

@@ -13,7 +13,7 @@ import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { SimCluster } from './world/sim-cluster.ts';
-import { Overheard } from './overheard.ts';
+import { SimMessageCapture } from './overheard.ts';
 import { RunDigest } from './run-digest.ts';
 import { generateSimRun, type SimRunOptions } from './sim-plan.ts';
 
@@ -75,8 +75,8 @@ export async function simulate(
     // These are the same lines that a real process prints, but they skip serialization and parsing.
     for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   });
-  const capture = new Overheard();
-  if (options.overheard === true) cluster.onEvent((event, atNs) => capture.see(event, atNs));
+  const capture = new SimMessageCapture();
+  if (options.captured === true) cluster.onEvent((event, atNs) => capture.see(event, atNs));
   const stopping = new AbortController();
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({

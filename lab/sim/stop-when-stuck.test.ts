@@ -6,24 +6,24 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { drawPlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/draw-plan.ts';
 import { runInto } from '../results/run-store/stored-run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
-const plan = drawPlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 20, concurrency: 9 });
+const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 20, concurrency: 9 });
 
 /** Runs a 30-second plan in which every client request between second `from` and second `to` fails. */
 async function silentFrom(from: number, to: number) {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-stuck-'));
   await using cluster = new SimCluster({ ...plan, conditions: realConditions });
   const endpoint = cluster.endpoint.bind(cluster);
-  cluster.endpoint = (node, entrance) => ({
+  cluster.endpoint = (node, via) => ({
     async send(request) {
-      const response = await endpoint(node, entrance).send(request);
+      const response = await endpoint(node, via).send(request);
       const second = cluster.clock.nowNs() / 1e9;
-      const isLost = entrance === 'clients' && second >= from && second < to;
+      const isLost = via === 'clients' && second >= from && second < to;
       return isLost ? { ...response, status: 500, body: '' } : response;
     },
   });

@@ -49,6 +49,6 @@ export function firstCause(error: unknown): unknown {
  * @param what a clause, such as "cannot write FILE"
  * @param advice a sentence that gives the remedy
  */
-export function notStored(what: string, cause: unknown, advice: string): LabError {
+export function writeError(what: string, cause: unknown, advice: string): LabError {
   return new LabError('store', `${what}: ${messageOf(cause)}. ${advice}`, { cause });
 }

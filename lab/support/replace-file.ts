@@ -1,6 +1,6 @@
 import { rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { notStored } from './lab-error.ts';
+import { writeError } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
 /**
@@ -17,6 +17,6 @@ export async function replaceFile(
     await writeFile(`${file}.new`, text);
     await rename(`${file}.new`, file);
   } catch (cause) {
-    throw notStored(`cannot write ${file}`, cause, advice);
+    throw writeError(`cannot write ${file}`, cause, advice);
   }
 }

@@ -79,7 +79,7 @@ export interface Refusal {
  */
 export type ChangeOutcome = 'done' | 'not-leader' | 'in-progress' | 'stale' | 'not-caught-up' | 'given-up';
 
-export interface ChangeAnswer {
+export interface ChangeResult {
   readonly request: RequestId;
   readonly outcome: ChangeOutcome;
 }
@@ -103,5 +103,5 @@ export interface Effects {
   /** Proposals and reads that definitely had no effect and can be retried. */
   readonly refused: readonly Refusal[];
   /** The outcomes of membership changes. */
-  readonly changes: readonly ChangeAnswer[];
+  readonly changes: readonly ChangeResult[];
 }

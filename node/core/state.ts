@@ -2,7 +2,7 @@
 import type { Configuration, Membership } from './configuration.ts';
 import { assert } from './assert.ts';
 import { Durability } from './durability.ts';
-import type { ChangeAnswer, LogBase, Refusal, RequestId } from './effects.ts';
+import type { ChangeResult, LogBase, Refusal, RequestId } from './effects.ts';
 import type { Entry, HardState, Position, Snapshot } from './entry.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 import { Log } from './log.ts';
@@ -174,7 +174,7 @@ export interface State extends Required<Omit<RaftOptions, 'recovered'>> {
   awaitingCommit: { readonly index: LogIndex; readonly requests: readonly RequestId[] }[];
   readable: RequestId[];
   refused: Refusal[];
-  changes: ChangeAnswer[];
+  changes: ChangeResult[];
   electionsStarted: number;
 }
 

@@ -1,39 +1,39 @@
 /** Election mutants: they elect a node that must not win, or fail to elect one that could. */
 import { isVoter } from '../core/configuration.ts';
 import type { Mutations } from './mutant.ts';
-import { hears } from './wrong-core.ts';
+import { rewriteIncoming } from './wrong-core.ts';
 
 export const elections: Mutations = {
   'votes-for-any-log': { rules: { isUpToDate: () => true } },
   'compares-logs-by-length': { rules: { isUpToDate: (candidate, voter) => candidate.index >= voter.index } },
   'votes-twice': { rules: { mayVote: () => true } },
   'counts-pre-votes': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'vote' && message.pre && message.granted && message.term === status.term
         ? { ...message, pre: false }
         : message,
     ),
   },
   'counts-refused-votes': {
-    parts: hears((message) =>
+    parts: rewriteIncoming((message) =>
       message.kind === 'vote' && !message.pre ? { ...message, granted: true } : message,
     ),
   },
   'is-disturbed': { rules: { hearsLeader: () => false } },
   'heeds-removed': {
-    parts: hears((message, { status }) => {
+    parts: rewriteIncoming((message, { status }) => {
       if (message.kind !== 'vote-request' || message.committed.index >= status.configIndex) return message;
       // Treat the candidate as if it knew of its removal and had been added again.
       return { ...message, committed: { index: status.configIndex, term: 0 } };
     }),
   },
   'ignores-who-came-back': {
-    parts: hears((message, { snapshotPoint }, from) =>
+    parts: rewriteIncoming((message, { snapshotPoint }, from) =>
       message.kind === 'vote-request' && snapshotPoint.configuration.removed.includes(from) ? null : message,
     ),
   },
   'votes-as-voter-only': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'vote-request' && !message.pre && !isVoter(status, status.id) ? null : message,
     ),
   },
@@ -44,7 +44,7 @@ export const elections: Mutations = {
     rules: { mayCampaign: (configuration, node) => isVoter(configuration, node) },
   },
   'learns-nothing-from-votes': {
-    parts: hears((message) =>
+    parts: rewriteIncoming((message) =>
       message.kind === 'vote' || message.kind === 'vote-request'
         ? { ...message, committed: { index: 0, term: 0 } }
         : message,

@@ -7,7 +7,7 @@ import type { Effects, Input, RequestId } from '../core/effects.ts';
 import type { NodeId } from '../core/ids.ts';
 import { Raft } from '../core/raft.ts';
 import type { Mutations } from './mutant.ts';
-import { rewriteHardState, says, withCore } from './wrong-core.ts';
+import { rewriteHardState, rewriteOutgoing, withCore } from './wrong-core.ts';
 
 /** Switches directly to the target, without a joint configuration, however many voters change. */
 function atOnce(current: Configuration, target: Membership): Configuration {
@@ -54,13 +54,13 @@ export const membership: Mutations = {
   'promotes-laggards': { rules: { mayPromote: () => true } },
   'removed-leader-stays': { rules: { mustLeave: () => false } },
   'says-no-farewell': {
-    parts: says((outgoing, { status }) =>
+    parts: rewriteOutgoing((outgoing, { status }) =>
       outgoing.message.kind === 'append' && !isMember(status, outgoing.to) ? null : outgoing,
     ),
   },
   'hands-over-to-laggards': { rules: { mayHandOver: () => true } },
   'hands-over-to-removed': {
-    parts: says((outgoing, { snapshotPoint, status }) => {
+    parts: rewriteOutgoing((outgoing, { snapshotPoint, status }) => {
       if (outgoing.message.kind !== 'timeout-now') return outgoing;
       const removed = snapshotPoint.configuration.removed.find((node) => node !== status.id);
       return { ...outgoing, to: removed ?? outgoing.to };

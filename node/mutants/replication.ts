@@ -1,6 +1,6 @@
 /** Replication mutants: they keep or commit entries that do not match the leader’s (Raft §5.3, §5.4.2). */
 import type { Mutations } from './mutant.ts';
-import { hears, says } from './wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from './wrong-core.ts';
 
 export const replication: Mutations = {
   'appends-anything': { rules: { agrees: (held) => held !== undefined } },
@@ -11,12 +11,12 @@ export const replication: Mutations = {
     rules: { followerCommit: (leaderCommit, _verified, last) => Math.min(leaderCommit, last) },
   },
   'heartbeat-proves-log': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'heartbeat-ack' ? { ...message, matched: status.lastLogIndex } : message,
     ),
   },
   'acknowledges-all-it-has': {
-    parts: says(({ to, message }, { status }) => {
+    parts: rewriteOutgoing(({ to, message }, { status }) => {
       const acknowledges = message.kind === 'append-ack' || message.kind === 'heartbeat-ack';
       return { to, message: acknowledges ? { ...message, matched: status.lastLogIndex } : message };
     }),

@@ -7,7 +7,7 @@ import { Raft } from '../core/raft.ts';
 import { ByteWriter } from '../encoding/bytes.ts';
 import { Registers } from '../registers/registers.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { says, withCore } from './wrong-core.ts';
+import { rewriteOutgoing, withCore } from './wrong-core.ts';
 
 /** Ignores chunk offsets, and treats every chunk as the next one. */
 class ChunksInAnyOrder extends Raft {
@@ -55,7 +55,10 @@ class RegistersLeftOut extends Registers {
 }
 
 const sendsChunks = (change: (chunk: SnapshotChunk) => SnapshotChunk): ChangeParts =>
-  says(({ to, message }) => ({ to, message: message.kind === 'snapshot-chunk' ? change(message) : message }));
+  rewriteOutgoing(({ to, message }) => ({
+    to,
+    message: message.kind === 'snapshot-chunk' ? change(message) : message,
+  }));
 
 export const snapshots: Mutations = {
   'installs-old-snapshots': { rules: { isNews: () => true } },

@@ -13,7 +13,7 @@ import { withoutSession } from './clients.ts';
 import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { heldBy, inEachHalf, majorityOf } from './quorums.ts';
-import { follows, hears, rewriteHardState, says, withCore } from './wrong-core.ts';
+import { overrideRules, rewriteIncoming, rewriteHardState, rewriteOutgoing, withCore } from './wrong-core.ts';
 
 /** Counts votes from earlier elections as if they were granted in the current term. */
 class KeepsVotes extends Raft {
@@ -93,12 +93,12 @@ export const students: Mutations = {
   // Elections
 
   'votes-as-candidate': {
-    parts: follows(({ id, rules }) => ({
+    parts: overrideRules(({ id, rules }) => ({
       mayVote: (votedFor, candidate) => rules.mayVote(votedFor === id ? null : votedFor, candidate),
     })),
   },
   'compares-with-what-it-applied': {
-    parts: follows(({ rules }, self) => ({
+    parts: overrideRules(({ rules }, self) => ({
       isUpToDate: (candidate) => rules.isUpToDate(candidate, self().snapshotPoint.base),
     })),
   },
@@ -144,20 +144,20 @@ export const students: Mutations = {
   // Replication
 
   'never-rejects': {
-    parts: says(({ to, message }) => {
+    parts: rewriteOutgoing(({ to, message }) => {
       if (message.kind !== 'append-reject') return { to, message };
       return { to, message: { kind: 'append-ack', term: message.term, matched: message.rejected } };
     }),
   },
   'takes-next-for-matched': {
-    parts: hears((message) =>
+    parts: rewriteIncoming((message) =>
       message.kind === 'append-reject'
         ? { kind: 'append-ack', term: message.term, matched: message.hint.index }
         : message,
     ),
   },
   'sends-entries-as-its-own': {
-    parts: says(({ to, message }) => {
+    parts: rewriteOutgoing(({ to, message }) => {
       if (message.kind !== 'append') return { to, message };
       const entries = message.entries.map((entry) => ({ ...entry, term: message.term }));
       return { to, message: { ...message, entries } };
@@ -182,7 +182,7 @@ export const students: Mutations = {
     },
   },
   'counts-itself-twice': {
-    parts: follows(({ id }) => ({
+    parts: overrideRules(({ id }) => ({
       replicatedIndex: inEachHalf((voters, matchOf) => heldBy(majorityOf(voters), [...voters, id], matchOf)),
     })),
   },
@@ -191,7 +191,7 @@ export const students: Mutations = {
 
   'reads-at-followers': { parts: withCore(ReadsAtFollowers) },
   'tells-read-index-as-follower': {
-    parts: says(({ to, message }, { status: { term, commitIndex: index } }) => {
+    parts: rewriteOutgoing(({ to, message }, { status: { term, commitIndex: index } }) => {
       if (message.kind !== 'read-index-refused') return { to, message };
       const { incarnation, attempt } = message;
       return { to, message: { kind: 'read-index-answer', term, incarnation, attempt, index } };
@@ -202,7 +202,7 @@ export const students: Mutations = {
 
   'snapshots-without-sessions': { parts: () => ({ createRegisters: () => new SnapshotsWithoutSessions() }) },
   'installs-without-configuration': {
-    parts: hears((message, { snapshotPoint: { configuration }, status }) =>
+    parts: rewriteIncoming((message, { snapshotPoint: { configuration }, status }) =>
       message.kind === 'snapshot-chunk' && isMember(configuration, status.id)
         ? { ...message, configuration }
         : message,

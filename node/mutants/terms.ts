@@ -1,10 +1,10 @@
 /** Mutants that treat a message from another term as one from the current term (Raft §5.1). */
 import type { TermMessage } from '../core/messages.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { hears } from './wrong-core.ts';
+import { rewriteIncoming } from './wrong-core.ts';
 
 const acceptsStale = (kind: TermMessage['kind']): ChangeParts =>
-  hears((message, { status }) =>
+  rewriteIncoming((message, { status }) =>
     message.kind === kind && message.term < status.term ? { ...message, term: status.term } : message,
   );
 
@@ -12,7 +12,7 @@ export const terms: Mutations = {
   'counts-old-votes': { parts: acceptsStale('vote') },
   'obeys-old-leaders': { parts: acceptsStale('append') },
   'commits-across-terms': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'read-index-answer' ? { ...message, term: status.term } : message,
     ),
   },

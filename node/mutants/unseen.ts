@@ -15,7 +15,7 @@ import { Registers } from '../registers/registers.ts';
 import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { inEachHalf, majorityOf } from './quorums.ts';
-import { rewriteEffects, follows, hears, withCore } from './wrong-core.ts';
+import { rewriteEffects, overrideRules, rewriteIncoming, withCore } from './wrong-core.ts';
 
 /** After it is deposed, resends its last appends with the new term. */
 class SendsLate extends Raft {
@@ -150,7 +150,7 @@ export const unseen: Mutations = {
 
   'appends-as-follower': { parts: withCore(AppendsAsFollower) },
   'appends-at-its-end': {
-    parts: hears((message, { status: { lastLogIndex } }) => {
+    parts: rewriteIncoming((message, { status: { lastLogIndex } }) => {
       if (message.kind !== 'append') return message;
       const entries = message.entries.map((entry, offset) => ({
         ...entry,
@@ -165,7 +165,7 @@ export const unseen: Mutations = {
 
   'counts-answers-not-voters': { parts: withCore(CountsAcks) },
   'commits-all-that-follows': {
-    parts: follows((_, self) => ({
+    parts: overrideRules((_, self) => ({
       replicatedIndex: (configuration, matchOf) => {
         const { commitIndex, lastLogIndex } = self().status;
         const index = quorumValue(configuration, matchOf);

@@ -9,7 +9,9 @@ import type { RaftOptions } from '../core/state.ts';
 import type { ChangeParts } from './mutant.ts';
 
 /** Passes every incoming message through `change`. Returning null drops the message. */
-export function hears(change: (message: Message, node: Raft, from: NodeId) => Message | null): ChangeParts {
+export function rewriteIncoming(
+  change: (message: Message, node: Raft, from: NodeId) => Message | null,
+): ChangeParts {
   class RewritesIncoming extends Raft {
     override step(input: Input, nowMs?: number): void {
       if (input.kind !== 'message') {
@@ -34,7 +36,7 @@ export function rewriteEffects(change: (effects: Effects, node: Raft) => Effects
 }
 
 /** Passes every outgoing message through `change`. Returning null drops the message. */
-export function says(change: (outgoing: Outgoing, node: Raft) => Outgoing | null): ChangeParts {
+export function rewriteOutgoing(change: (outgoing: Outgoing, node: Raft) => Outgoing | null): ChangeParts {
   return rewriteEffects((effects, node) => withMessages(effects, (outgoing) => change(outgoing, node)));
 }
 
@@ -60,7 +62,7 @@ export function rewriteHardState(change: (hardState: HardState, node: Raft) => H
 }
 
 /** Overrides rules with versions that depend on the node's options or state. */
-export const follows =
+export const overrideRules =
   (rulesOf: (options: RaftOptions, self: () => Raft) => Partial<Rules>): ChangeParts =>
   () => ({
     createRaft: (options) => {

@@ -1,6 +1,6 @@
 /** Tracks an operator's membership changes and leadership transfers until their outcome is known. */
 import type { Membership } from '../core/configuration.ts';
-import type { ChangeAnswer, ChangeOutcome } from '../core/effects.ts';
+import type { ChangeResult, ChangeOutcome } from '../core/effects.ts';
 import type { RaftStatus } from '../core/status.ts';
 
 /** Timeout of a membership change, after which its outcome is reported as unknown. */
@@ -51,7 +51,7 @@ export class ClusterRequests {
   }
 
   /** Completes a membership change with the outcome that the core reported. */
-  changed({ request, outcome }: ChangeAnswer): void {
+  changed({ request, outcome }: ChangeResult): void {
     this.#changes.get(request)?.resolve(outcome);
     this.#changes.delete(request);
   }

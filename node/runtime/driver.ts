@@ -4,7 +4,7 @@
  * committed entries are applied.
  */
 import { assert } from '../core/assert.ts';
-import type { AppendEffect, ChangeAnswer, Effects, Input } from '../core/effects.ts';
+import type { AppendEffect, ChangeResult, Effects, Input } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
 import type { Message, Outgoing } from '../core/messages.ts';
 import type { Raft } from '../core/raft.ts';
@@ -32,7 +32,7 @@ export interface DriverOptions {
   /** Number of applied entries between snapshots. */
   readonly snapshotEntries: number;
   /** Called with the outcome of a membership change. */
-  readonly onChange: (change: ChangeAnswer) => void;
+  readonly onChange: (change: ChangeResult) => void;
   /** Called when a snapshot cannot be saved. This is not fatal: the log is just not compacted. */
   readonly onSnapshotFailure: (error: unknown) => void;
   /**

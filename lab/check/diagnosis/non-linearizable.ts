@@ -7,7 +7,7 @@ import { hasWritten, type Operation } from '../../formats/history/operations.ts'
 import { attemptsOf, nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
-import { isServedAlone } from '../properties/quorum.ts';
+import { isServedWithoutQuorum } from '../properties/quorum.ts';
 import type { RaftRuleName } from '../invariants/catalogue.ts';
 import { differentHashes } from '../properties/status/equal-hashes.ts';
 import { restoredUpTo } from './different-hashes.ts';
@@ -27,7 +27,7 @@ export function ruleOfResponses(
     return core.some((operation) => attemptsOf(operation) !== undefined) ? 'retries-once' : undefined;
   }
   const isReadAlone = core.some(
-    (operation) => !hasWritten(operation.completion) && isServedAlone(facts, operation),
+    (operation) => !hasWritten(operation.completion) && isServedWithoutQuorum(facts, operation),
   );
   return isReadAlone ? 'reads-need-round' : ruleOfStaleResponse(facts, core);
 }

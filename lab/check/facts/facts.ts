@@ -2,7 +2,7 @@
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
 import { delaysOf, type Delays } from '../../formats/history/hold-ups.ts';
-import type { Rest } from '../../formats/history/read-history.ts';
+import type { HistoryTail } from '../../formats/history/read-history.ts';
 import { pairOperations, type Operation } from '../../formats/history/operations.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { NodeLogs } from '../../formats/history/own-lines.ts';
@@ -36,7 +36,7 @@ export interface Run {
   /** Fake peers that the caller simulates. Their messages are not checked. */
   readonly played?: readonly NodeId[] | undefined;
   /** The tail of a history that was too long to keep in memory. */
-  readonly rest?: Rest | undefined;
+  readonly rest?: HistoryTail | undefined;
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
   /** The first violation that the simulator observed. `message` is a complete sentence. */

@@ -4,7 +4,7 @@
  * directions from all other running nodes. Ambiguous intervals are excluded: while a fault is being injected
  * or healed, and during one-way or bridge partitions.
  */
-import { holdsUp } from '../../formats/plan/plan.ts';
+import { blocksNode } from '../../formats/plan/plan.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
@@ -34,7 +34,7 @@ function servingMajority(period: Period): Majority | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();
-  const impaired = new Set(faults.flatMap(({ fault, nodes }) => (holdsUp(fault) ? nodes : [])));
+  const impaired = new Set(faults.flatMap(({ fault, nodes }) => (blocksNode(fault) ? nodes : [])));
   for (const rule of faults.flatMap(({ rules }) => rules)) {
     const { flow } = rule;
     const name = flowName(flow.from, flow.to);

@@ -8,7 +8,7 @@ import type {
   NodeId,
   Phase,
 } from '../../formats/history/history.ts';
-import { disturbs, type Plan } from '../../formats/plan/plan.ts';
+import { impairsNodes, type Plan } from '../../formats/plan/plan.ts';
 
 export interface Span {
   readonly fromNs: number;
@@ -142,7 +142,7 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
 
 function afterStage(conditions: Conditions, value: NemesisEvent['value']): Conditions {
   const { step, stage, fault, nodes } = value;
-  if (!disturbs(fault)) {
+  if (!impairsNodes(fault)) {
     // A spare node that a membership change adds is started after this event, and may be running before the
     // history shows it as up.
     if (fault.kind !== 'membership' || stage !== 'begins') return conditions;

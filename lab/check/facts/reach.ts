@@ -8,7 +8,7 @@ import { cutsBy, activeFaultsOf, mergePeriods, type Period } from './periods.ts'
  * node in an unknown state, such as a node that is starting or a link whose fault is being injected or
  * healed, counts as working, so that uncertainty never causes a failure.
  */
-export interface Reach extends Pick<Period, 'possible' | 'silent' | 'fromNs' | 'toNs' | 'endIndex'> {
+export interface Connectivity extends Pick<Period, 'possible' | 'silent' | 'fromNs' | 'toNs' | 'endIndex'> {
   /** All nodes of the plan, including spares. */
   readonly nodes: readonly NodeId[];
   /** The nodes that were definitely not running. */
@@ -20,7 +20,10 @@ export interface Reach extends Pick<Period, 'possible' | 'silent' | 'fromNs' | '
 }
 
 /** @param also further conditions, besides links and node states, whose change starts a new interval */
-export function reachesOf({ plan: { nodes }, periods }: Facts, also: readonly 'possible'[]): Reach[] {
+export function connectivityOf(
+  { plan: { nodes }, periods }: Facts,
+  also: readonly 'possible'[],
+): Connectivity[] {
   const conditions = ['faults', 'up', 'starting', 'paused', 'silent', ...also] as const;
   const isSame = (one: Period, other: Period): boolean =>
     conditions.every((what) => one[what] === other[what]);
@@ -51,8 +54,8 @@ export function reachesOf({ plan: { nodes }, periods }: Facts, also: readonly 'p
 }
 
 /** Returns the nodes that are reachable from `start` in any number of hops. */
-export function reached(
-  { nodes }: Reach,
+export function reachableFrom(
+  { nodes }: Connectivity,
   start: readonly NodeId[],
   hasLink: (from: NodeId, to: NodeId) => boolean,
 ): ReadonlySet<NodeId> {
@@ -63,7 +66,7 @@ export function reached(
 }
 
 /** Whether a message from `from` may have reached `to` over their direct link. */
-export function mayDeliver({ down, paused, silent, cuts }: Reach, from: NodeId, to: NodeId): boolean {
+export function mayDeliver({ down, paused, silent, cuts }: Connectivity, from: NodeId, to: NodeId): boolean {
   if (silent.has(from) || cuts.get(from)?.includes(to) === true) return false;
   return [from, to].every((node) => !down.has(node) && !paused.has(node));
 }

@@ -1,6 +1,6 @@
 /** Extracts the timing and the affected nodes of each step of the plan from the history. */
 import type { HistoryEvent, LinkRule, NemesisEvent, NodeId } from '../../formats/history/history.ts';
-import { concernsDisks, disturbs, type Fault } from '../../formats/plan/plan.ts';
+import { affectsDisks, impairsNodes, type Fault } from '../../formats/plan/plan.ts';
 import type { Span } from './periods.ts';
 
 export interface StepTimes {
@@ -34,13 +34,13 @@ export function stepsOf(
     const [first, last, active] = [events[0], events.at(-1), at('in-force')];
     if (first === undefined || last === undefined) return [];
     const { fault, nodes, rules } = (active ?? last).value;
-    if (!hasDiskFaults && concernsDisks(fault) && active !== undefined) return [];
+    if (!hasDiskFaults && affectsDisks(fault) && active !== undefined) return [];
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
     const killsNodes = fault.kind === 'kill' || fault.kind === 'power-cut';
     // A kill takes effect, and aborts open operations, before it is recorded as active; later requests avoid
     // the dead node. Likewise, a membership change or transfer is already complete when it is recorded.
-    const effectiveFromNs = killsNodes || !disturbs(fault) ? first.time : timeOf(active);
+    const effectiveFromNs = killsNodes || !impairsNodes(fault) ? first.time : timeOf(active);
     return {
       step,
       fault,
@@ -54,6 +54,6 @@ export function stepsOf(
 }
 
 /** Returns the steps whose fault was injected, each with the interval in which it had an effect. */
-export function strikes(steps: readonly StepTimes[]): (StepTimes & Span)[] {
+export function injectedSteps(steps: readonly StepTimes[]): (StepTimes & Span)[] {
   return steps.flatMap((step) => (step.struck === undefined ? [] : [{ ...step, ...step.struck }]));
 }

@@ -28,7 +28,7 @@ export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => bo
 }
 
 /** Returns "n1, n2, n3", or "(n1, n2) and (n2, n3)" for a joint configuration. */
-export function toldOf({ voters, outgoing }: VoterConfig): string {
+export function describeVoters({ voters, outgoing }: VoterConfig): string {
   const incoming = voters.join(', ');
   return outgoing.length > 0 ? `(${incoming}) and (${outgoing.join(', ')})` : incoming;
 }
@@ -44,5 +44,8 @@ export function missingQuorum(
   const [first] = configs;
   if (first === undefined || configs.some((config) => isQuorum(config, isCounted))) return undefined;
   const counted = [...new Set([...first.voters, ...first.outgoing])].filter(isCounted);
-  return { counted: counted.length === 0 ? 'no voter' : `only ${listed(counted)}`, voters: toldOf(first) };
+  return {
+    counted: counted.length === 0 ? 'no voter' : `only ${listed(counted)}`,
+    voters: describeVoters(first),
+  };
 }

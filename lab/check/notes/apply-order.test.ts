@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { hasOwnLines } from '../../formats/history/own-lines.ts';
+import { hasFreeFormLines } from '../../formats/history/own-lines.ts';
 import { applyOrder } from './apply-order.ts';
 
 test('a warning of the course bridge becomes a note that names the node and the entry', () => {
   const log = '   1.250 s  warning: applyCh delivered entry 7 after index 7\n';
   // Only logs with free-form lines are passed to the checks, so the warning must count as one.
-  expect(hasOwnLines(log)).toBe(true);
+  expect(hasFreeFormLines(log)).toBe(true);
   const logs = new Map([['n1', '   1.000 s  applyCh is open\n']]);
   expect(applyOrder({ logs })).toBeUndefined();
   expect(applyOrder({ logs: logs.set('n2', log) })).toMatch(/n2.*entry 7/);

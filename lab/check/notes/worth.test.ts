@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { features } from '../../formats/history/features.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
@@ -30,7 +30,7 @@ function runOf(
   listed: readonly string[] = features,
   rate = 150,
 ): RunBuilder {
-  const run = new RunBuilder(drawPlan({ ...defaults, ...options }));
+  const run = new RunBuilder(generatePlan({ ...defaults, ...options }));
   const { durationMs } = run.plan;
   for (let ms = 100; ms < durationMs; ms += 1_000 / rate)
     run.read(null, { process: 0, from: ms, to: ms + 1 });

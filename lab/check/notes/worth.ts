@@ -1,7 +1,7 @@
 /** Estimates how many of the known bugs a run would detect, if runs with its kind of plan were measured. */
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
@@ -83,7 +83,7 @@ function weaknessOf(facts: Facts): string | undefined {
 function isDefaultPlan(plan: Plan): boolean {
   const { seed, durationMs, workload, voters } = plan;
   if (voters.length !== votersMeasured) return false;
-  const generated = drawPlan({
+  const generated = generatePlan({
     seed,
     nodes: votersMeasured,
     durationMs,

@@ -3,8 +3,8 @@
  * each one needs.
  */
 import type { Skip } from '../../support/check-outcome.ts';
-import { cutWords, shapeWords } from '../../formats/plan/describe-fault.ts';
-import { concernsDisks } from '../../formats/plan/plan.ts';
+import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
+import { affectsDisks } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { lagWithin } from '../../formats/history/hold-ups.ts';
 import type { SkippedCheck } from '../property.ts';
@@ -29,18 +29,18 @@ const meanings = new Map([
     'fault:transfer': 'a leadership transfer is requested',
     'fault:message': 'a single message is dropped, delayed or duplicated',
   }),
-  ...Object.entries({ ...cutWords, ...shapeWords }).map(
+  ...Object.entries({ ...cutDescriptions, ...shapeDescriptions }).map(
     ([name, meaning]) => [`fault:partition:${name}`, meaning] as const,
   ),
 ]);
 
-export function meaningOfNeed(need: string): string | undefined {
+export function meaningOfRequirement(need: string): string | undefined {
   return meanings.get(need);
 }
 
 /** Returns `change:joint (several voters change at once)`, or only the name if it is self-explanatory. */
-export function describeNeed(need: string): string {
-  const meaning = meaningOfNeed(need);
+export function describeRequirement(need: string): string {
+  const meaning = meaningOfRequirement(need);
   return meaning === undefined ? need : `${need} (${meaning})`;
 }
 
@@ -61,10 +61,10 @@ const featuresNeeded: readonly (readonly [prefix: string, features: readonly str
  * Returns the disk faults of the plan that the cluster could not inject, named like their coverage
  * requirements.
  */
-export function skippedDiskNeeds({ plan, skippedDiskFaults }: Facts): SkippedCheck[] {
+export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): SkippedCheck[] {
   if (skippedDiskFaults === undefined) return [];
   const { reason, remedy } = skippedDiskFaults;
-  const kinds = new Set(plan.schedule.flatMap(({ fault }) => (concernsDisks(fault) ? [fault.kind] : [])));
+  const kinds = new Set(plan.schedule.flatMap(({ fault }) => (affectsDisks(fault) ? [fault.kind] : [])));
   return [...kinds].toSorted().map((kind) => ({ name: `fault:${kind}`, reason, remedy }));
 }
 
@@ -74,7 +74,7 @@ export function skippedDiskNeeds({ plan, skippedDiskFaults }: Facts): SkippedChe
  */
 export function skipOfRequirement(facts: Facts, need: string): Skip | undefined {
   const { polls, features, phases } = facts;
-  const diskFault = skippedDiskNeeds(facts).find(({ name }) => name === need);
+  const diskFault = skippedDiskRequirements(facts).find(({ name }) => name === need);
   if (diskFault !== undefined) return diskFault;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {

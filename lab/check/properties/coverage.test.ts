@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { coverage, coverageCounts, seenCounts } from './coverage.ts';
-import { describeNeed } from './coverage-requirements.ts';
+import { describeRequirement } from './coverage-requirements.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning } from '../testdata/evidence.ts';
 
@@ -8,9 +8,9 @@ const needs = (...names: string[]) => ({ coverage: names.map((name) => ({ name, 
 
 describe('coverage', () => {
   test('describes the requirements whose names are not self-explanatory', () => {
-    expect(describeNeed('change:joint')).toMatch(/^change:joint \(.+\)$/);
-    expect(describeNeed('fault:partition:black-hole')).toMatch(/^fault:partition:black-hole \(.+\)$/);
-    expect(describeNeed('fault:kill')).toBe('fault:kill');
+    expect(describeRequirement('change:joint')).toMatch(/^change:joint \(.+\)$/);
+    expect(describeRequirement('fault:partition:black-hole')).toMatch(/^fault:partition:black-hole \(.+\)$/);
+    expect(describeRequirement('fault:kill')).toBe('fault:kill');
   });
 
   test('counts a fault only if an operation was open while it was active', () => {

@@ -21,8 +21,8 @@ import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { strikes, type StepTimes } from '../facts/steps.ts';
-import { describeNeed, skipOfRequirement, skippedDiskNeeds } from './coverage-requirements.ts';
+import { injectedSteps, type StepTimes } from '../facts/steps.ts';
+import { describeRequirement, skipOfRequirement, skippedDiskRequirements } from './coverage-requirements.ts';
 import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import { listed } from '../words.ts';
@@ -45,7 +45,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
       reason: 'the plan has no coverage requirements',
       remedy: 'List requirements under "coverage" in the plan (docs/plan.md).',
     });
-  const unmet = counts.filter(isLacking).map(({ name, needed, seen }) => {
+  const unmet = counts.filter(isUnmet).map(({ name, needed, seen }) => {
     const skipped = facts.steps
       .filter(({ fault, last }) => last.value.stage === 'skipped' && couldMeet(fault, name))
       .map(({ last }) => last);
@@ -54,7 +54,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
     );
     return inconclusive(
       'coverage',
-      `Expected to see ${describeNeed(name)} at least ${times(needed)}, but ${seen === 0 ? 'never saw it' : `saw it only ${times(seen)}`}.${because.join('')} Run longer, or with another seed.`,
+      `Expected to see ${describeRequirement(name)} at least ${times(needed)}, but ${seen === 0 ? 'never saw it' : `saw it only ${times(seen)}`}.${because.join('')} Run longer, or with another seed.`,
       skipped.map(({ index }) => index),
     );
   });
@@ -74,26 +74,28 @@ export const coverage = property('coverage', 'coverage', (facts) => {
 function uninjectedFaults(facts: Facts): Finding[] {
   const { skippedDiskFaults } = facts;
   if (skippedDiskFaults?.required !== true) return [];
-  const names = listed(skippedDiskNeeds(facts).map(({ name }) => name));
+  const names = listed(skippedDiskRequirements(facts).map(({ name }) => name));
   return [inconclusive('coverage', `The plan requires ${names}, but ${describeSkip(skippedDiskFaults)}`)];
 }
 
 /** Returns the faults and requirements of the plan that this machine or these nodes do not support. */
-export function skippedNeeds(facts: Facts, counts: readonly CoverageCount[]): SkippedCheck[] {
+export function skippedRequirements(facts: Facts, counts: readonly CoverageCount[]): SkippedCheck[] {
   const needs = counts.flatMap(({ name, notJudged: reason, remedy = '' }) =>
     reason === undefined ? [] : [{ name, reason, remedy }],
   );
-  return [...new Map([...skippedDiskNeeds(facts), ...needs].map((need) => [need.name, need])).values()];
+  return [
+    ...new Map([...skippedDiskRequirements(facts), ...needs].map((need) => [need.name, need])).values(),
+  ];
 }
 
-export function isLacking({ needed, seen, notJudged }: CoverageCount): boolean {
+export function isUnmet({ needed, seen, notJudged }: CoverageCount): boolean {
   return notJudged === undefined && seen < needed;
 }
 
 /** Returns the names of the plan's requirements that the history does not meet. */
-export function unseenNeeds(run: Run): string[] {
+export function unmetRequirements(run: Run): string[] {
   return coverageCounts(factsOf(run))
-    .filter(isLacking)
+    .filter(isUnmet)
     .map(({ name }) => name);
 }
 
@@ -110,7 +112,7 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
   const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
     const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };
-    const skip = isLacking(count) ? skipOfRequirement(facts, name) : undefined;
+    const skip = isUnmet(count) ? skipOfRequirement(facts, name) : undefined;
     return skip === undefined ? count : { ...count, notJudged: skip.reason, remedy: skip.remedy };
   });
 }
@@ -131,7 +133,7 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
     ...committed
       .filter((change) => operations.some((operation) => isOpenDuring(operation, change)))
       .flatMap(({ kinds }) => kinds.map((kind) => `change:${kind}`)),
-    ...strikes(steps)
+    ...injectedSteps(steps)
       .filter((step) => affectedOperation(step, operations))
       .flatMap(({ fault }) => needsOfFault(fault).filter((name) => name.startsWith('fault:'))),
   ];

@@ -18,7 +18,7 @@ import type { ChangeEvent, Membership, NodeId } from '../../formats/history/hist
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
-import { mayDeliver, reached, reachesOf, type Reach } from '../facts/reach.ts';
+import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/reach.ts';
 import { operationTimes } from '../operation-times.ts';
 import { allOf, notApplicable, property, violation, type Check, type Evidence } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
@@ -26,29 +26,29 @@ import { listed, seconds } from '../words.ts';
 
 export const quorum = property('quorum', 'safety', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
-  const times = reachesOf(facts, ['possible']);
-  const alone: { operation: Operation; reach: Reach; nodes: ReadonlySet<NodeId> }[] = [];
+  const times = connectivityOf(facts, ['possible']);
+  const alone: { operation: Operation; connectivity: Connectivity; nodes: ReadonlySet<NodeId> }[] = [];
   let writesWithoutMajority = 0;
   let at = 0;
   for (const operation of facts.operations) {
     const { f, invoke, completion } = operation;
     if (f === 'read') continue;
     while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
-    const reach = times[at];
-    if (reach === undefined) break;
-    const nodes = minorityInformedOf(operation, reach);
+    const connectivity = times[at];
+    if (connectivity === undefined) break;
+    const nodes = minorityInformedOf(operation, connectivity);
     if (nodes === undefined) continue;
     writesWithoutMajority += 1;
     // An operation that outlasts this interval may have committed after connectivity changed.
-    if (hasWritten(completion) && (completion?.index ?? Infinity) < reach.endIndex)
-      alone.push({ operation, reach, nodes });
+    if (hasWritten(completion) && (completion?.index ?? Infinity) < connectivity.endIndex)
+      alone.push({ operation, connectivity, nodes });
   }
   // If the node responded before committing even once, that bug explains the other findings too.
   const rule = alone.some(({ operation }) => respondedBeforeCommit(facts, operation))
     ? 'answered-when-committed'
     : 'committed-on-quorum';
-  const findings = alone.map(({ operation, reach, nodes }) =>
-    violation({ ...evidenceOf(operation, reach, nodes), rule }),
+  const findings = alone.map(({ operation, connectivity, nodes }) =>
+    violation({ ...evidenceOf(operation, connectivity, nodes), rule }),
   );
   const noneSent = {
     reason: 'no write was sent to a node that could not reach a majority',
@@ -63,9 +63,15 @@ export const quorum = property('quorum', 'safety', (facts) => {
 });
 
 /** Returns the nodes that could have received the request and acknowledged it to the responding node. */
-function informed(reach: Reach, targets: readonly NodeId[], responder: NodeId): ReadonlySet<NodeId> {
-  const receivers = reached(reach, targets, (from, to) => mayDeliver(reach, from, to));
-  return receivers.intersection(reached(reach, [responder], (from, to) => mayDeliver(reach, to, from)));
+function informed(
+  connectivity: Connectivity,
+  targets: readonly NodeId[],
+  responder: NodeId,
+): ReadonlySet<NodeId> {
+  const receivers = reachableFrom(connectivity, targets, (from, to) => mayDeliver(connectivity, from, to));
+  return receivers.intersection(
+    reachableFrom(connectivity, [responder], (from, to) => mayDeliver(connectivity, to, from)),
+  );
 }
 
 /** Whether the node's commit index did not rise between the write and its acknowledgement. */
@@ -78,21 +84,24 @@ function respondedBeforeCommit({ pollsByNode }: Facts, operation: Operation): bo
 }
 
 /** Whether an operation was definitely served by a node that could not reach a majority at the time. */
-export function isServedAlone(facts: Facts, operation: Operation): boolean {
+export function isServedWithoutQuorum(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
-  const reach = reachesOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
-  if (reach === undefined || (completion?.index ?? Infinity) >= reach.endIndex) return false;
-  return minorityInformedOf(operation, reach) !== undefined;
+  const connectivity = connectivityOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
+  if (connectivity === undefined || (completion?.index ?? Infinity) >= connectivity.endIndex) return false;
+  return minorityInformedOf(operation, connectivity) !== undefined;
 }
 
 /**
  * Returns the nodes that could have acknowledged the operation, or undefined if they form a majority of any
  * possible configuration.
  */
-function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<NodeId> | undefined {
+function minorityInformedOf(
+  operation: Operation,
+  connectivity: Connectivity,
+): ReadonlySet<NodeId> | undefined {
   const targets = requestTargets(operation).map(({ node }) => node);
-  const nodes = informed(reach, targets, nodeOf(operation));
-  return reach.possible.some((one) => isQuorum([one], (node) => nodes.has(node))) ? undefined : nodes;
+  const nodes = informed(connectivity, targets, nodeOf(operation));
+  return connectivity.possible.some((one) => isQuorum([one], (node) => nodes.has(node))) ? undefined : nodes;
 }
 
 /**
@@ -100,7 +109,7 @@ function minorityInformedOf(operation: Operation, reach: Reach): ReadonlySet<Nod
  * voter needs a majority of the old or the new configuration. A change of several voters needs both.
  */
 function changesWithoutQuorum(facts: Facts): Check {
-  const times = reachesOf(facts, []);
+  const times = connectivityOf(facts, []);
   let changes = 0;
   const findings = facts.tries.flatMap(({ invoke, completion }) => {
     const { from, to } = invoke.value;
@@ -110,17 +119,17 @@ function changesWithoutQuorum(facts: Facts): Check {
     const [certain, ...others] = before?.possible ?? [];
     // An earlier request with an unknown outcome may already have made the change.
     if (certain === undefined || others.length > 0 || !isSameMembership(certain, from)) return [];
-    const reach = times.find(({ endIndex }) => endIndex > invoke.index);
-    if (reach === undefined) return [];
-    const nodes = informed(reach, [invoke.node], (completion ?? invoke).node);
+    const connectivity = times.find(({ endIndex }) => endIndex > invoke.index);
+    if (connectivity === undefined) return [];
+    const nodes = informed(connectivity, [invoke.node], (completion ?? invoke).node);
     const agrees = (configuration: Membership): boolean =>
       isQuorum([configuration], (node) => nodes.has(node));
     const halves = [from, to].filter(agrees).length;
     if (halves >= (votersChanged(from, to) > 1 ? 2 : 1)) return [];
     changes += 1;
-    if (completion?.type !== 'ok' || completion.index >= reach.endIndex) return [];
+    if (completion?.type !== 'ok' || completion.index >= connectivity.endIndex) return [];
     const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
-    return [violation({ ...evidenceOfChange(invoke, completion, reach, nodes), rule })];
+    return [violation({ ...evidenceOfChange(invoke, completion, connectivity, nodes), rule })];
   });
   const noneSent = withoutChange(
     facts,
@@ -132,7 +141,7 @@ function changesWithoutQuorum(facts: Facts): Check {
 function evidenceOfChange(
   invoke: ChangeEvent,
   completion: ChangeEvent,
-  reach: Reach,
+  connectivity: Connectivity,
   nodes: ReadonlySet<NodeId>,
 ): Evidence {
   const { from, to } = invoke.value;
@@ -141,20 +150,20 @@ function evidenceOfChange(
       `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to succeed only after a majority of each configuration has stored it, but ` +
       `${invoke.node} accepted it between ${seconds(invoke.time)} and ${seconds(completion.time)}, when only ${listed([...nodes].toSorted())} could have acknowledged it.`,
     events: [invoke.index, completion.index],
-    details: obstacles(reach, possibleVoters([from, to])),
+    details: obstacles(connectivity, possibleVoters([from, to])),
   };
 }
 
-function evidenceOf(operation: Operation, reach: Reach, nodes: ReadonlySet<NodeId>): Evidence {
+function evidenceOf(operation: Operation, connectivity: Connectivity, nodes: ReadonlySet<NodeId>): Evidence {
   const { invoke, completion, startNs, endNs } = operation;
-  const voters = possibleVoters(reach.possible);
+  const voters = possibleVoters(connectivity.possible);
   const timeText = operationTimes([operation]);
   return {
     summary:
       `Expected a write to be acknowledged only after a majority of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
       `${timeText(startNs)} and ${timeText(endNs)}, when replication could be confirmed only by ${listed([...nodes].toSorted())}.`,
     events: [invoke.index, completion?.index ?? invoke.index],
-    details: [...obstacles(reach, voters), sideChannelHint, describeOperation(operation, timeText)],
+    details: [...obstacles(connectivity, voters), sideChannelHint, describeOperation(operation, timeText)],
   };
 }
 
@@ -162,7 +171,7 @@ const sideChannelHint =
   'Nodes must communicate only through the addresses in RAFT_PEERS. Sharing state in another way, such as a file, is not consensus.';
 
 /** Describes the faults that prevented communication, one per line. */
-function obstacles({ down, paused, silent, cuts }: Reach, voters: readonly NodeId[]): string[] {
+function obstacles({ down, paused, silent, cuts }: Connectivity, voters: readonly NodeId[]): string[] {
   const linesOf = (which: ReadonlySet<NodeId>, what: string): string[] => {
     const nodes = voters.filter((node) => which.has(node));
     return nodes.length === 0 ? [] : [`${listed(nodes)} ${what}`];

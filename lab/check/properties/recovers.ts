@@ -4,7 +4,7 @@
  */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
-import { disturbs } from '../../formats/plan/plan.ts';
+import { impairsNodes } from '../../formats/plan/plan.ts';
 import { describeResult, lastLineOf } from '../describe-operation.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
@@ -75,7 +75,7 @@ export function recoversFrom(
 
 /** Describes when the recovery time limit started. A run without faults has no heal. */
 function describeStart({ steps }: Facts): string {
-  return steps.some(({ fault, struck }) => disturbs(fault) && struck !== undefined)
+  return steps.some(({ fault, struck }) => impairsNodes(fault) && struck !== undefined)
     ? 'the last heal'
     : 'the end of the planned duration';
 }

@@ -14,7 +14,7 @@ import { testNode } from '../../conformance/runner/test-node.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from '../read-results.ts';
-import { say } from '../say.ts';
+import { logLine } from '../say.ts';
 
 interface Round {
   readonly node: string;
@@ -69,14 +69,16 @@ for (let round = 1; round <= 3 * rounds; round += 1)
     allRounds.push(latest);
     await replaceFile(file, `${JSON.stringify(allRounds, null, 2)}\n`);
     const { falsePositive, inconclusive, seconds } = latest;
-    say([`${node.name}, round ${round}: ${seconds} s`, ...inconclusive, falsePositive].join('\n').trimEnd());
+    logLine(
+      [`${node.name}, round ${round}: ${seconds} s`, ...inconclusive, falsePositive].join('\n').trimEnd(),
+    );
   }
 const failed = allRounds.filter(({ falsePositive }) => falsePositive !== '');
-say(`${allRounds.length} rounds, ${failed.length} with a false positive. The results are in ${file}`);
+logLine(`${allRounds.length} rounds, ${failed.length} with a false positive. The results are in ${file}`);
 process.exitCode = failed.length > 0 ? 1 : 0;
 
 async function runRound({ name, ...choice }: CorrectNode, round: number): Promise<Round> {
-  const node = await chooseNode({ cluster: 'process', ...choice }, say);
+  const node = await chooseNode({ cluster: 'process', ...choice }, logLine);
   const loops = Array.from({ length: round % 2 === 0 ? busyLoops : 0 }, () =>
     spawn(process.execPath, ['-e', busyLoop]),
   );

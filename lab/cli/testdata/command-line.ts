@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
 
 export const main = join(import.meta.dirname, '../main.ts');
-export const loneCommand = `${process.execPath} ${join(import.meta.dirname, 'single-node.mjs')}`;
+export const singleNodeCommand = `${process.execPath} ${join(import.meta.dirname, 'single-node.mjs')}`;
 /** Flags for a one-second run of a single node, which takes about three seconds in all. */
 export const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--seed', '1'];
 
@@ -52,9 +52,9 @@ export function raftLab(
   });
 }
 
-export const lone = (cwd: string, bug: string | undefined, ...more: string[]) => {
+export const testSingleNode = (cwd: string, bug: string | undefined, ...more: string[]) => {
   const env = bug === undefined ? [] : ['--env', `SINGLE_NODE_BUG=${bug}`];
-  return raftLab(['test', '--cmd', loneCommand, ...brief, ...env, ...more], cwd);
+  return raftLab(['test', '--cmd', singleNodeCommand, ...brief, ...env, ...more], cwd);
 };
 
 /** Reads a file of the latest run under `cwd`. */

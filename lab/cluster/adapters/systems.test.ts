@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Adapter } from './adapter.ts';
 import { etcd } from './etcd.ts';
-import { adapterFor, notPromised, requireWire, suiting } from './systems.ts';
+import { adapterFor, unsupportedFaultsOf, requirePeerProtocol, planOptionsForAdapter } from './systems.ts';
 
 let folder: string;
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'raft-lab-adapter-'))));
@@ -25,21 +25,21 @@ test('explains an unknown name, a missing file and an incomplete adapter', async
 });
 
 test('excludes power cuts and disk failures for a system that acknowledges unflushed writes', async () => {
-  expect(await notPromised('nats')).toEqual(['power-cut', 'failing-disk']);
-  expect(await notPromised('etcd')).toEqual([]);
-  expect(await notPromised(undefined)).toEqual([]);
+  expect(await unsupportedFaultsOf('nats')).toEqual(['power-cut', 'failing-disk']);
+  expect(await unsupportedFaultsOf('etcd')).toEqual([]);
+  expect(await unsupportedFaultsOf(undefined)).toEqual([]);
 });
 
 test('requires a supported peer protocol, and lists the choices in the error', async () => {
-  await expect(requireWire('nats')).rejects.toThrow(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
+  await expect(requirePeerProtocol('nats')).rejects.toThrow(/nats.*`wire`.*rpc, etcd, hashicorp-raft/);
   const file = join(folder, 'wired.mjs');
   const wired = (wire: string) =>
     `const call = () => 0; export const adapter = { launch: call, read: call, write: call, compareAndSet: call, status: call, wire: ${wire} };`;
   await writeFile(file, wired('"hashicorp"'));
-  await expect(requireWire(file)).rejects.toThrow(/wire:.*rpc, etcd, hashicorp-raft.*"hashicorp"/);
+  await expect(requirePeerProtocol(file)).rejects.toThrow(/wire:.*rpc, etcd, hashicorp-raft.*"hashicorp"/);
   const right = join(folder, 'right.mjs');
   await writeFile(right, wired('{ library: "hashicorp-raft", firstByte: 1 }'));
-  await requireWire(right);
+  await requirePeerProtocol(right);
 });
 
 test.each([
@@ -57,7 +57,7 @@ test.each([
   [{ wire: { library: 'etcd' } }, 'wire.library'],
   [{ wire: { library: 'hashicorp-raft', firstByte: 256 } }, 'wire.firstByte'],
 ])('rejects an adapter with %j and names the field', async (fields, field) => {
-  await expect(suiting({ ...etcd, ...fields } as unknown as Adapter)).rejects.toMatchObject({
+  await expect(planOptionsForAdapter({ ...etcd, ...fields } as unknown as Adapter)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringContaining(`${field}: expected`),
   });

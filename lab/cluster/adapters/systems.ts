@@ -13,13 +13,13 @@ const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
   nats: async () => (await import('./nats/nats.ts')).nats,
 };
 
-export const systemNames = Object.keys(builtInAdapters);
+export const adapterNames = Object.keys(builtInAdapters);
 
 /**
  * Returns the plan options that an adapter requires: its timeouts, and membership changes of one node at a
  * time.
  */
-export async function suiting(
+export async function planOptionsForAdapter(
   source: string | Adapter | undefined,
 ): Promise<Pick<PlanOptions, 'times' | 'changesJointly'>> {
   if (source === undefined) return {};
@@ -30,7 +30,7 @@ export async function suiting(
 /**
  * Returns the default faults that the system, according to its documentation, does not guarantee to survive.
  */
-export async function notPromised(source: string | undefined): Promise<readonly FaultKind[]> {
+export async function unsupportedFaultsOf(source: string | undefined): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);
   return acknowledgesUnflushed === true ? ['power-cut', 'failing-disk'] : [];
 }
@@ -39,7 +39,7 @@ export async function notPromised(source: string | undefined): Promise<readonly 
  * Throws unless the adapter names a peer protocol that the fake peers support.
  * @throws LabError `usage`
  */
-export async function requireWire(source: string): Promise<void> {
+export async function requirePeerProtocol(source: string): Promise<void> {
   if ((await adapterFor(source)).wire !== undefined) return;
   throw usage(
     `The conformance tests need the peer protocol, but the adapter ${source} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" works without it.`,
@@ -57,7 +57,7 @@ export async function adapterFor(source: string | Adapter): Promise<Adapter> {
   if (load !== undefined) return load();
   if (!/[./\\]/.test(source))
     throw usage(
-      `There is no built-in adapter "${source}". Choose one of ${systemNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/adapter.md).`,
+      `There is no built-in adapter "${source}". Choose one of ${adapterNames.join(', ')}, or give the path of your own adapter, such as ./${source}.ts (docs/adapter.md).`,
     );
   const file = resolve(source);
   const module = await (

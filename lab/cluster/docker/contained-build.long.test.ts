@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../build-watch.ts';
-import { giveToOwnUser, isRoot } from '../process/own-user.ts';
+import { giveToSandboxUser, isRoot } from '../process/own-user.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { containedBuild } from './contained-build.ts';
 import { openEngine, runLabel } from './engine.ts';
@@ -27,7 +27,7 @@ containerCases('a build in a container', (echoImage) => {
     directory = await mkdtemp(join(tmpdir(), 'raft-lab-contained-'));
     folder = join(directory, 'copy');
     await mkdir(folder);
-    if (isRoot()) await giveToOwnUser(folder);
+    if (isRoot()) await giveToSandboxUser(folder);
   });
   afterEach(async () => {
     await rm(directory, { recursive: true });

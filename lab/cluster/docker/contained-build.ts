@@ -7,7 +7,7 @@ import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import { diskUseOf } from '../process/disk-bytes.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import { engineStatus, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { LabContainer } from './lab-container.ts';
@@ -44,7 +44,7 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
   const image = build.image ?? (await prepareBaseImage(engine, requireWorkspace(noBaseImage)));
   await requireImage(engine, image);
   const runId = `build-${process.pid}-${randomBytes(4).toString('hex')}`;
-  const remover = moduleBeside(import.meta.url, './remove-labelled');
+  const remover = siblingModule(import.meta.url, './remove-labelled');
   await using watchdog = await Watchdog.start();
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
   const folder = await mountedFolder(engine, directory, '/submission');

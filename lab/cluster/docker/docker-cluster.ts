@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import type { CreateCluster } from '../cluster.ts';
 import { runningNodes, usesRpc } from '../supervisor/launch.ts';
 import { noDisks } from '../disks/loop-disk.ts';
@@ -52,7 +52,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
     source.directory === undefined ? undefined : await mountedFolder(engine, source.directory, '/node');
   await using resources = new AsyncDisposableStack();
   const watchdog = resources.use(await Watchdog.start());
-  const remover = moduleBeside(import.meta.url, './remove-labelled');
+  const remover = siblingModule(import.meta.url, './remove-labelled');
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
   try {
     const labels = await labelsOf(engine, runId);

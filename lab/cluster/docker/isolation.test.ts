@@ -7,10 +7,10 @@ const podman = { Components: [{ Name: 'Podman Engine', Version: '5.6.0' }, { Nam
 const sizes = { VolumeUsage: { TotalVolumes: 0 } };
 
 /** Returns the warning for an engine, or the reason why it is rejected. */
-async function verdictOn(version: object, usage: object, isStrangers: boolean): Promise<string[]> {
+async function verdictOn(version: object, usage: object, isUntrusted: boolean): Promise<string[]> {
   await using mock = await mockEngine((path) => (path === '/version' ? version : usage));
   const messages: string[] = [];
-  await requireIsolation(mock.engine, isStrangers, (line) => messages.push(`warned: ${line}`)).catch(
+  await requireIsolation(mock.engine, isUntrusted, (line) => messages.push(`warned: ${line}`)).catch(
     (error: unknown) => {
       expect(error).toMatchObject({ name: 'LabError', code: 'engine' });
       messages.push(`refused: ${String(error)}`);

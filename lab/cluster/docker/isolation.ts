@@ -6,17 +6,17 @@ import { VolumeSizes } from './volume-sizes.ts';
 
 /**
  * Warns if the engine does not isolate nodes.
- * @param isStrangers whether the node is untrusted code. If so, this also requires disk limits, and rejects
+ * @param isUntrusted whether the node is untrusted code. If so, this also requires disk limits, and rejects
  * with `LabError('engine')` instead of warning.
  */
 export async function requireIsolation(
   engine: Docker,
-  isStrangers: boolean,
+  isUntrusted: boolean,
   progress: ShowLine,
 ): Promise<void> {
-  const gap = (await whyNotIsolated(engine)) ?? (isStrangers ? await whyNotLimited(engine) : undefined);
+  const gap = (await whyNotIsolated(engine)) ?? (isUntrusted ? await whyNotLimited(engine) : undefined);
   if (gap === undefined) return;
-  if (isStrangers)
+  if (isUntrusted)
     throw new LabError('engine', `${gap} Grade with Docker, because submissions are untrusted code.`);
   progress(`${gap} Run only nodes that you trust.`);
 }

@@ -5,7 +5,7 @@
 import type { Flow } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
-import type { Entrance } from '../cluster.ts';
+import type { AccessPath } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
 /** The port of Toxiproxy's API. It listens only on the front network. */
@@ -20,7 +20,7 @@ const firstLinkPort = 7001;
  * On the front network, Toxiproxy forwards each of these ports plus i to the node with index i. They are
  * published.
  */
-const firstPortTo: Readonly<Record<Entrance | 'peers', number>> = {
+const firstPortTo: Readonly<Record<AccessPath | 'peers', number>> = {
   clients: 9001,
   observer: 9501,
   peers: 8701,
@@ -34,7 +34,7 @@ export const probePort = 8601;
 const firstReturnPort = 10_001;
 
 /** Returns the published port that leads to a node's client port or, with `peers`, to its peer port. */
-export function portOf({ nodes }: LabNetworks, node: NodeId, via: Entrance | 'peers'): number {
+export function portOf({ nodes }: LabNetworks, node: NodeId, via: AccessPath | 'peers'): number {
   return firstPortTo[via] + nodes.indexOf(node);
 }
 
@@ -117,6 +117,6 @@ export function peerPortProxies(networks: LabNetworks): DirectedProxy[] {
 }
 
 /** Returns Toxiproxy's container address behind a published port. */
-function frontAddressOf(networks: LabNetworks, node: NodeId, via: Entrance | 'peers'): string {
+function frontAddressOf(networks: LabNetworks, node: NodeId, via: AccessPath | 'peers'): string {
   return `${networks.front.subnet.proxy}:${portOf(networks, node, via)}`;
 }

@@ -5,7 +5,7 @@
 import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../support/lab-error.ts';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { frameAt, frameOf, keepAliveSender } from '../protocols/etcd/framings.ts';
 import { readResponse, readCall, writeResponse, writeCall } from '../protocols/etcd/messages.ts';
@@ -49,7 +49,7 @@ interface PeerLink {
 interface OpenCall {
   readonly call: Call;
   readonly isHeartbeat: boolean;
-  readonly resolve: (response: Answer | undefined) => void;
+  readonly resolve: (response: RpcResponse | undefined) => void;
 }
 
 class EtcdPeer implements FakePeer {
@@ -72,7 +72,7 @@ class EtcdPeer implements FakePeer {
     if (link.isMember) this.server.once('listening', () => this.#openStream());
   }
 
-  call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
+  call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const message = writeCall(this.#link.members.write(call), isHeartbeat);
@@ -203,7 +203,7 @@ class EtcdPeer implements FakePeer {
 
   readonly #abandonCalls = (): void => this.#close(() => true, undefined);
 
-  #close(isMeant: (open: OpenCall) => boolean, response: Answer | undefined): void {
+  #close(isMeant: (open: OpenCall) => boolean, response: RpcResponse | undefined): void {
     const closed = this.#open.filter(isMeant);
     this.#open = this.#open.filter((open) => !closed.includes(open));
     for (const { resolve } of closed) resolve(response);

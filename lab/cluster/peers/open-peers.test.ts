@@ -4,14 +4,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { reservePorts } from '../process/ports.ts';
 import type { PeerEvents } from '../played-peers.ts';
 import type { KnownProtocol } from '../protocols/known-protocols.ts';
 import { openPeers } from './open-peers.ts';
 
 const vote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 2, lastLogTerm: 1, transfer: false };
-const granted: Answer = { term: 3, voteGranted: true };
+const granted: RpcResponse = { term: 3, voteGranted: true };
 
 async function sendRpc(protocol: KnownProtocol, onCall: PeerEvents['onCall'], call: Call = vote) {
   using ports = await reservePorts(2, undefined, Math.random);

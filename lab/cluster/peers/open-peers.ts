@@ -1,5 +1,5 @@
 /** Opens fake peers that use the peer protocol of the node under test. */
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { protocolFor, type KnownProtocol } from '../protocols/known-protocols.ts';
 import type { PeerAddresses, PeerEvents, PeersCluster, PeerSimulator } from '../played-peers.ts';
@@ -24,7 +24,7 @@ export async function openPeers(
  */
 function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
   const partial = new Map<NodeId, string>();
-  const call = async (from: NodeId, call: Call, isHeartbeat = false): Promise<Answer | undefined> => {
+  const call = async (from: NodeId, call: Call, isHeartbeat = false): Promise<RpcResponse | undefined> => {
     if (call.type !== 'InstallSnapshot') return peers.call(from, call, isHeartbeat);
     const before = call.offset === 0 ? '' : (partial.get(from) ?? '');
     const isNext = call.offset === before.length;

@@ -5,7 +5,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import { parseAddress } from '../proxy/address.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { openEach, type PeerAddresses, type PeerEvents, type FakePeer } from '../played-peers.ts';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { rpcLines } from '../protocols/rpc-lines.ts';
 import type { PeerProtocol, ConnectionCodec } from '../protocols/wire.ts';
 
@@ -29,7 +29,7 @@ class TcpPeer implements FakePeer {
   #outgoing: { readonly socket: Socket; readonly translator: ConnectionCodec } | undefined;
   #calls = 0;
   #isOver = false;
-  readonly #open = new Map<number, (response: Answer | undefined) => void>();
+  readonly #open = new Map<number, (response: RpcResponse | undefined) => void>();
 
   constructor(name: NodeId, node: PeerAddresses, events: PeerEvents, protocol: PeerProtocol) {
     this.#name = name;
@@ -43,7 +43,7 @@ class TcpPeer implements FakePeer {
         : tls.createServer({ ...protocol.tls, noDelay: true }, accept);
   }
 
-  call(call: Call, isHeartbeat: boolean): Promise<Answer | undefined> {
+  call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const { socket, translator } = (this.#outgoing ??= this.#dial());
@@ -101,7 +101,7 @@ class TcpPeer implements FakePeer {
     this.#read(socket, (data) => {
       for (const { id, call } of translator.readCalls(data)) {
         let hasResponded = false;
-        const respond = (reply: Answer): void => {
+        const respond = (reply: RpcResponse): void => {
           if (hasResponded || socket.destroyed) return;
           hasResponded = true;
           socket.write(translator.writeResponse(id, reply));

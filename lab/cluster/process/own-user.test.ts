@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { describeAsRoot } from '../testdata/as-root.ts';
 import { EchoClient } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
-import { boundedCommand, giveToOwnUser, killUser, ownUserOf } from './own-user.ts';
+import { boundedCommand, giveToSandboxUser, killUser, sandboxUserOf } from './own-user.ts';
 import { createProcessCluster } from './process-cluster.ts';
 import { livingProcesses, realUserOf } from './proc.ts';
 import { optionsOf } from '../testdata/options.ts';
@@ -35,12 +35,12 @@ describeAsRoot('a sandbox user', () => {
       await writeFile(join(folder, 'src', 'main'), '');
       await writeFile(join(directory, 'outside'), '');
       await symlink('../outside', join(folder, 'link'));
-      const user = await giveToOwnUser(folder);
-      expect(await ownUserOf(folder)).toEqual(user);
+      const user = await giveToSandboxUser(folder);
+      expect(await sandboxUserOf(folder)).toEqual(user);
       expect(await stat(join(folder, 'src', 'main'))).toMatchObject(user);
       expect(await stat(join(directory, 'outside'))).toMatchObject({ uid: 0 });
       expect((await stat(folder)).mode & 0o777).toBe(0o700);
-      expect(await ownUserOf(directory)).toBeUndefined();
+      expect(await sandboxUserOf(directory)).toBeUndefined();
     } finally {
       await rm(directory, { recursive: true });
     }
@@ -49,7 +49,7 @@ describeAsRoot('a sandbox user', () => {
   test('has all its processes killed, including detached ones that keep respawning', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
-      const user = await giveToOwnUser(directory);
+      const user = await giveToSandboxUser(directory);
       const respawn = 'i=0; while [ $i -lt 2000 ]; do i=$((i+1)); (sleep 0.01; : > alive) & wait; done';
       await writeFile(
         join(directory, 'hide.sh'),
@@ -75,7 +75,7 @@ describeAsRoot('a sandbox user', () => {
       await copyEchoNode(folder);
       const hide =
         'env -i setsid sleep 600 & : > "$RAFT_DATA/mine"; echo "$HOME" > home; echo > ../outside; exec ./node echo.mjs';
-      const user = await giveToOwnUser(folder);
+      const user = await giveToSandboxUser(folder);
       const running = () => livingProcesses().filter(({ pid }) => realUserOf(pid) === user.uid);
       {
         await using cluster = await createProcessCluster({
@@ -107,7 +107,7 @@ describeAsRoot('a sandbox user', () => {
       await chmod(directory, 0o711);
       const folder = join(directory, 'copy');
       await copyEchoNode(folder);
-      const user = await giveToOwnUser(folder);
+      const user = await giveToSandboxUser(folder);
       const open = (name: string) =>
         createProcessCluster({
           runId: `own-user-${name}-${process.pid}`,

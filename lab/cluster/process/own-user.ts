@@ -30,7 +30,7 @@ export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
-export function newOwnUser(): SandboxUser {
+export function newSandboxUser(): SandboxUser {
   const id = randomInt(firstUser, lastUser);
   return { uid: id, gid: id };
 }
@@ -39,8 +39,8 @@ export function newOwnUser(): SandboxUser {
  * Makes a new sandbox user the owner of a folder and its contents, and denies access to all others. Symlinks
  * are not followed.
  */
-export async function giveToOwnUser(directory: string): Promise<SandboxUser> {
-  const user = newOwnUser();
+export async function giveToSandboxUser(directory: string): Promise<SandboxUser> {
+  const user = newSandboxUser();
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   for (const { parentPath, name } of entries) await lchown(join(parentPath, name), user.uid, user.gid);
   await lchown(directory, user.uid, user.gid);
@@ -49,7 +49,7 @@ export async function giveToOwnUser(directory: string): Promise<SandboxUser> {
 }
 
 /** Returns the sandbox user who owns this folder, or undefined if its programs run as the lab's user. */
-export async function ownUserOf(directory: string): Promise<SandboxUser | undefined> {
+export async function sandboxUserOf(directory: string): Promise<SandboxUser | undefined> {
   const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
   return folder !== undefined && isSandboxUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
 }

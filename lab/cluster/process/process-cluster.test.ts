@@ -9,7 +9,7 @@ import { leftoversOf } from '../testdata/leftovers.ts';
 import { createProcessCluster } from './process-cluster.ts';
 import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { optionsOf } from '../testdata/options.ts';
-import { beforeTakenPort } from '../testdata/taken-port.ts';
+import { rangeWithTakenPort } from '../testdata/taken-port.ts';
 
 const echoNode = fileURLToPath(new URL('../testdata/echo-node.mjs', import.meta.url));
 
@@ -101,7 +101,7 @@ describe('a node that fails to start', () => {
   });
 
   test('because its requested port is in use is a port error', async () => {
-    await using taken = await beforeTakenPort();
+    await using taken = await rangeWithTakenPort();
     const { firstPort } = taken;
     const error = await startError(options('', { firstPort }));
     expect(error).toMatchObject({ name: 'LabError', code: 'port' });

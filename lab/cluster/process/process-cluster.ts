@@ -7,13 +7,13 @@ import type { Traffic } from '../proxy/toxic.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
 import { directLinks } from '../network/direct-links.ts';
-import type { ClusterOptions, Entrance } from '../cluster.ts';
+import type { ClusterOptions, AccessPath } from '../cluster.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { mountDisks, LoopDisk, noDisks, localShell, type NodeDisks } from '../disks/loop-disk.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { killMarked } from './kill-all.ts';
-import { environmentFor, isRoot, ownUserOf, runAs } from './own-user.ts';
+import { environmentFor, isRoot, sandboxUserOf, runAs } from './own-user.ts';
 import { reservePorts } from './ports.ts';
 import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';
@@ -33,7 +33,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     );
   }
   const { argv, directory = process.cwd() } = options.source;
-  const user = await ownUserOf(directory);
+  const user = await sandboxUserOf(directory);
   if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
 
@@ -142,7 +142,7 @@ function sentBytes(
 
 function addressOf(
   node: NodeId,
-  via: Entrance | 'peers',
+  via: AccessPath | 'peers',
   { proxies, clientAddresses, peerAddresses }: Topology,
 ): string {
   if (via === 'peers') return addressIn(peerAddresses, node);

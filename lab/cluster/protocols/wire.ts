@@ -4,7 +4,7 @@
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 
 export interface PeerProtocol {
   /** The TLS settings, if connections are encrypted. */
@@ -38,7 +38,7 @@ export interface ConnectionCodec {
    * @param isHeartbeat whether the RPC is a pure heartbeat, which some libraries encode differently
    */
   writeCall(id: number, call: Call, isHeartbeat: boolean): Buffer | undefined;
-  writeResponse(re: number, response: Answer): Buffer;
+  writeResponse(re: number, response: RpcResponse): Buffer;
 }
 
 export interface ParsedCall {
@@ -51,7 +51,7 @@ export interface ParsedCall {
 export interface ParsedResponse {
   /** The `id` of the RPC. */
   readonly re: number;
-  readonly response: Answer;
+  readonly response: RpcResponse;
 }
 
 type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import { captureSettingsOf, type KnownProtocol } from '../protocols/known-protocols.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
@@ -57,7 +57,7 @@ export class ProxyProcess implements AsyncDisposable {
     environment: Readonly<Record<string, string>> = {},
   ): Promise<ProxyProcess> {
     const { NODE_OPTIONS: _, ...inherited } = process.env;
-    const child = spawn(process.execPath, [moduleBeside(import.meta.url, './main'), address], {
+    const child = spawn(process.execPath, [siblingModule(import.meta.url, './main'), address], {
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe'],
       env: { ...inherited, ...environment },

@@ -6,7 +6,7 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
 import { AdapterEndpoint } from '../adapters/adapter-endpoint.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import type { Cluster, ClusterKind, ClusterOptions, Entrance, NodeExit } from '../cluster.ts';
+import type { Cluster, ClusterKind, ClusterOptions, AccessPath, NodeExit } from '../cluster.ts';
 import { watchDisks } from '../disks/disk-limit.ts';
 import { HttpEndpoint } from '../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
@@ -32,7 +32,7 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
    * Returns the lab's URL for a node, such as `http://127.0.0.1:8080`. With `peers`, it leads to the node's
    * peer port.
    */
-  readonly originOf: (node: NodeId, via: Entrance | 'peers') => string;
+  readonly originOf: (node: NodeId, via: AccessPath | 'peers') => string;
   readonly peerBytesSent: Cluster['peerBytesSent'];
   /**
    * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
@@ -61,7 +61,7 @@ type AddressedEndpoint = Endpoint & { readonly origin: string };
 interface Member {
   readonly supervisor: NodeSupervisor;
   readonly log: NodeLog;
-  readonly endpoints: Readonly<Record<Entrance, AddressedEndpoint>>;
+  readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
 }
 
 /** A cluster of processes or containers that runs in real time. */
@@ -148,12 +148,12 @@ export class SupervisedCluster implements Cluster {
     await (this.#joins?.start(node) ?? supervisor.start());
   }
 
-  endpoint(node: NodeId, via: Entrance): AddressedEndpoint {
+  endpoint(node: NodeId, via: AccessPath): AddressedEndpoint {
     return this.#member(node).endpoints[via];
   }
 
   /** @deprecated Use `endpoint`. */
-  door(node: NodeId, via: Entrance): AddressedEndpoint {
+  door(node: NodeId, via: AccessPath): AddressedEndpoint {
     return this.endpoint(node, via);
   }
 
@@ -182,9 +182,9 @@ export class SupervisedCluster implements Cluster {
     const { options, links, hostOf, originOf, token } = parts;
     const { adapter, voters } = options;
     const joins = this.#joins;
-    const httpAt = (via: Entrance | 'peers'): HttpEndpoint =>
+    const httpAt = (via: AccessPath | 'peers'): HttpEndpoint =>
       this.#resources.use(new HttpEndpoint(originOf(id, via)));
-    const endpointAt = (via: Entrance): AddressedEndpoint =>
+    const endpointAt = (via: AccessPath): AddressedEndpoint =>
       adapter === undefined
         ? httpAt(via)
         : new AdapterEndpoint(adapter, {

@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Cluster, Entrance, NodeExit } from '../cluster.ts';
+import type { Cluster, AccessPath, NodeExit } from '../cluster.ts';
 import { eventually } from './eventually.ts';
 
 /** A peer counts as cut off after this much silence, which is twelve lost hellos. */
@@ -81,7 +81,7 @@ export class EchoClient {
     return counter;
   }
 
-  async increment(at: NodeId, via: Entrance, timeoutMs?: number): Promise<void> {
+  async increment(at: NodeId, via: AccessPath, timeoutMs?: number): Promise<void> {
     await this.#call(at, via, 'POST', '/counter', timeoutMs);
   }
 
@@ -102,7 +102,7 @@ export class EchoClient {
 
   async #call(
     node: NodeId,
-    via: Entrance,
+    via: AccessPath,
     method: 'GET' | 'POST',
     path: string,
     timeoutMs = 5000,

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { LabError } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
 
 /** Generous, because starting a process can be very slow on a busy machine. */
@@ -34,7 +34,7 @@ export class Watchdog implements AsyncDisposable {
   static async start(environment: Readonly<Record<string, string>> = {}): Promise<Watchdog> {
     // Options that were meant for the lab's own process (a test runner's, a debugger's) are not passed on.
     const { NODE_OPTIONS: _, ...inherited } = process.env;
-    const child = spawn(process.execPath, [moduleBeside(import.meta.url, './main')], {
+    const child = spawn(process.execPath, [siblingModule(import.meta.url, './main')], {
       // A separate session protects it from the terminal's Ctrl-C and from signals to the lab's process
       // group.
       detached: true,

@@ -15,7 +15,7 @@ import { runCheck, skippedFinding } from './run-check.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. */
 const exitsMax = 10;
@@ -26,7 +26,7 @@ const timeoutsMax = 20;
 
 /** Three nodes are enough to check the whole contract, including elections and forwarding. */
 const nodeCount = 3;
-const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = drawPlan({
+const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = generatePlan({
   seed: 0,
   nodes: nodeCount,
   durationMs: 1_000,

@@ -1,5 +1,5 @@
 /** The cluster as the checks use it: sends requests, and stops and starts nodes. Every wait has a timeout. */
-import { NodeStartError, type Cluster, type Entrance } from '../../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ApiRequest } from './requests.ts';
@@ -224,8 +224,8 @@ export class ExaminedNodes {
     }
   }
 
-  async #exchange(node: NodeId, entrance: Entrance, request: EndpointRequest): Promise<Exchange> {
-    const response = await exchange(node, this.cluster.endpoint(node, entrance), request);
+  async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
+    const response = await exchange(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;
   }

@@ -59,7 +59,7 @@ const groups = [
   recovery,
 ];
 
-export const questions: readonly TestCase[] = groups
+export const allCases: readonly TestCase[] = groups
   .flatMap((group) => Object.entries(group))
   .map(([name, testCase]) => ({ name, source: raftRules[testCase.rule].source, ...testCase }));
 
@@ -70,10 +70,10 @@ export const questions: readonly TestCase[] = groups
  * @throws LabError if nothing matches
  */
 export function selectCases(only: string | undefined): readonly TestCase[] {
-  if (only === undefined) return questions;
+  if (only === undefined) return allCases;
   // Section 6 of the paper must not select section 6.4 of the thesis, so subsections match only within the
   // same text.
-  const texts = questions.flatMap(sectionsOf).flatMap(({ text, section }) => (section === only ? text : []));
+  const texts = allCases.flatMap(sectionsOf).flatMap(({ text, section }) => (section === only ? text : []));
   const isSection = (testCase: TestCase): boolean =>
     sectionsOf(testCase).some(
       ({ text, section }) =>
@@ -81,10 +81,10 @@ export function selectCases(only: string | undefined): readonly TestCase[] {
     );
   const isNamed = ({ name, rule }: TestCase): boolean =>
     [name, rule, ...(formerRulesOfCases.get(name) ?? [])].includes(only);
-  const chosen = questions.filter((testCase) => isNamed(testCase) || isSection(testCase));
+  const chosen = allCases.filter((testCase) => isNamed(testCase) || isSection(testCase));
   if (chosen.length > 0) return chosen;
   throw usage(
-    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Test cases: ${questions.map(({ name }) => name).join(', ')}`,
+    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Test cases: ${allCases.map(({ name }) => name).join(', ')}`,
   );
 }
 
@@ -105,6 +105,6 @@ function sectionsOf({ source }: TestCase): readonly Section[] {
 }
 
 function sections(): readonly string[] {
-  const all = [...new Set(questions.flatMap(sectionsOf).map(({ section }) => section))];
+  const all = [...new Set(allCases.flatMap(sectionsOf).map(({ section }) => section))];
   return all.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }

@@ -278,7 +278,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     needs: ['joint'],
     async run(harness) {
       await replicateConfiguration(harness, joint);
-      harness.judge.messages.votings = [];
+      harness.judge.messages.voterConfigs = [];
       await harness.electNode();
       const leavesJoint = (call: Call): boolean =>
         configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);

@@ -16,7 +16,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
     reports: ['eBay/NuRaft#78, 2019'],
     cluster: { voters: 0 },
     async run(harness) {
-      harness.judge.messages.votings = [];
+      harness.judge.messages.voterConfigs = [];
       const write = harness.client.write('x', 'one');
       await harness.time.wait(observedTimeouts * harness.settings.electionMs[1]);
       const outcome = await write;

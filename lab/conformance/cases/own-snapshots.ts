@@ -110,7 +110,7 @@ export const ownSnapshots: CaseDefinitions = {
       await fillLog(harness, leader);
       const joint = { voters: fiveVoters.slice(0, 3), learners: [], joint: { outgoing: fiveVoters } };
       leader.append({ term: leader.term, configuration: joint });
-      harness.judge.messages.votings = [{ voters: joint.voters, outgoing: fiveVoters }];
+      harness.judge.messages.voterConfigs = [{ voters: joint.voters, outgoing: fiveVoters }];
       await fillLog(harness, leader);
       await takesSnapshot(harness);
       harness.stopLeader();

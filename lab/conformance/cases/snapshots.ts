@@ -257,7 +257,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     needs: ['membership'],
     async run(harness) {
       const leader = leadBehindSnapshot(harness);
-      harness.judge.messages.votings = [{ voters: fourVoters, outgoing: [] }];
+      harness.judge.messages.voterConfigs = [{ voters: fourVoters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters: fourVoters, learners: ['n5'] };
       await sendChunk(harness, leader, { configuration });
       leader.markMatched(leader.lastIndex);
@@ -274,7 +274,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = leadBehindSnapshot(harness);
       const voters = [...harness.peers.voters];
-      harness.judge.messages.votings = [{ voters, outgoing: [] }];
+      harness.judge.messages.voterConfigs = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
       await harness.time.retryUntil(() => sendChunk(harness, leader, { configuration }));
       await mustAcceptNextEntry(leader, 'after a snapshot in which it is a learner');
@@ -288,7 +288,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     needs: ['membership'],
     async run(harness) {
       const old = harness.lead('n3');
-      harness.judge.messages.votings = [];
+      harness.judge.messages.voterConfigs = [];
       await old.append({ term: old.term, configuration: { voters: fourVoters, learners: [] } }).replicate();
       await installAfter(harness, old);
       await must.reportVoters(harness, harness.voters, 'as in the snapshot');

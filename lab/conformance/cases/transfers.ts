@@ -1,5 +1,5 @@
 /** Leadership transfer (thesis §3.10). */
-import type { Answer } from '../../formats/history/rpc.ts';
+import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { transfersLeadership } from '../harness/controls.ts';
@@ -103,7 +103,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
 /** The number of attempts to get a vote, because an overloaded node may miss a request. */
 const refusalsMax = 4;
 
-async function mustVote(why: string, request: () => Promise<Answer | undefined>): Promise<void> {
+async function mustVote(why: string, request: () => Promise<RpcResponse | undefined>): Promise<void> {
   for (let refusals = 0; refusals < refusalsMax; refusals += 1)
     if ((await request())?.voteGranted === true) return;
   throw violation(`a vote for n3, ${why}`, 'n1 granted none');

@@ -2,7 +2,7 @@
  * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many cases have no assertion of their own,
  * because the harness checks every message for a second vote in a term and for a vote for an outdated log.
  */
-import type { Answer } from '../../formats/history/rpc.ts';
+import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote } from '../harness/calls.ts';
 import { describeResponse } from '../harness/transcript.ts';
@@ -267,7 +267,7 @@ function requestPreVote(
   { peers }: Harness,
   last: Position,
   term = peers.newTerm(),
-): Promise<Answer | undefined> {
+): Promise<RpcResponse | undefined> {
   return peers.call('n3', { ...voteRequest(term, last), preVote: true });
 }
 

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
-import { LoneNodes } from '../runner/lone-nodes.ts';
+import { NodeLauncher } from '../runner/lone-nodes.ts';
 import { renderFuzzResult } from '../report/render-results.ts';
 import { fuzz, type FuzzResult } from './fuzz.ts';
 
@@ -12,7 +12,7 @@ async function search(ms: number, mutant?: string): Promise<FuzzResult> {
   const chosen = await chooseCluster({ cluster: 'process', mutant }, () => undefined);
   const interrupted = new AbortController().signal;
   const node = { ...chosen, env: {} };
-  await using nodes = await LoneNodes.prepare(node);
+  await using nodes = await NodeLauncher.prepare(node);
   const options = { firstSeed: 1, atATime: nodesAtATime(node), record: undefined, interrupted };
   return await fuzz(nodes, { ...options, signal: AbortSignal.timeout(ms) });
 }

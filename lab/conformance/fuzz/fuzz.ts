@@ -5,9 +5,9 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
-import { usualSettings } from '../harness/settings.ts';
+import { defaultHarnessSettings } from '../harness/settings.ts';
 import { describeSteps } from '../report/describe-steps.ts';
-import { smallTest, type Reproducer } from '../reproducer/reproducer.ts';
+import { createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { FailedResult, TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
@@ -73,7 +73,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const failure = { seed, rule: raftRuleOf(rule), expected, seen, transcript };
   return {
     summary: { ...summary, failure: { ...failure, steps: describeSteps(steps) } },
-    reproducer: smallTest({ mistake: rule, seen, voters, snapshotEntries, steps, node: record }),
+    reproducer: createReproducer({ mistake: rule, seen, voters, snapshotEntries, steps, node: record }),
   };
 }
 
@@ -92,7 +92,7 @@ async function search(
   { firstSeed, atATime, signal }: FuzzOptions,
   hasDiskFaults: boolean,
 ): Promise<SearchResult> {
-  const profileRequest = { voters: usualSettings.voters, wantsSnapshot: false, supply };
+  const profileRequest = { voters: defaultHarnessSettings.voters, wantsSnapshot: false, supply };
   const { features } = await runner.profiles.get(profileRequest);
   const scenarioOf = async (seed: number): Promise<Scenario> => {
     const steps = generateSteps(seed, features, hasDiskFaults);

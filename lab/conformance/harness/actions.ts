@@ -1,6 +1,6 @@
 /** Actions that several test cases share. */
 import { checkElectionRestriction } from '../../check/invariants/rules/elections.ts';
-import type { Answer, RequestVote } from '../../formats/history/rpc.ts';
+import type { RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { lastIndexIn, isAppend, isVoteRequest } from './calls.ts';
@@ -123,7 +123,7 @@ export async function requestVote(
   term: number,
   last: Position = harness.peers.follower(candidate).log.last,
   withinMs?: number,
-): Promise<Answer | undefined> {
+): Promise<RpcResponse | undefined> {
   const call = urgentVoteRequest(harness, term, last);
   const response = await harness.peers.whileIsolated(() => harness.peers.call(candidate, call, withinMs));
   harness.judge.throwIfViolated();
@@ -144,7 +144,7 @@ export async function getVote(
   const endMs = harness.time.nowMs + harness.time.livenessTimeoutMs;
   // A leader may ignore vote requests, so the node must not be elected in the meantime.
   return harness.peers.whileIsolated(async () => {
-    let response: Answer | undefined;
+    let response: RpcResponse | undefined;
     let term = 0;
     while (harness.time.nowMs < endMs) {
       term = harness.peers.newTerm();
@@ -177,10 +177,10 @@ export async function requestVoteIn(
   prepare: () => Promise<number>,
   candidates: readonly NodeId[],
   { last, pauseMs = 0 }: { last?: (term: number) => Position; pauseMs?: number } = {},
-): Promise<Answer | undefined> {
+): Promise<RpcResponse | undefined> {
   for (let tries = 0; tries < laterTermsMax; tries += 1) {
     const term = await prepare();
-    const responses: (Answer | undefined)[] = [];
+    const responses: (RpcResponse | undefined)[] = [];
     for (const candidate of candidates) {
       const response = await requestVote(harness, candidate, term, last?.(term), prematureWaitMs);
       const { term: current } = response ?? (await probeTerm(harness, candidate, term)) ?? {};
@@ -202,7 +202,7 @@ const laterTermsMax = 10;
  * also shows that the node has processed the earlier requests of this peer, even if it rejected them
  * silently.
  */
-function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<Answer | undefined> {
+function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<RpcResponse | undefined> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
   return peers.whileIsolated(() => peers.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
 }

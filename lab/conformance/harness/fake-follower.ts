@@ -1,5 +1,5 @@
 /** The state of one fake peer. It responds to RPCs as a correct follower does (Raft, figure 2). */
-import type { Answer, Call, InstallSnapshot } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isPreVote, logEndIn } from './calls.ts';
@@ -25,7 +25,7 @@ export class FakeFollower {
     this.vote = vote;
   }
 
-  respond(from: NodeId, call: Call): Answer {
+  respond(from: NodeId, call: Call): RpcResponse {
     const isPreVoteRequest = isPreVote(call);
     if (call.term > this.term && !isPreVoteRequest) this.enter(call.term);
     const { term } = this;

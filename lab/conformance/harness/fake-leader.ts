@@ -4,7 +4,7 @@
  */
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Answer, LogEntry } from '../../formats/history/rpc.ts';
+import type { RpcResponse, LogEntry } from '../../formats/history/rpc.ts';
 import { entryFor } from './commands.ts';
 import type { FakeLog } from './fake-log.ts';
 import { ignoreTestEnd, Inconclusive, throwIfFound } from './outcome.ts';
@@ -172,7 +172,7 @@ export class FakeLeader {
    * Like `sendUntilResponse`, for a node that is known to have the entry `previous`. A rejection is a
    * violation.
    */
-  async sendExpectingSuccess(previous: number, upTo?: number): Promise<Answer> {
+  async sendExpectingSuccess(previous: number, upTo?: number): Promise<RpcResponse> {
     const response = await this.sendUntilResponse(previous, upTo);
     if (response.success === true) return response;
     const position =
@@ -193,7 +193,7 @@ export class FakeLeader {
    * Repeats `send` until the node responds. Throws `Inconclusive` on a timeout, or if the node is in another
    * term.
    */
-  async sendUntilResponse(previous: number, upTo = this.lastIndex): Promise<Answer> {
+  async sendUntilResponse(previous: number, upTo = this.lastIndex): Promise<RpcResponse> {
     const { time, judge } = this.#harness;
     const response = await time.retryUntil(() => this.send(previous, upTo));
     judge.throwIfViolated();
@@ -220,7 +220,7 @@ export class FakeLeader {
     upTo = this.lastIndex,
     commitIndex = this.commitIndex,
     isHeartbeat = false,
-  ): Promise<Answer | undefined> {
+  ): Promise<RpcResponse | undefined> {
     const request = this.log.appendOf(this.term, previous, upTo - previous, commitIndex);
     return this.#transport.call(this.name, request, undefined, isHeartbeat);
   }
@@ -228,7 +228,7 @@ export class FakeLeader {
   /**
    * Sends an empty AppendEntries at `matchIndex`, as a dedicated heartbeat message if the protocol has one.
    */
-  sendHeartbeat(commitIndex = this.commitIndex): Promise<Answer | undefined> {
+  sendHeartbeat(commitIndex = this.commitIndex): Promise<RpcResponse | undefined> {
     return this.send(this.matchIndex, this.matchIndex, commitIndex, true);
   }
 

@@ -9,7 +9,7 @@ import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { errorFor } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
@@ -74,7 +74,7 @@ export class HarnessJudge {
 
   /** Whether the node's voters have changed. A test case that changes them counts its majorities itself. */
   get hasOtherVoters(): boolean {
-    return this.messages.votings !== this.#initialConfigs;
+    return this.messages.voterConfigs !== this.#initialConfigs;
   }
 
   throwIfViolated(): void {
@@ -90,7 +90,7 @@ export class HarnessJudge {
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
-  peerCalls(from: NodeId, request: Call): (response: Answer) => void {
+  peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
     this.#add(transcriptEntryOf(from, realNode, request));
     const { exchange } = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
@@ -101,7 +101,7 @@ export class HarnessJudge {
   }
 
   /** Records a request from the node, and returns a function that records the fake peer's response. */
-  nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: Answer) => void {
+  nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: RpcResponse) => void {
     this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) });
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
     this.#check(message);

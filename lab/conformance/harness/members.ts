@@ -19,7 +19,7 @@ export async function replicateConfiguration(
 ): Promise<FakeLeader> {
   const joint = outgoing && { joint: { outgoing } };
   leader.append({ term: leader.term, configuration: { voters, learners, ...joint } });
-  harness.judge.messages.votings = [{ voters, outgoing: outgoing ?? [] }];
+  harness.judge.messages.voterConfigs = [{ voters, outgoing: outgoing ?? [] }];
   await leader.replicate(isCommitted ? leader.lastIndex : 0);
   return leader.replicate(isCommitted ? leader.lastIndex : 0);
 }
@@ -33,7 +33,7 @@ export function changeMembers(
   voters: readonly NodeId[],
   learners?: readonly NodeId[],
 ): Promise<number | undefined> {
-  harness.judge.messages.votings = [];
+  harness.judge.messages.voterConfigs = [];
   return harness.client.requestMembers(withinMs, voters, learners);
 }
 

@@ -2,7 +2,7 @@
  * Assertions that several test cases share. Import them as a namespace: `must.readValue(…)`. Each throws
  * `ViolationError` if the node does not behave as the name says. The parameter `why` completes the message.
  */
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
@@ -21,7 +21,7 @@ import { heartbeatMs } from './settings.ts';
 import type { Harness } from './harness.ts';
 
 /** Asserts that the vote was not granted. */
-export function notVote(response: Answer | undefined, why: string): void {
+export function notVote(response: RpcResponse | undefined, why: string): void {
   if (response?.voteGranted === true) throw violation('no vote', `n1 voted for a candidate ${why}`);
 }
 
@@ -37,7 +37,7 @@ export function reportLogEnd(call: Call, last: Position, why: string): void {
 }
 
 /** Asserts that an AppendEntries was not accepted. */
-export function refuse(response: Answer | undefined, why: string): void {
+export function refuse(response: RpcResponse | undefined, why: string): void {
   if (response?.success === true) throw violation('a rejection', `n1 accepted ${why}`);
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { PeerSimulator } from '../../cluster/played-peers.ts';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
@@ -112,7 +112,7 @@ export class FakePeers {
     call: Call,
     withinMs = responseTimeoutMs,
     isHeartbeat = false,
-  ): Promise<Answer | undefined> {
+  ): Promise<RpcResponse | undefined> {
     const { time, judge, evidence } = this.#harness;
     if (time.isOver) return undefined;
     this.#observeTerm(call.term);
@@ -174,7 +174,7 @@ export class FakePeers {
     await this.#connections?.[Symbol.asyncDispose]();
   }
 
-  #onCall(to: NodeId, call: Call, reply: (response: Answer) => void, lose?: () => void): void {
+  #onCall(to: NodeId, call: Call, reply: (response: RpcResponse) => void, lose?: () => void): void {
     const { time, judge, evidence } = this.#harness;
     if (time.isOver) return;
     evidence.nodeCalls();

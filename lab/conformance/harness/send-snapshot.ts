@@ -1,7 +1,7 @@
 /**
  * Helpers for test cases in which a fake leader sends the node the snapshot that was learned during probing.
  */
-import type { Answer, InstallSnapshot } from '../../formats/history/rpc.ts';
+import type { RpcResponse, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
 import { describeResponse } from './transcript.ts';
 import * as must from './must.ts';
@@ -35,7 +35,7 @@ export function sendChunk(
   harness: Harness,
   { name, term }: FakeLeader,
   chunk: Partial<InstallSnapshot> = {},
-): Promise<Answer | undefined> {
+): Promise<RpcResponse | undefined> {
   const whole = { type: 'InstallSnapshot', term, offset: 0, done: true } as const;
   return harness.peers.call(name, { ...learnedSnapshot(harness).call, ...whole, ...chunk });
 }
@@ -45,13 +45,13 @@ export async function sendSnapshot(
   harness: Harness,
   leader: FakeLeader,
   chunks = 2,
-): Promise<Answer | undefined> {
+): Promise<RpcResponse | undefined> {
   const { data } = learnedSnapshot(harness).call;
   const first = await sendChunk(harness, leader, { data: data.slice(0, halfOf(data)), done: false });
   return chunks === 1 ? first : sendSecondChunk(harness, leader);
 }
 
-export function sendSecondChunk(harness: Harness, leader: FakeLeader): Promise<Answer | undefined> {
+export function sendSecondChunk(harness: Harness, leader: FakeLeader): Promise<RpcResponse | undefined> {
   const { data } = learnedSnapshot(harness).call;
   return sendChunk(harness, leader, { data: data.slice(halfOf(data)), offset: halfOf(data) });
 }

@@ -23,7 +23,7 @@ export interface HarnessSettings {
   readonly powerCuts: boolean;
 }
 
-export const usualSettings: HarnessSettings = {
+export const defaultHarnessSettings: HarnessSettings = {
   voters: 5,
   electionMs: [300, 600],
   snapshotEntries: 100,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Answer, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
 test('shows only the last heartbeat between two nodes', () => {
@@ -15,7 +15,7 @@ test('shows only the last heartbeat between two nodes', () => {
 
 test('shows pre-votes only if no other message follows them', () => {
   const transcript = new Transcript();
-  const say = (atMs: number, call: Call, response?: Answer): void =>
+  const say = (atMs: number, call: Call, response?: RpcResponse): void =>
     transcript.add({ atMs, ...transcriptEntryOf('n1', 'n2', call, response) });
   const vote = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
   say(1, { ...vote, preVote: true });

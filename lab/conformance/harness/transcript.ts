@@ -1,6 +1,6 @@
 /** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
 import type { Topic } from '../../results/diagram/moment.ts';
-import type { Answer, Call, LogEntry } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 
 export interface TranscriptEntry {
@@ -59,7 +59,7 @@ export function transcriptEntryOf(
   from: string,
   to: string,
   call: Call,
-  response?: Answer,
+  response?: RpcResponse,
 ): Omit<TranscriptEntry, 'atMs'> {
   const about = {
     from,
@@ -88,7 +88,7 @@ function describeRequest(call: Call): string {
 }
 
 /** @param call the request, if it is known */
-export function describeResponse(response: Answer, call?: Call): string {
+export function describeResponse(response: RpcResponse, call?: Call): string {
   const { term, voteGranted, success, matchIndex, nextOffset, index } = response;
   const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
   const says = [
@@ -107,7 +107,7 @@ function describeEntries(entries: readonly LogEntry[]): string {
   return `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'} of term ${terms.join(', ')}`;
 }
 
-function topicOf(call: Call, response?: Answer): Topic {
+function topicOf(call: Call, response?: RpcResponse): Topic {
   if (isHeartbeat(call)) return 'heartbeat';
   if (response?.voteGranted === false || response?.success === false) return 'refusal';
   if (response !== undefined && response.voteGranted === undefined) return 'answer';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/invariants/catalogue.ts';
-import { selectCases, questions } from '../cases/all-cases.ts';
+import { selectCases, allCases } from '../cases/all-cases.ts';
 import { renderCaseList } from './render-results.ts';
 import { reportsInMarkdown, describeReports, reportsOf, reportsOfRule } from './bug-reports.ts';
 
@@ -30,10 +30,10 @@ test('a rule gets the bug reports of its test cases, one per project', () => {
 });
 
 test('the list has every test case, and most have a bug report', () => {
-  const lines = renderCaseList(questions).split('\n');
-  const withReports = questions.filter((testCase) => testCase.reports !== undefined);
-  expect(lines).toHaveLength(questions.length + withReports.length);
-  expect(withReports.length / questions.length).toBeGreaterThan(0.8);
+  const lines = renderCaseList(allCases).split('\n');
+  const withReports = allCases.filter((testCase) => testCase.reports !== undefined);
+  expect(lines).toHaveLength(allCases.length + withReports.length);
+  expect(withReports.length / allCases.length).toBeGreaterThan(0.8);
   for (const report of withReports.flatMap((testCase) => testCase.reports ?? []))
     expect(report).toMatch(/^[\w.-]+\/[\w.-]+#\d+, 20[12]\d$/);
 });

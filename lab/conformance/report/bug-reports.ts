@@ -1,7 +1,7 @@
 /** Public bug reports of other Raft implementations, each in the form "etcd-io/etcd#13951, 2022". */
 import { raftRules, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { questions } from '../cases/all-cases.ts';
+import { allCases } from '../cases/all-cases.ts';
 
 /**
  * Returns the bug reports for the violated rule, which may differ from the rule that the test case is about.
@@ -17,7 +17,7 @@ const reportsMax = 3;
  */
 export function reportsOfRule(rule: RaftRuleName): readonly string[] {
   const { reports: own }: { readonly reports?: readonly string[] } = raftRules[rule];
-  const reports = own ?? questions.filter((each) => each.rule === rule).flatMap((each) => each.reports ?? []);
+  const reports = own ?? allCases.filter((each) => each.rule === rule).flatMap((each) => each.reports ?? []);
   const byProject = new Map(reports.toReversed().map((report) => [partsOf(report).project, report]));
   return [...byProject.values()].toReversed().slice(0, reportsMax);
 }

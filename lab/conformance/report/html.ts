@@ -15,7 +15,7 @@ import {
 } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
-import { renderConversation } from './render-results.ts';
+import { renderTranscript } from './render-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 
 const css = [
@@ -113,6 +113,6 @@ function failureSection({ name, title, rows, transcript }: FailureDescription): 
     `<section id="${name}"><h2>${escaped(title)}</h2>`,
     definitions(rows),
     renderSequenceDiagram(transcript, 'failed'),
-    `<pre>${escaped(renderConversation(transcript).join('\n'))}</pre></section>`,
+    `<pre>${escaped(renderTranscript(transcript).join('\n'))}</pre></section>`,
   ].join('\n');
 }

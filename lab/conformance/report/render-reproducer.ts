@@ -1,7 +1,7 @@
 /** Renders a reproducer and the result of its replay for the terminal, and as JUnit XML. */
 import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
-import { renderConversation, renderSkip } from './render-results.ts';
+import { renderTranscript, renderSkip } from './render-results.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
@@ -17,7 +17,7 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
 }
 
 /** Returns the result of a replay, which is printed below the steps. */
-export function renderPlay(result: TestResult<CheckName>, ms: number): string {
+export function renderReplay(result: TestResult<CheckName>, ms: number): string {
   const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (result.outcome) {
     case 'passed':
@@ -27,7 +27,7 @@ export function renderPlay(result: TestResult<CheckName>, ms: number): string {
       return [
         `FAIL  ${result.seen} ${duration}`,
         ...(rule === undefined ? [] : [`      ${describeRule(rule)}`]),
-        ...renderConversation(result.transcript).map((line) => `      ${line}`),
+        ...renderTranscript(result.transcript).map((line) => `      ${line}`),
       ].join('\n');
     }
     case 'skipped':
@@ -47,13 +47,13 @@ export interface ReplayedFile {
 }
 
 /** Returns the exit code as docs/results.md defines it: 1 for a failure, 3 for a skipped or inconclusive replay. */
-export function exitCodeOfPlays(replays: readonly ReplayedFile[]): 0 | 1 | 3 {
+export function exitCodeOfReplays(replays: readonly ReplayedFile[]): 0 | 1 | 3 {
   const has = (outcome: TestResult['outcome']): boolean =>
     replays.some(({ result }) => result.outcome === outcome);
   return has('failed') ? 1 : has('inconclusive') || has('skipped') ? 3 : 0;
 }
 
-export function playsToJunit(replays: readonly ReplayedFile[]): string {
+export function replaysToJunit(replays: readonly ReplayedFile[]): string {
   const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
   const cases = replays.map(({ file: name, result }): JunitCase => {
     if (result.outcome === 'passed') return { name, outcome: 'passed' };
@@ -61,7 +61,7 @@ export function playsToJunit(replays: readonly ReplayedFile[]): string {
       return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
     if (result.outcome === 'inconclusive')
       return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(result) };
-    const text = renderConversation(result.transcript).join('\n');
+    const text = renderTranscript(result.transcript).join('\n');
     return { name, outcome: 'failure', type: result.rule, message: result.seen, text };
   });
   return junitXml('raft-lab again', ms, [{ name: 'raft-lab again', ms, cases }]);

@@ -1,7 +1,7 @@
 /** Every output shows what a passed test case examined, and why a skipped one did not run. */
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
-import { renderPlay } from './render-reproducer.ts';
+import { renderReplay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
 import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
@@ -107,7 +107,7 @@ test('the wording of the terminal output', () => {
     renderSuiteResult(results, 'raft-lab rules'),
     renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }, '<command>'),
     renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),
-    ...results.slice(0, 4).map((result) => renderPlay(result, 1_200)),
+    ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
   ];
   expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));
 });

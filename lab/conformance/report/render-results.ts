@@ -100,7 +100,7 @@ function renderFailure({ title, rows, transcript }: FailureDescription, command:
   return [
     `FAIL  ${title}`,
     ...rows.map(renderRow),
-    ...renderConversation(transcript).map((line) => `      ${line}`),
+    ...renderTranscript(transcript).map((line) => `      ${line}`),
     renderRow(['rerun', command]),
   ].join('\n');
 }
@@ -132,7 +132,7 @@ interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
 const mergeWindowMs = 2;
 
 /** Returns one line for each of the last messages and events. */
-export function renderConversation(transcript: readonly TranscriptEntry[]): readonly string[] {
+export function renderTranscript(transcript: readonly TranscriptEntry[]): readonly string[] {
   const lines: Line[] = [];
   for (const entry of transcript) {
     const { from, to, kind, says: text, atMs } = entry;
@@ -158,7 +158,7 @@ export function renderConversation(transcript: readonly TranscriptEntry[]): read
 
 /** Explains why no test case can run against the node, with the end of the transcript. */
 export function renderNotTestable({ message, transcript }: NodeNotTestable): string {
-  return [message, ...renderConversation(transcript)].join('\n');
+  return [message, ...renderTranscript(transcript)].join('\n');
 }
 
 export function caseToJson(testCase: TestCase): object {
@@ -187,7 +187,7 @@ export function suiteToJunit(results: readonly TestResult[], ms: number, fuzz?: 
       case 'failed': {
         const message = `${describeRule(result.rule)} Expected ${result.expected}; ${result.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
-        const text = renderConversation(result.transcript).join('\n');
+        const text = renderTranscript(result.transcript).join('\n');
         return { name, outcome: 'failure', type: result.rule, message, text };
       }
       case 'inconclusive':
@@ -208,7 +208,7 @@ function fuzzToJunit(fuzz: FuzzSummary): JunitCase {
   if (failure !== undefined) {
     const { rule, expected, seen, transcript } = failure;
     const message = `${describeFuzzFailure(failure).title} Expected: ${expected} Seen: ${seen}`;
-    const text = renderConversation(transcript).join('\n');
+    const text = renderTranscript(transcript).join('\n');
     return { name, outcome: 'failure', type: rule ?? name, message, text };
   }
   if ('examined' in fuzz) return { name, outcome: 'passed' };

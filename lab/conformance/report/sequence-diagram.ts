@@ -25,8 +25,8 @@ export function renderSequenceDiagram(
     fromNs,
     toNs,
     nodes,
-    standings: nodes.map((node) => ({ node, fromNs, toNs, state: 'up', role: 'follower', term: 1 })),
-    passages: messages.map(({ from, to, topic, says, atMs, isLost }, id) => ({
+    roleSpans: nodes.map((node) => ({ node, fromNs, toNs, state: 'up', role: 'follower', term: 1 })),
+    transmissions: messages.map(({ from, to, topic, says, atMs, isLost }, id) => ({
       id,
       from,
       to,
@@ -34,7 +34,7 @@ export function renderSequenceDiagram(
       says,
       sentNs: atMs * nsPerMs,
       endNs: (atMs + arrowDelayMs) * nsPerMs,
-      fate: isLost === true ? 'lost' : 'arrived',
+      delivery: isLost === true ? 'lost' : 'arrived',
     })),
     marks: outcome === 'failed' ? [{ node: 'n1', atNs: toNs, kind: 'rule' }] : [],
   });

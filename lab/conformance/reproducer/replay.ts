@@ -2,7 +2,7 @@
 import { usage } from '../../support/lab-error.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../runner/lone-nodes.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
@@ -29,10 +29,10 @@ export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
 /** Like `replayOn`, for a node in a process or a container. */
 export async function replayReproducer(
   scenario: Scenario,
-  node: LoneNode,
+  node: SingleNode,
   options: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
-  await using launcher = await LoneNodes.prepare(node);
+  await using launcher = await NodeLauncher.prepare(node);
   return await replayOn(launcher, scenario, options);
 }
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { jsonProblem } from './json-problem.ts';
 import { reproducerOfCase } from '../shrink/shrink-run.ts';
-import { readReproducer, smallTest, writeReproducer } from './reproducer.ts';
+import { readReproducer, createReproducer, writeReproducer } from './reproducer.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-const lostLog = smallTest({
+const lostLog = createReproducer({
   mistake: 'log-remembered',
   seen: 'n1 lacks "steps": [\n',
   voters: 5,
@@ -134,7 +134,10 @@ test.each([
 });
 
 test.each([
-  ['a step that does nothing', smallTest({ ...lostLog, voters: 4, steps: [{ do: 'ask', peer: 'n5' }] })],
+  [
+    'a step that does nothing',
+    createReproducer({ ...lostLog, voters: 4, steps: [{ do: 'ask', peer: 'n5' }] }),
+  ],
   ['a test case with one voter', reproducerOfCase('works-alone', '', undefined)],
 ])('reads back a generated reproducer with %s', async (_, written) => {
   const file = join(folder, 'own.json');

@@ -8,7 +8,7 @@ import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { usualSettings } from '../harness/settings.ts';
+import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
@@ -86,7 +86,9 @@ function requireFormat(path: string, value: unknown): void {
     );
 }
 
-export function smallTest(fields: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario): Reproducer {
+export function createReproducer(
+  fields: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario,
+): Reproducer {
   const { mistake, seen, voters, snapshotEntries, node } = fields;
   const steps = withoutVoidSteps(fields);
   return { format, version, mistake, seen, voters, snapshotEntries, steps, ...(node && { node }) };
@@ -100,7 +102,7 @@ export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
 
 /** Returns the scenario whose only step runs the test case. */
 export function scenarioOfCase({ name, cluster }: TestCase): Scenario {
-  const { snapshotEntries, voters } = { ...usualSettings, ...cluster };
+  const { snapshotEntries, voters } = { ...defaultHarnessSettings, ...cluster };
   // A test case sets up its own cluster, which may be smaller than the format allows.
   return { voters: Math.max(votersMin, voters), snapshotEntries, steps: [{ do: 'question', name }] };
 }

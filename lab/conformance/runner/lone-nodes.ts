@@ -7,7 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { StallDetector } from '../../support/load-meter.ts';
 import type { OpenCluster } from './cluster-pool.ts';
 
-export interface LoneNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
+export interface SingleNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
   /**
    * True for course code, which persists only through the lab's Persister. The Persister flushes before it
@@ -20,20 +20,20 @@ const readyTimeoutMsDefault = 10_000;
 /** Makes the names of this process's clusters unique. */
 let clusterCount = 0;
 
-export class LoneNodes implements AsyncDisposable {
-  readonly #node: LoneNode;
+export class NodeLauncher implements AsyncDisposable {
+  readonly #node: SingleNode;
   readonly #readyTimeoutMs: number;
   readonly #logDirectory: string;
   readonly stalls = new StallDetector();
 
-  private constructor(node: LoneNode, readyTimeoutMs: number, logDirectory: string) {
+  private constructor(node: SingleNode, readyTimeoutMs: number, logDirectory: string) {
     this.#node = node;
     this.#readyTimeoutMs = readyTimeoutMs;
     this.#logDirectory = logDirectory;
   }
 
-  static async prepare(node: LoneNode, readyTimeoutMs = readyTimeoutMsDefault): Promise<LoneNodes> {
-    return new LoneNodes(node, readyTimeoutMs, await mkdtemp(join(tmpdir(), 'raft-lab-lone-')));
+  static async prepare(node: SingleNode, readyTimeoutMs = readyTimeoutMsDefault): Promise<NodeLauncher> {
+    return new NodeLauncher(node, readyTimeoutMs, await mkdtemp(join(tmpdir(), 'raft-lab-lone-')));
   }
 
   open({ voters, ...settings }: Parameters<OpenCluster>[0]): Promise<Cluster> {

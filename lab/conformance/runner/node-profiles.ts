@@ -14,7 +14,7 @@ import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { learnProfile, paceMsMin } from '../harness/learn.ts';
 import { isNoResponse, Inconclusive } from '../harness/outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from '../harness/profile.ts';
-import { usualSettings, type HarnessSettings } from '../harness/settings.ts';
+import { defaultHarnessSettings, type HarnessSettings } from '../harness/settings.ts';
 import type { ClusterPool } from './cluster-pool.ts';
 import { NodeNotTestable } from './learn-from.ts';
 
@@ -34,7 +34,7 @@ const smallSupply: Supply = { pairs: 3, requests: 10 };
 
 const emptyProfile: NodeProfile = { features: [], commands: noCommands, paceMs: paceMsMin };
 const standardRequest = (wantsSnapshot: boolean): ProfileRequest => ({
-  voters: usualSettings.voters,
+  voters: defaultHarnessSettings.voters,
   wantsSnapshot,
 });
 const keyOf = ({ voters, wantsSnapshot, supply }: ProfileRequest): string =>
@@ -96,9 +96,10 @@ export class NodeProfiles {
   }
 
   async #probe(request: ProfileRequest): Promise<NodeProfile | NodeNotTestable> {
-    const withoutSnapshot = request.supply === undefined ? usualSettings.snapshotEntries : noSnapshotEntries;
+    const withoutSnapshot =
+      request.supply === undefined ? defaultHarnessSettings.snapshotEntries : noSnapshotEntries;
     const snapshotEntries = request.wantsSnapshot ? earlySnapshotEntries : withoutSnapshot;
-    const settings = { ...usualSettings, voters: request.voters, snapshotEntries };
+    const settings = { ...defaultHarnessSettings, voters: request.voters, snapshotEntries };
     const { result } = await confirm(() =>
       this.#clusters.use(settings, (cluster) => this.#probeOnce(cluster, settings, request)),
     );

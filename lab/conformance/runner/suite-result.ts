@@ -1,7 +1,7 @@
 /** The overall result of the conformance suite and of the fuzzing that may follow it. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { CheckOutcome, Skip } from '../../support/check-outcome.ts';
-import { questions } from '../cases/all-cases.ts';
+import { allCases } from '../cases/all-cases.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
 /**
@@ -33,7 +33,7 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>
-    questions.indexOf(testCase) + (rule === testCase.rule ? 0 : questions.length);
+    allCases.indexOf(testCase) + (rule === testCase.rule ? 0 : allCases.length);
   return results
     .filter((result) => result.outcome === 'failed')
     .filter(({ testCase }) => testCase.isAdvice !== true)

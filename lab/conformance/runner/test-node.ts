@@ -1,8 +1,8 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
-import { questions } from '../cases/all-cases.ts';
+import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { LoneNodes, type LoneNode } from './lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from './lone-nodes.ts';
 import { runSuite } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
@@ -18,7 +18,7 @@ interface TestNodeOptions {
 const nodesPerCore = { process: 5, docker: 2 };
 
 /** Returns how many nodes can be tested in parallel on this machine. */
-export function nodesAtATime({ kind }: Pick<LoneNode, 'kind'>): number {
+export function nodesAtATime({ kind }: Pick<SingleNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
 }
 
@@ -36,10 +36,10 @@ export function clusterKindForSuite(
  * @throws NodeNotTestable if the node does not start or respond
  */
 export async function* testNode(
-  node: LoneNode,
-  { cases = questions, signal, readyTimeoutMs }: TestNodeOptions = {},
+  node: SingleNode,
+  { cases = allCases, signal, readyTimeoutMs }: TestNodeOptions = {},
 ): AsyncGenerator<TestResult> {
-  await using launcher = await LoneNodes.prepare(node, readyTimeoutMs);
+  await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher);
   yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal });
 }

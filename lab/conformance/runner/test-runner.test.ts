@@ -1,6 +1,6 @@
 /** How the runner repeats, confirms and aborts test cases. The node is simulated. */
 import { expect, test } from '@jest/globals';
-import { loneSimulatedNode, runCasesInVirtualTime } from '../../sim/rules.ts';
+import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/rules.ts';
 import { crashViolation } from '../harness/harness.ts';
 import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -71,7 +71,7 @@ test.each<[string, Attempt[], object]>([
 });
 
 test('without confirmation, one attempt is final', async () => {
-  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 1 }) });
+  await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
   const run = (attempt: Attempt) => runner.run(scripted([attempt]), { confirms: false });
   expect(await run('violation')).toMatchObject({ outcome: 'failed' });
   expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
@@ -93,7 +93,7 @@ test('an interrupt ends the running test case, which is neither repeated nor rep
 });
 
 test('a run that is aborted during probing is inconclusive, and does not affect other runs', async () => {
-  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 1 }) });
+  await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
   const interrupt = new AbortController();
   const aborted = runner.run(scripted([]), { signal: interrupt.signal });
   interrupt.abort();

@@ -2,7 +2,7 @@
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
 import { withoutFeatures, type CheckName } from '../harness/outcome.ts';
-import { usualSettings } from '../harness/settings.ts';
+import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
@@ -51,8 +51,8 @@ export class TestRunner implements AsyncDisposable {
     const result = resultIfNotRunnable(testCase, profile);
     if (result !== undefined) return result;
     const needsOwnSnapshot = profile.commands.hasOwnEntries && needsSnapshot(testCase);
-    const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : usualSettings.snapshotEntries;
-    const settings = { ...usualSettings, snapshotEntries, ...testCase.cluster };
+    const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : defaultHarnessSettings.snapshotEntries;
+    const settings = { ...defaultHarnessSettings, snapshotEntries, ...testCase.cluster };
     const { labSyncsWrites, stalls } = this.#target;
     return this.#clusters.use(settings, async (cluster) => {
       const own = needsOwnSnapshot ? await this.profiles.inCluster(cluster, settings) : undefined;
@@ -74,7 +74,7 @@ export class TestRunner implements AsyncDisposable {
 
   /** Returns why this machine cannot inject disk faults, or undefined if it can. Starts no node. */
   probeDisks(): Promise<Skip | undefined> {
-    return this.#clusters.use({ ...usualSettings, powerCuts: true }, ({ steadyPower }) =>
+    return this.#clusters.use({ ...defaultHarnessSettings, powerCuts: true }, ({ steadyPower }) =>
       Promise.resolve(steadyPower === undefined ? undefined : withoutDiskFaults(steadyPower)),
     );
   }

@@ -1,5 +1,5 @@
 /** Lists the scenarios that may reproduce a failed run, in the order in which they are tried. */
-import { questions } from '../cases/all-cases.ts';
+import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { scenarioOfCase, votersMin } from '../reproducer/reproducer.ts';
@@ -20,7 +20,7 @@ const earlyCasesMax = 50;
  * first: each takes about a second, and needs no shrinking.
  */
 export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] {
-  const cases = questions.filter(
+  const cases = allCases.filter(
     ({ isAdvice, needs = [] }) => isAdvice !== true && needs.every((need) => run.facts.features.has(need)),
   );
   const casesAbout = (violation: CheckName): readonly TestCase[] =>

@@ -7,7 +7,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { describeSteps } from '../report/describe-steps.ts';
 import { writeReproducer } from '../reproducer/reproducer.ts';
-import type { LoneNode } from '../runner/lone-nodes.ts';
+import type { SingleNode } from '../runner/lone-nodes.ts';
 import { NodeNotTestable } from '../runner/learn-from.ts';
 import { failedRun } from './failed-run.ts';
 import { describeNoReproducer } from './no-reproducer.ts';
@@ -26,26 +26,26 @@ interface ReproducerOfRunOptions {
   /** Stops the search. If it is already aborted, there is no search. */
   readonly signal: AbortSignal;
   /** Prints progress. */
-  readonly say: (line: string) => void;
-  /** Receives the message if the search fails with an error. Default: `say`. */
+  readonly logLine: (line: string) => void;
+  /** Receives the message if the search fails with an error. Default: `logLine`. */
   readonly onError?: (message: string) => void;
 }
 
 /** Writes a reproducer and returns its description, or returns undefined. The verdict does not depend on it. */
 export async function reproducerOfRun(
   judgement: Judgement,
-  node: LoneNode,
-  { file, again = replayCommand(file), record, signal, say, onError = say }: ReproducerOfRunOptions,
+  node: SingleNode,
+  { file, again = replayCommand(file), record, signal, logLine, onError = logLine }: ReproducerOfRunOptions,
 ): Promise<ReproducerInfo | undefined> {
   if (signal.aborted || typeof failedRun(judgement) === 'string') return undefined;
-  say(`FAIL ${headline(judgement).en}`);
-  say(
+  logLine(`FAIL ${headline(judgement).en}`);
+  logLine(
     `Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
   );
   try {
     const shrunk = await shrinkRun(judgement, node, { record, signal, timeLimitMs });
     if ('reason' in shrunk) {
-      say(describeNoReproducer(shrunk));
+      logLine(describeNoReproducer(shrunk));
       return undefined;
     }
     const { reproducer } = shrunk;

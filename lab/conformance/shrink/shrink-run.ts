@@ -3,8 +3,8 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { scenarioOfCase, smallTest, type Reproducer } from '../reproducer/reproducer.ts';
-import { LoneNodes, type LoneNode } from '../runner/lone-nodes.ts';
+import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
+import { NodeLauncher, type SingleNode } from '../runner/lone-nodes.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, type Candidate } from './candidates.ts';
@@ -31,7 +31,7 @@ export interface ShrinkRunOptions {
 /** @throws NodeNotTestable if the node cannot lead and commit among correct fake peers */
 export async function shrinkRun(
   judgement: Judgement,
-  node: LoneNode,
+  node: SingleNode,
   options: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
   const run = failedRun(judgement);
@@ -44,10 +44,10 @@ export async function shrinkRun(
 export async function shrinkCandidates(
   groups: readonly (readonly Candidate[])[],
   violations: readonly CheckName[],
-  node: LoneNode,
+  node: SingleNode,
   { record, signal, timeLimitMs }: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
-  await using nodes = await LoneNodes.prepare(node);
+  await using nodes = await NodeLauncher.prepare(node);
   await using runner = new TestRunner(nodes);
   const search = await findReproducer(groups, {
     ...replayWith(runner, violations, commonSupply(groups.flat()), nodesAtATime(node)),
@@ -55,7 +55,12 @@ export async function shrinkCandidates(
   });
   if ('scenario' in search) {
     const { scenario, result, candidate } = search;
-    const reproducer = smallTest({ ...scenario, mistake: result.rule, seen: result.seen, node: record });
+    const reproducer = createReproducer({
+      ...scenario,
+      mistake: result.rule,
+      seen: result.seen,
+      node: record,
+    });
     return { reproducer, runSteps: candidate.runSteps };
   }
   const stoppedBy = signal.aborted ? 'interrupted' : 'time-limit';
@@ -65,5 +70,5 @@ export async function shrinkCandidates(
 /** Returns the reproducer of a test case that has just failed. It is not replayed. */
 export function reproducerOfCase(name: string, seen: string, node: NodeRecord | undefined): Reproducer {
   const testCase = caseNamed(name);
-  return smallTest({ ...scenarioOfCase(testCase), mistake: testCase.rule, seen, node });
+  return createReproducer({ ...scenarioOfCase(testCase), mistake: testCase.rule, seen, node });
 }

@@ -1,6 +1,6 @@
 /** Shrinks failed runs of mutants to reproducers, all in virtual time. */
 import { expect, test } from '@jest/globals';
-import { loneSimulatedNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/rules.ts';
 import { simulate } from '../../sim/sim-run.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { TestRunner } from '../runner/test-runner.ts';
@@ -9,7 +9,7 @@ import { failedRun, type FailedRun } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import { commonSupply, replayWith } from './replay-with.ts';
 
-const settings = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, overheard: true };
+const settings = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, captured: true };
 
 async function failedRunOf(mutant: string, load = {}): Promise<FailedRun> {
   const run = failedRun((await simulate({ ...settings, ...load }, mutantNamed(mutant))).judgement);
@@ -18,7 +18,9 @@ async function failedRunOf(mutant: string, load = {}): Promise<FailedRun> {
 }
 
 async function search(groups: readonly (readonly Candidate[])[], { violations }: FailedRun, mutant: string) {
-  await using runner = new TestRunner({ open: loneSimulatedNode({ seed: 2, mutant: mutantNamed(mutant) }) });
+  await using runner = new TestRunner({
+    open: simulatedSingleNode({ seed: 2, mutant: mutantNamed(mutant) }),
+  });
   return await findReproducer(groups, {
     ...replayWith(runner, violations, commonSupply(groups.flat()), 1),
     stop: new AbortController().signal,

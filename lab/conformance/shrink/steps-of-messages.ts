@@ -1,7 +1,7 @@
 /** Derives the steps that one node went through from the captured messages of a run. */
 import type { Exchange } from '../../check/invariants/messages/message-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
 import { lastIndexIn, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import type { Receivers, Step } from '../steps/steps.ts';
 
@@ -41,7 +41,7 @@ const isAppend = (exchange: CapturedExchange): exchange is Append =>
   exchange.request.type === 'AppendEntries';
 
 /** Returns the first response that reached the sender, unless it did so after `untilNs`. */
-function responseOf(exchange: CapturedExchange, untilNs = Infinity): Answer | undefined {
+function responseOf(exchange: CapturedExchange, untilNs = Infinity): RpcResponse | undefined {
   return respondedNs(exchange) <= untilNs ? firstDelivered(exchange)?.response : undefined;
 }
 
@@ -64,7 +64,7 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
     [...new Set(some.flatMap(({ to }) => nameOf(to) ?? []))].toSorted();
   for (const [at, { term, ofTerm, voteRequests, first }] of starts.entries()) {
     const leaderSinceNs = ofTerm.find(isAppend)?.timeNs ?? Infinity;
-    const peersResponding = (matches: (response: Answer | undefined) => boolean): string[] =>
+    const peersResponding = (matches: (response: RpcResponse | undefined) => boolean): string[] =>
       receiversOf(voteRequests.filter((exchange) => matches(responseOf(exchange, leaderSinceNs))));
     const by = peersResponding((response) => response?.voteGranted === true);
     const against = peersResponding((response) => response?.voteGranted === false && response.term === term);

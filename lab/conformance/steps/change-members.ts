@@ -13,7 +13,7 @@ import * as must from '../harness/must.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
-import { toldOf, type VoterConfig } from '../../check/invariants/quorums.ts';
+import { describeVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { changesTo, voterConfigOf, type MemberLists } from './configurations.ts';
 import { throwIfFound } from '../harness/outcome.ts';
 import type { CorrectPeers } from './correct-peers.ts';
@@ -59,7 +59,7 @@ export async function changeByPeer(
     const { leader: present = leader } = peers;
     const isKnownToNode = present.isFullyCommitted && peers.isConnected(present.name);
     if (isKnownToNode && (await reportsVoterConfig(harness, config, appliedMs)))
-      harness.judge.messages.votings = [config];
+      harness.judge.messages.voterConfigs = [config];
   }
   // A leader that has removed itself steps down.
   const { name } = peers.leader ?? leader;
@@ -73,7 +73,7 @@ export async function changeByNode(
   hasMajority: boolean,
 ): Promise<boolean> {
   const { harness } = peers;
-  const [before, ...others] = harness.judge.messages.votings;
+  const [before, ...others] = harness.judge.messages.voterConfigs;
   const since = harness.peers.received.length;
   const withinMs = hasMajority ? changedMs : harness.paceMs;
   const endMs = harness.time.nowMs + withinMs;
@@ -85,8 +85,8 @@ export async function changeByNode(
   checkConsecutiveConfigurations(harness.peers.rpcsSince(since), others.length === 0 ? before : undefined);
   if (status !== 200) return true;
   const config = { voters: to.voters, outgoing: [] };
-  peers.votings.push(config);
-  harness.judge.messages.votings = [config];
+  peers.voterConfigs.push(config);
+  harness.judge.messages.voterConfigs = [config];
   if (to.voters.includes(realNode)) return true;
   const { term = 0 } = harness.peers.rpcsSince(0).findLast(isAppend) ?? {};
   await harness.time.wait(leavingMs);
@@ -117,7 +117,7 @@ function checkConsecutiveConfigurations(calls: readonly Call[], first: VoterConf
 export async function mustUseConfiguration(harness: Harness, configuration: Configuration): Promise<void> {
   const config = voterConfigOf(configuration);
   const isActive = await reportsVoterConfig(harness, config, configuredMs);
-  const expected = `the voters ${toldOf(config)}, according to its log`;
+  const expected = `the voters ${describeVoters(config)}, according to its log`;
   throwIfFound(checkLogMatching(realNode, { kind: 'configuration', isActive }), {
     expected,
     isTimingIndependent: true,
@@ -138,11 +138,11 @@ export async function mustLeaveJoint(harness: Harness, { voters }: Configuration
  * Updates the voter configurations that the node may be using. After a restart it may use an earlier one,
  * until it learns that the latest is committed.
  */
-export async function refreshVoterConfigs({ harness, votings }: CorrectPeers): Promise<void> {
-  const last = votings.at(-1);
+export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeers): Promise<void> {
+  const last = voterConfigs.at(-1);
   const isKnown =
-    last !== undefined && (votings.length === 1 || (await reportsVoterConfig(harness, last, 0)));
-  harness.judge.messages.votings = isKnown ? [last] : [...votings];
+    last !== undefined && (voterConfigs.length === 1 || (await reportsVoterConfig(harness, last, 0)));
+  harness.judge.messages.voterConfigs = isKnown ? [last] : [...voterConfigs];
 }
 
 /** Polls GET /membership, and returns whether the node reports `wanted` within the time. */

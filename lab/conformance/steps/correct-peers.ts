@@ -3,7 +3,7 @@
  * quorum of votes, and commits only what a quorum has. Shrinking can therefore remove any step without making
  * the peers faulty.
  */
-import type { Answer, Call, Configuration } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call, Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { urgentVoteRequest } from '../harness/actions.ts';
 import type { FakePeers } from '../harness/peers.ts';
@@ -51,7 +51,7 @@ export class CorrectPeers {
   /** The peer to which the node has sent TimeoutNow. It can be elected without waiting for the lease. */
   successor: NodeId | undefined;
   /** All voter configurations so far. */
-  readonly votings: VoterConfig[];
+  readonly voterConfigs: VoterConfig[];
   /** The peers whose messages reach the node. The opposite direction may still be cut. */
   connected: ReadonlySet<NodeId>;
   /** The previous fake leader, which may not know yet that it was deposed. */
@@ -77,7 +77,7 @@ export class CorrectPeers {
     this.harness = harness;
     this.others = harness.cluster.nodes.filter((node) => node !== realNode);
     this.connected = new Set(this.others);
-    this.votings = [...harness.judge.messages.votings];
+    this.voterConfigs = [...harness.judge.messages.voterConfigs];
     this.disk = new StalledDisk(harness);
     this.#fakes = harness.peers;
   }
@@ -95,7 +95,7 @@ export class CorrectPeers {
     return this.connected.has(peer) && !this.isNodePaused;
   }
 
-  async call(...args: Parameters<FakePeers['call']>): Promise<Answer | undefined> {
+  async call(...args: Parameters<FakePeers['call']>): Promise<RpcResponse | undefined> {
     const [from, call] = args;
     this.#commits.add(from, call);
     const response = await this.#fakes.call(...args);
@@ -120,10 +120,10 @@ export class CorrectPeers {
   }
 
   /** Adds voter configurations that the node may use from now on. */
-  addVoterConfigs(...votings: readonly VoterConfig[]): void {
+  addVoterConfigs(...voterConfigs: readonly VoterConfig[]): void {
     const { messages } = this.harness.judge;
-    this.votings.push(...votings);
-    messages.votings = [...messages.votings, ...votings];
+    this.voterConfigs.push(...voterConfigs);
+    messages.voterConfigs = [...messages.voterConfigs, ...voterConfigs];
   }
 
   /**

@@ -152,7 +152,7 @@ export class NodeElections {
 
   /** The latest voter configuration that the node is known to have. */
   get #config(): VoterConfig {
-    return this.#harness.judge.messages.votings.at(-1) ?? { voters: this.#harness.voters, outgoing: [] };
+    return this.#harness.judge.messages.voterConfigs.at(-1) ?? { voters: this.#harness.voters, outgoing: [] };
   }
 
   #isMajority(isIn: (peer: NodeId) => boolean): boolean {
@@ -172,7 +172,7 @@ export class NodeElections {
     const own = ownConfigurationsIn(call).map(([, configuration]) => voterConfigOf(configuration));
     if (own.length === 0) return;
     const knownConfigs = new Set(
-      this.#harness.judge.messages.votings.map((config) => JSON.stringify(config)),
+      this.#harness.judge.messages.voterConfigs.map((config) => JSON.stringify(config)),
     );
     this.#peers.addVoterConfigs(...own.filter((config) => !knownConfigs.has(JSON.stringify(config))));
   }

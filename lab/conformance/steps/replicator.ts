@@ -4,7 +4,7 @@
  */
 import { checkLogSurvivesRestart } from '../../check/invariants/rules/durability.ts';
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
-import type { Answer, AppendEntries } from '../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { lastIndexIn } from '../harness/calls.ts';
 import { FakeLeader } from '../harness/fake-leader.ts';
@@ -40,7 +40,7 @@ export class Replicator {
   hasRestarted = false;
   readonly #peers: ReplicationContext;
   #nextIndex: number;
-  #installing: Promise<Answer | undefined> | undefined;
+  #installing: Promise<RpcResponse | undefined> | undefined;
   #lastAppend: AppendEntries | undefined;
 
   /** Starts a leader with the current log of the peer `name`. */
@@ -68,11 +68,11 @@ export class Replicator {
   }
 
   /** Sends an empty AppendEntries at `nextIndex`, from which the node learns the commit index. */
-  sendCommitIndex(): Promise<Answer | undefined> {
+  sendCommitIndex(): Promise<RpcResponse | undefined> {
     return this.#send(0);
   }
 
-  async #send(count = Infinity): Promise<Answer | undefined> {
+  async #send(count = Infinity): Promise<RpcResponse | undefined> {
     const { leader } = this;
     const previous = this.#nextIndex - 1;
     if (leader.log.termAt(previous) === undefined) return this.sendSnapshot();
@@ -111,7 +111,7 @@ export class Replicator {
   }
 
   /** Sends the leader's snapshot, if it has one. */
-  async sendSnapshot(): Promise<Answer | undefined> {
+  async sendSnapshot(): Promise<RpcResponse | undefined> {
     const { leader } = this;
     const { installed } = this.#peers.harness.peers.follower(leader.name);
     if (installed === undefined) return undefined;

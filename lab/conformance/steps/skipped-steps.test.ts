@@ -2,11 +2,11 @@
 import { expect, test } from '@jest/globals';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { loneSimulatedNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/rules.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { fuzz } from '../fuzz/fuzz.ts';
-import { exitCodeOfPlays, playsToJunit, renderPlay } from '../report/render-reproducer.ts';
+import { exitCodeOfReplays, replaysToJunit, renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
@@ -17,7 +17,10 @@ const append: Step = { do: 'append', writes: 1, peers: 'all' };
 const powerCut: readonly Step[] = [append, { do: 'restart', power: true }];
 
 function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget {
-  const open = loneSimulatedNode({ seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) });
+  const open = simulatedSingleNode({
+    seed: 1,
+    mutant: mutant === undefined ? undefined : mutantNamed(mutant),
+  });
   return { open: (settings) => open(settings).then(withoutRoot), labSyncsWrites };
 }
 
@@ -33,9 +36,9 @@ test.each<[string, readonly Step[]]>([
   const result = await run(steps, targetWithoutRoot('never-flushes'));
   expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
   const files = [{ file: 'a.json', result, ms: 1 }];
-  expect(exitCodeOfPlays(files)).toBe(3);
-  expect(renderPlay(result, 1)).toContain('sudo');
-  expect(playsToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);
+  expect(exitCodeOfReplays(files)).toBe(3);
+  expect(renderReplay(result, 1)).toContain('sudo');
+  expect(replaysToJunit(files)).toMatch(/<skipped message="[^"]*sudo/);
 });
 
 test('a node that loses its log in a kill still fails', async () => {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { loneSimulatedNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/rules.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
 import { generateSteps } from '../fuzz/generate-steps.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -168,7 +168,7 @@ const scenarioOf = (steps: readonly Step[]) => ({ voters: 5, snapshotEntries: 8,
 async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<CheckName>> {
   const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
   const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
-  await using runner = new TestRunner({ open: loneSimulatedNode(node) });
+  await using runner = new TestRunner({ open: simulatedSingleNode(node) });
   return await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
 }
 
@@ -194,7 +194,7 @@ test.each(Array.from({ length: 12 }, (_, index) => index + 1))(
 const seedsMax = 100;
 
 test('generated steps catch a leader that serves stale reads', async () => {
-  const open = loneSimulatedNode({ seed: 1, mutant: mutantNamed('stale-reads') });
+  const open = simulatedSingleNode({ seed: 1, mutant: mutantNamed('stale-reads') });
   await using runner = new TestRunner({ open });
   let result: TestResult<CheckName> | undefined;
   for (let seed = 1; seed <= seedsMax && result?.outcome !== 'failed'; seed += 1)
@@ -205,7 +205,7 @@ test('generated steps catch a leader that serves stale reads', async () => {
 });
 
 test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {
-  const open = loneSimulatedNode({ seed: 1, wrapCluster: withoutIdempotency });
+  const open = simulatedSingleNode({ seed: 1, wrapCluster: withoutIdempotency });
   const scenario = scenarioOf([
     { do: 'write', key: 'x' },
     { do: 'retry', back: 0 },
@@ -220,9 +220,9 @@ test('a step that needs a missing feature is skipped by the runner, and is a usa
 
 function withoutIdempotency(cluster: Cluster): Cluster {
   const endpoint = cluster.endpoint.bind(cluster);
-  cluster.endpoint = (node, entrance) => ({
+  cluster.endpoint = (node, via) => ({
     async send(request) {
-      const response = await endpoint(node, entrance).send(request);
+      const response = await endpoint(node, via).send(request);
       return { ...response, body: response.body.replace('"idempotency",', '') };
     },
   });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hadTime, loadDuring, type Delays } from './hold-ups.ts';
+import { exceededLimit, loadDuring, type Delays } from './hold-ups.ts';
 
 const span = (fromMs: number, toMs: number) => ({ fromNs: fromMs * 1e6, toNs: toMs * 1e6 });
 
@@ -16,7 +16,7 @@ test('the load of a span includes only the delays that overlap it', () => {
 });
 
 test('a stall restarts a time limit, and CPU waits extend it', () => {
-  expect(hadTime(delays, span(1_000, 4_000), 3_000)).toBe(true);
-  expect(hadTime(delays, span(2_000, 8_599), 3_000)).toBe(false);
-  expect(hadTime(delays, span(2_000, 8_600), 3_000)).toBe(true);
+  expect(exceededLimit(delays, span(1_000, 4_000), 3_000)).toBe(true);
+  expect(exceededLimit(delays, span(2_000, 8_599), 3_000)).toBe(false);
+  expect(exceededLimit(delays, span(2_000, 8_600), 3_000)).toBe(true);
 });

@@ -51,7 +51,7 @@ export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
  * Returns whether `span` is certainly long enough for a step that takes at most `limitMs` on an idle machine. When the
  * lab stalls, the nodes may stall too, so the whole limit must fit between two stalls. CPU waits extend the limit.
  */
-export function hadTime({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
+export function exceededLimit({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
   const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
   const starts = [span.fromNs, ...stalls.map(({ toNs }) => toNs)];
   return starts.some((fromNs, i) => {

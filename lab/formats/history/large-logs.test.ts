@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { hasOwnLines, printedAt } from './own-lines.ts';
+import { hasFreeFormLines, printedAt } from './own-lines.ts';
 import { waitsIn } from './stacks.ts';
 import { largeLogs } from './testdata/large-logs.ts';
 import { readTrace } from './trace.ts';
@@ -26,7 +26,7 @@ test.each([
       printed: printedAt(new Map([['n1', log]]), 'n1', 1e9).length,
       waits: waitsIn(log).length,
     };
-    const isOwn = hasOwnLines(log);
+    const isOwn = hasFreeFormLines(log);
     // Jest can only enforce the time limit on a test that yields.
     await sleep(0);
     expect({ ...found, isOwn }).toEqual({ ...expected, isOwn: expected.printed > 0 });

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { tracesOfMessages } from '../../check/invariants/messages/message-traces.ts';
 import type { Call } from './rpc.ts';
-import { readMessages, shortCall } from './messages.ts';
+import { readMessages, compactRequest } from './messages.ts';
 
 const vote: Call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 };
 const append: Call = {
@@ -11,7 +11,7 @@ const append: Call = {
 const messages = [
   { time: 1, from: 'n1', to: 'n2', id: 1, call: vote },
   { time: 2, re: 1, answer: { term: 1, voteGranted: true } },
-  { time: 3, from: 'n1', to: 'n2', id: 2, call: shortCall(append) },
+  { time: 3, from: 'n1', to: 'n2', id: 2, call: compactRequest(append) },
   { time: 4, re: 2, answer: { term: 1, success: true } },
   { time: 5, beats: 12 },
   {
@@ -34,7 +34,7 @@ test('stops reading at the first invalid line', () => {
 });
 
 test('truncates commands and drops implementation-specific fields', () => {
-  const long = shortCall({ ...append, hint: 'own', entries: [{ term: 1, command: 'x'.repeat(1_000) }] });
+  const long = compactRequest({ ...append, hint: 'own', entries: [{ term: 1, command: 'x'.repeat(1_000) }] });
   expect(long).toEqual({ ...append, entries: [{ term: 1, command: `"${'x'.repeat(199)}` }] });
 });
 

@@ -4,19 +4,26 @@
  */
 import * as z from 'zod';
 import { parseJson } from '../../support/parse-json.ts';
-import { answerSchema, callSchema, type Answer, type Call } from './rpc.ts';
+import { rpcResponseSchema, rpcRequestSchema, type RpcResponse, type Call } from './rpc.ts';
 
 /** Nanoseconds since the start of the run. */
 const time = z.number().min(0);
 /** Set if an injected fault dropped the message. */
 const lost = z.literal(true).optional();
 /** A request. Its `id` is unique within the run. The command of each entry is replaced by a short text. */
-const requestLine = z.object({ time, from: z.string(), to: z.string(), id: z.int(), call: callSchema, lost });
+const requestLine = z.object({
+  time,
+  from: z.string(),
+  to: z.string(),
+  id: z.int(),
+  call: rpcRequestSchema,
+  lost,
+});
 /**
  * The response to the earlier request whose `id` is `re`. A request can have several responses if a fault
  * duplicated it, or if it also represents identical later heartbeats.
  */
-const responseLine = z.object({ time, re: z.int(), answer: answerSchema, lost });
+const responseLine = z.object({ time, re: z.int(), answer: rpcResponseSchema, lost });
 const messageLine = z.union([
   requestLine,
   responseLine,
@@ -38,7 +45,7 @@ const storedLengthMax = 200;
  * Returns the stored form of a request: commands are truncated, and implementation-specific fields are
  * dropped.
  */
-export function shortCall(call: Call): Call {
+export function compactRequest(call: Call): Call {
   const { type, term } = call;
   switch (type) {
     case 'RequestVote': {
@@ -75,7 +82,7 @@ export function compactResponse({
   matchIndex,
   nextOffset,
   index,
-}: Answer): Answer {
+}: RpcResponse): RpcResponse {
   return { term, voteGranted, success, matchIndex, nextOffset, index };
 }
 

@@ -21,7 +21,7 @@ const charactersMax = 200;
 const lineLengthMax = 1_000;
 
 /** Returns whether the log has any line from the node other than trace lines. */
-export function hasOwnLines(log: string): boolean {
+export function hasFreeFormLines(log: string): boolean {
   return /^ *\d+\.\d{3} s {2}(?!\{"raft":|--- life |\[raft-lab\]|raft-lab:)\S/m.test(log);
 }
 

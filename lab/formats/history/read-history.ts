@@ -24,11 +24,11 @@ export interface StoredHistory {
   readonly events: readonly HistoryEvent[];
   /** Set if the last line was torn and has been dropped. */
   readonly note?: string;
-  readonly rest?: Rest;
+  readonly rest?: HistoryTail;
 }
 
 /** The tail of a history that did not fit in memory. It was only checked for linearizability, as a stream. */
-export interface Rest {
+export interface HistoryTail {
   /** The number of events in the tail. */
   readonly events: number;
   readonly violation: LiveViolation | undefined;

@@ -46,14 +46,14 @@ const calls = {
   TimeoutNow: z.looseObject({ type: z.literal('TimeoutNow'), term: natural }),
   ReadIndex: z.looseObject({ type: z.literal('ReadIndex'), term: natural }),
 };
-export const callSchema = z.discriminatedUnion('type', [
+export const rpcRequestSchema = z.discriminatedUnion('type', [
   calls.RequestVote,
   calls.AppendEntries,
   calls.InstallSnapshot,
   calls.TimeoutNow,
   calls.ReadIndex,
 ]);
-export const answerSchema = z.looseObject({
+export const rpcResponseSchema = z.looseObject({
   term: natural,
   voteGranted: z.boolean().optional(),
   success: z.boolean().optional(),
@@ -68,9 +68,9 @@ export type RequestVote = z.infer<typeof calls.RequestVote>;
 export type AppendEntries = z.infer<typeof calls.AppendEntries>;
 export type InstallSnapshot = z.infer<typeof calls.InstallSnapshot>;
 /** A request, without its `id` and sender. */
-export type Call = z.infer<typeof callSchema>;
+export type Call = z.infer<typeof rpcRequestSchema>;
 /** A response, without `re`, the id of its request. */
-export type Answer = z.infer<typeof answerSchema>;
+export type RpcResponse = z.infer<typeof rpcResponseSchema>;
 
 const line = z.union([
   z.looseObject({ type: z.string(), id: natural, from: z.string() }),
@@ -81,15 +81,16 @@ export type RpcLine =
   | { readonly kind: 'call'; readonly id: number; readonly from: string; readonly call: Call }
   /** An implementation-specific RPC that `docs/rpc.md` does not define. */
   | { readonly kind: 'own-call' }
-  | { readonly kind: 'answer'; readonly re: number; readonly answer: Answer };
+  | { readonly kind: 'answer'; readonly re: number; readonly answer: RpcResponse };
 
 /** Parses one line. Throws an error that names the field that violates `docs/rpc.md`. */
 export function readRpcLine(text: string): RpcLine {
   const value = line.parse(JSON.parse(text));
-  if ('re' in value) return { kind: 'answer', re: value.re as number, answer: answerSchema.parse(value) };
+  if ('re' in value)
+    return { kind: 'answer', re: value.re as number, answer: rpcResponseSchema.parse(value) };
   const { type, id, from } = value as { type: string; id: number; from: string };
   if (!isCall(type)) return { kind: 'own-call' };
-  return { kind: 'call', id, from, call: callSchema.parse(value) };
+  return { kind: 'call', id, from, call: rpcRequestSchema.parse(value) };
 }
 
 /** Returns whether `docs/rpc.md` defines an RPC of this type. */

@@ -1,6 +1,6 @@
 /** What a run recorded about its cluster: the proxy, and the checks and faults that the cluster cannot provide. */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { concernsDisks } from '../plan/plan.ts';
+import { affectsDisks } from '../plan/plan.ts';
 import type { HistoryEvent } from './history.ts';
 
 export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
@@ -13,7 +13,7 @@ export function setupOf(history: readonly HistoryEvent[]): RunSetup {
   const cause = history
     .filter((event) => event.process === 'nemesis')
     .find(
-      ({ value }) => concernsDisks(value.fault) && value.stage === 'in-force' && value.reason !== undefined,
+      ({ value }) => affectsDisks(value.fault) && value.stage === 'in-force' && value.reason !== undefined,
     )?.value.reason;
   return cause === undefined ? {} : { skippedDiskFaults: { ...withoutDiskFaults(cause), required: false } };
 }

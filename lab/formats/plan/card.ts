@@ -26,7 +26,7 @@ export interface FaultTemplate {
   /** The fault deposes the current leader, and so counts towards the elections that a run must observe. */
   readonly deposes: boolean;
   /** Generates the steps with random parameters, in chronological order. */
-  deal(random: Random): readonly TemplateStep[];
+  generate(random: Random): readonly TemplateStep[];
 }
 
 export interface Combination {

@@ -47,10 +47,10 @@ function single(
   generateFault: (random: Random) => Fault,
   deposes = false,
 ): FaultTemplate {
-  const deal = (random: Random): TemplateStep[] => [
+  const generate = (random: Random): TemplateStep[] => [
     { afterMs: 0, forMs: random.int(...forMs), fault: generateFault(random) },
   ];
-  return { lane: 'hard', kinds: [kind], nodesMin, deposes, deal };
+  return { lane: 'hard', kinds: [kind], nodesMin, deposes, generate };
 }
 
 const isolateLeader = (cut: Cut): FaultTemplate =>
@@ -107,7 +107,7 @@ export const longCuts: readonly FaultTemplate[] = [
 ];
 
 /** In order of priority: a plan that is too short for all templates gets the first ones. */
-export const cards: readonly FaultTemplate[] = [
+export const faultTemplates: readonly FaultTemplate[] = [
   shiftingMajorities,
   killed('all', 1, atOnce, true),
   unflushedEntries,
@@ -200,7 +200,7 @@ export const cards: readonly FaultTemplate[] = [
  */
 export const lastChange: FaultTemplate = {
   ...changed('replace', 'followers:1', 2, 2_000),
-  deal: (random) => [
+  generate: (random) => [
     {
       afterMs: 0,
       forMs: random.int(...aWhile),

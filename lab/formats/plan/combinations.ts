@@ -49,7 +49,7 @@ export const shiftingMajorities: FaultTemplate = combination({
   kinds: ['partition', 'latency'],
   nodesMin: 3,
   deposes: true,
-  deal(random) {
+  generate(random) {
     const anewEveryMs = random.int(...turnMs);
     const forMs = turns * anewEveryMs;
     return [
@@ -68,7 +68,7 @@ export const concurrentVotes: FaultTemplate = combination({
   kinds: ['partition', 'latency'],
   nodesMin: 3,
   deposes: true,
-  deal(random) {
+  generate(random) {
     const everyMs = random.int(900, 1_200);
     const slowed = slow('all', random.int(40, 100), random.int(10, 50));
     return [
@@ -91,7 +91,7 @@ export const changeWithoutQuorum = (change: Change, target: string, nodesMin: nu
     kinds: ['membership', 'partition', 'latency'],
     nodesMin,
     deposes: true,
-    deal: (random) => [
+    generate: (random) => [
       { afterMs: 0, forMs: 2_500, fault: slow('all', random.int(20, 45), 5) },
       { afterMs: slowedWithinMs, forMs: random.int(500, 1_500), fault: changeOf(change, target) },
       {
@@ -111,7 +111,7 @@ export const removedWhileIsolated: FaultTemplate = combination({
   kinds: ['partition', 'membership'],
   nodesMin: 3,
   deposes: false,
-  deal: (random) => [
+  generate: (random) => [
     { as: 'absent', afterMs: 0, forMs: 1_500, fault: isolate('followers:1', random.pick(cuts)) },
     { afterMs: 100, forMs: 3_200, fault: changeOf('remove', 'like:absent') },
   ],
@@ -128,7 +128,7 @@ export const unreachableNewNode: FaultTemplate = combination({
   nodesMin: 1,
   beginsWithinMs: changedBackMs,
   deposes: false,
-  deal: (random) => [
+  generate: (random) => [
     { afterMs: 0, forMs: 1_500, fault: isolate('spare', 'black-hole') },
     { afterMs: 100, forMs: 1_400 + random.int(...atOnce), fault: changeOf('add', 'spare') },
   ],
@@ -146,7 +146,7 @@ export const lateResponses: FaultTemplate = combination({
   kinds: ['latency', 'partition'],
   nodesMin: 3,
   deposes: true,
-  deal(random) {
+  generate(random) {
     const latencyMs = random.int(90, 120);
     return [
       { as: 'slow', afterMs: 0, forMs: 2_000, fault: slow('leader', latencyMs) },
@@ -180,7 +180,7 @@ export const retriesAtNextLeader: FaultTemplate = combination({
   kinds: ['lost-answers', 'kill', 'partition'],
   nodesMin: 2,
   deposes: true,
-  deal: (random) => [
+  generate: (random) => [
     {
       as: 'mute',
       afterMs: 0,
@@ -205,7 +205,7 @@ export const changeWithoutNewMajority: FaultTemplate = combination({
   kinds: ['partition', 'membership'],
   nodesMin: 5,
   deposes: false,
-  deal: (random) => [
+  generate: (random) => [
     { as: 'absent', afterMs: 0, forMs: 1_200, fault: isolate('followers:2', random.pick(cuts)) },
     { afterMs: 100, forMs: random.int(1_200, 2_000), fault: changeOf('remove', 'unlike:absent') },
   ],
@@ -228,7 +228,7 @@ export const deposedDuringChange = (change: Change, target: string, awayMs = 900
     kinds: ['membership', 'partition', 'latency'],
     nodesMin: 5,
     deposes: true,
-    deal: (random) => [
+    generate: (random) => [
       {
         afterMs: 0,
         forMs: 1_500,
@@ -261,7 +261,7 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
     kinds: [kind],
     nodesMin: 3,
     deposes: true,
-    deal: (random) => [
+    generate: (random) => [
       { afterMs: 0, forMs: random.int(...atOnce), fault: { kind, target: everyFollower } },
       { afterMs: 2, forMs: random.int(1_500, 2_000), fault: { kind, target: 'leader' } },
     ],
@@ -277,7 +277,7 @@ export const unflushedEntries: FaultTemplate = combination({
   kinds: ['stalled-disk', 'power-cut'],
   nodesMin: 3,
   deposes: true,
-  deal(random) {
+  generate(random) {
     const afterMs = random.int(250, 500);
     return [
       { afterMs: 0, forMs: 900, fault: stalled(everyFollower) },
@@ -299,7 +299,7 @@ export const unflushedLeader: FaultTemplate = combination({
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 5,
   deposes: true,
-  deal: (random) => [
+  generate: (random) => [
     { as: 'away', afterMs: 0, forMs: 700, fault: isolate('followers:2', random.pick(cuts)) },
     { as: 'first', afterMs: 50, forMs: 1_000, fault: stalled('leader') },
     { afterMs: 450, forMs: random.int(1_200, 1_600), fault: isolate('unlike:away', 'black-hole') },
@@ -318,7 +318,7 @@ export const unflushedVotes: FaultTemplate = combination({
   kinds: ['stalled-disk', 'power-cut', 'partition'],
   nodesMin: 3,
   deposes: true,
-  deal: (random) => [
+  generate: (random) => [
     { afterMs: 0, forMs: 700, fault: isolate('leader', random.pick(cuts)) },
     { afterMs: 5, forMs: 1_400, fault: stalled(everyFollower) },
     { as: 'new', afterMs: 650, forMs: 1_400, fault: isolate('leader', 'black-hole') },
@@ -336,7 +336,7 @@ export const unflushedSnapshots: FaultTemplate = combination({
   kinds: ['power-cut', 'snapshot'],
   nodesMin: 1,
   deposes: true,
-  deal: (random) => [
+  generate: (random) => [
     { afterMs: 0, forMs: 50, fault: { kind: 'snapshot', target: 'all' } },
     { afterMs: random.int(1, 6), forMs: 100, fault: powerCut('all') },
     { afterMs: random.int(500, 800), forMs: 100, fault: powerCut('all') },
@@ -353,7 +353,7 @@ export const longTail: FaultTemplate = combination({
   kinds: ['partition', 'rest', 'burst'],
   nodesMin: 3,
   deposes: true,
-  deal: (random) => [
+  generate: (random) => [
     { as: 'old', afterMs: 0, forMs: 800, fault: withoutQuorum(random.pick(cuts)) },
     { afterMs: 2, forMs: 1_000, fault: { kind: 'rest', target: 'all' } },
     { afterMs: 10, forMs: 100, fault: writes('like:old', random.int(20, 60)) },

@@ -1,7 +1,7 @@
 /** Chooses the fault templates of a generated plan, and assigns their start times. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { FaultTemplate, TemplateStep } from './card.ts';
-import { cards, lastChange, longCuts } from './cards.ts';
+import { faultTemplates, lastChange, longCuts } from './cards.ts';
 import { stallMsMax, type FaultKind } from './plan.ts';
 
 /** Clients run for this long before the first fault. */
@@ -28,7 +28,7 @@ interface ScheduleOptions {
 /** Returns the scheduled templates. All of them end within the duration. */
 export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[] {
   const { seed, durationMs, isApplicable, slowdown } = options;
-  const applicable = cards.filter(isApplicable);
+  const applicable = faultTemplates.filter(isApplicable);
   // The long isolation and the last membership change must leave time for other faults.
   const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = scheduleLanes(applicable, isLong, options);
@@ -52,7 +52,8 @@ function kindCount(scheduled: readonly ScheduledTemplate[]): number {
 function oneOfEachKind(singles: readonly FaultTemplate[], seed: number): FaultTemplate[] {
   const byKind = new Map<FaultKind, FaultTemplate>();
   for (const template of singles) if (!byKind.has(template.kinds[0])) byKind.set(template.kinds[0], template);
-  const lengthMs = (template: FaultTemplate): number => lengthOf(template, template.deal(seededRandom(seed)));
+  const lengthMs = (template: FaultTemplate): number =>
+    lengthOf(template, template.generate(seededRandom(seed)));
   return [...byKind.values()].toSorted((one, other) => lengthMs(one) - lengthMs(other));
 }
 
@@ -101,7 +102,7 @@ function slowedBy(factor: number): (template: FaultTemplate) => FaultTemplate {
   return (template) => ({
     ...template,
     ...(template.beginsWithinMs !== undefined && { beginsWithinMs: slow(template.beginsWithinMs) }),
-    deal: (random) => template.deal(random).map(slowStep),
+    generate: (random) => template.generate(random).map(slowStep),
   });
 }
 
@@ -117,17 +118,17 @@ function startingAt(
   atMs: number,
   template: FaultTemplate,
   random: Random,
-  steps = template.deal(random),
+  steps = template.generate(random),
 ): ScheduledTemplate {
-  return { template, steps: movedTo(atMs, steps), fromMs: atMs, toMs: atMs + lengthOf(template, steps) };
+  return { template, steps: shiftedBy(atMs, steps), fromMs: atMs, toMs: atMs + lengthOf(template, steps) };
 }
 
 function endingAt(untilMs: number, template: FaultTemplate, random: Random): ScheduledTemplate {
-  const steps = template.deal(random);
+  const steps = template.generate(random);
   return startingAt(untilMs - lengthOf(template, steps), template, random, steps);
 }
 
-export function movedTo(atMs: number, steps: readonly TemplateStep[]): TemplateStep[] {
+export function shiftedBy(atMs: number, steps: readonly TemplateStep[]): TemplateStep[] {
   return steps.map((templateStep) => ({ ...templateStep, afterMs: atMs + templateStep.afterMs }));
 }
 
@@ -150,7 +151,7 @@ function fillLane(
   for (;;) {
     let leftMs = untilMs - atMs - reservedBetween(atMs, untilMs, reserved);
     const fitting = candidates
-      .map((template) => ({ template, steps: template.deal(random), restMs: random.int(...gapMs) }))
+      .map((template) => ({ template, steps: template.generate(random), restMs: random.int(...gapMs) }))
       .filter(({ template, steps, restMs }) => {
         const lengthMs = lengthOf(template, steps) + restMs;
         if (lengthMs > leftMs) return false;

@@ -3,14 +3,14 @@ import type { Fault } from './plan.ts';
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
 /** Describes what each kind of cut does to the traffic on a link. */
-export const cutWords: Readonly<Record<Partition['cut'], string>> = {
+export const cutDescriptions: Readonly<Record<Partition['cut'], string>> = {
   close: 'connections closed',
   'black-hole': 'bytes lost',
   hold: 'bytes held back',
 };
 
 /** Describes which nodes each partition shape separates. */
-export const shapeWords: Readonly<Record<Partition['shape'], string>> = {
+export const shapeDescriptions: Readonly<Record<Partition['shape'], string>> = {
   isolate: 'one side against the rest',
   'one-way': 'cut in one direction',
   halves: 'split into two halves',
@@ -22,12 +22,12 @@ export const shapeWords: Readonly<Record<Partition['shape'], string>> = {
 /** Returns a short description for a progress line or a chart label, such as `isolate n3 (bytes lost)`. */
 export function describeFault(fault: Fault, nodes: readonly string[]): string {
   const targets = nodes.length > 0 ? nodes.join('+') : fault.target;
-  const how = 'cut' in fault ? ` (${cutWords[fault.cut]})` : '';
+  const how = 'cut' in fault ? ` (${cutDescriptions[fault.cut]})` : '';
   switch (fault.kind) {
     case 'partition':
       if (fault.shape === 'isolate') return `isolate ${targets}${how}`;
       if (fault.shape === 'one-way') return `cut ${fault.direction ?? ''} ${targets}${how}`;
-      return `${shapeWords[fault.shape]}${how}`;
+      return `${shapeDescriptions[fault.shape]}${how}`;
     case 'latency':
       return `latency ${targets} ${fault.latencyMs}±${fault.jitterMs} ms`;
     case 'bandwidth':

@@ -1,11 +1,11 @@
 import { seededRandom } from '@raft-lab/workloads';
 import { votersMax, type FaultTemplate, type TemplateStep } from './card.ts';
-import { cards } from './cards.ts';
+import { faultTemplates } from './cards.ts';
 import { scheduleTemplates, type ScheduledTemplate } from './deal-cards.ts';
 import { changesOf } from './needs-of-fault.ts';
 import type { CoverageNeed, Fault, FaultKind, Plan, Step } from './plan.ts';
 
-export { movedTo } from './deal-cards.ts';
+export { shiftedBy } from './deal-cards.ts';
 
 /** The options of a generated plan. Everything else is derived from the seed. */
 export interface PlanOptions {
@@ -86,11 +86,9 @@ export function generatePlan(options: PlanOptions): Plan {
   };
 }
 
-export const drawPlan = generatePlan;
-
 /** Returns the requested fault kinds that a sufficiently long plan for this cluster would contain. */
 export function possibleKinds(options: PlanOptions): FaultKind[] {
-  const applicable = cards.filter(applicableWith(options));
+  const applicable = faultTemplates.filter(applicableWith(options));
   return [...new Set(options.kinds)].filter((kind) => applicable.some(({ kinds }) => kinds.includes(kind)));
 }
 
@@ -108,7 +106,7 @@ function applicableWith(options: PlanOptions): (template: FaultTemplate) => bool
   return (template) =>
     template.nodesMin <= nodes &&
     template.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
-    (changesJointly || !template.deal(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
+    (changesJointly || !template.generate(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
 }
 
 function isJointChange(fault: Fault): boolean {

@@ -11,7 +11,7 @@ interface ManualPlanOptions extends Pick<PlanOptions, 'times'> {
 }
 
 /** Returns the initial plan of a manually driven run, whose duration and faults are decided while it runs. */
-export function planByHand({ seed, nodes, spares, rate, times }: ManualPlanOptions): Plan {
+export function manualPlan({ seed, nodes, spares, rate, times }: ManualPlanOptions): Plan {
   const generated = generatePlan({ seed, nodes, durationMs: 1, kinds: [], rate, times });
   const names = Array.from({ length: spares }, (_, i) => `n${nodes + i + 1}`);
   return { ...generated, nodes: [...generated.nodes, ...names] };

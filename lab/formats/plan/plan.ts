@@ -149,12 +149,12 @@ export const faultSchema = z.discriminatedUnion(
     messageEffectSchema.extend({ target: targetSchema, others }),
   ],
   {
-    error: ({ input }) => whyNoFault((input as { kind?: unknown } | null | undefined)?.kind),
+    error: ({ input }) => adviceForUnknownFault((input as { kind?: unknown } | null | undefined)?.kind),
   },
 );
 
 /** Returns advice if `kind` names packet loss, which other tools support and the lab does not. */
-export function whyNoFault(kind: unknown): string | undefined {
+export function adviceForUnknownFault(kind: unknown): string | undefined {
   return /loss|drop/i.test(String(kind))
     ? 'packet loss is not supported: TCP retransmits lost packets, so a node only sees a delay. Use latency with jitter instead ({ kind: latency, target: all, latencyMs: 50, jitterMs: 200 })'
     : undefined;
@@ -248,12 +248,12 @@ export const planSchema = z.strictObject({
 export type Plan = z.infer<typeof planSchema>;
 
 /** Returns whether the fault needs the lab's fault-injecting disks (docs/plan.md). */
-export function concernsDisks({ kind }: Fault): boolean {
+export function affectsDisks({ kind }: Fault): boolean {
   return kind === 'power-cut' || kind === 'stalled-disk' || kind === 'failing-disk';
 }
 
 /** Returns whether the fault can make a node unresponsive without killing it. */
-export function holdsUp({ kind }: Fault): boolean {
+export function blocksNode({ kind }: Fault): boolean {
   return kind === 'pause' || kind === 'stalled-disk' || kind === 'failing-disk';
 }
 
@@ -261,7 +261,7 @@ export function holdsUp({ kind }: Fault): boolean {
  * Returns whether the fault can impair the nodes. Administrative requests and changes of the client load do
  * not.
  */
-export function disturbs({ kind }: Fault): boolean {
+export function impairsNodes({ kind }: Fault): boolean {
   return !requests.includes(kind);
 }
 

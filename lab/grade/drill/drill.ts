@@ -10,9 +10,9 @@ import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { createRunDirectory } from '../../results/run-store/run-directory.ts';
 import type { ExitCode, Judgement } from '../../check/verdict.ts';
 import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
-import { itemStanding, testFor, type ItemStanding } from '../score/item-standing.ts';
+import { itemStatus, testFor, type ItemStatus } from '../score/item-standing.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
-import { askRules } from '../work/ask-rules.ts';
+import { runConformanceJob } from '../work/ask-rules.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
 import { examineContract } from '../work/examine-contract.ts';
 import { jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
@@ -26,7 +26,7 @@ const leaderMs = 5_000;
 const unscaled = { factor: 1 };
 
 export interface ItemResult {
-  readonly standing: ItemStanding;
+  readonly status: ItemStatus;
   /** 0 if the drill continues, which it also does after a skipped item. */
   readonly exitCode: ExitCode;
   /** Set only if the item ran a plan. */
@@ -63,7 +63,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     let open = questions;
     let all: JobOutcome | undefined;
     for (let attempts = 1; open.length > 0 && attempts <= jobAttemptsMax; attempts += 1) {
-      const outcome = await askRules(node, open, unscaled, signal);
+      const outcome = await runConformanceJob(node, open, unscaled, signal);
       if (outcome?.verdict !== 'examined') return;
       all = decisiveOutcome(all ?? outcome, outcome);
       const hasFailed = outcome.checks.some((check) => check.outcome === 'fail');
@@ -82,17 +82,17 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
   };
 
   const run = async (part: Part, item: PlanItem): Promise<ItemResult | undefined> => {
-    const before = itemStanding(part.name, item, progress);
-    if (before.state !== 'pending' || before.next?.kind !== 'plan') return { standing: before, exitCode: 0 };
+    const before = itemStatus(part.name, item, progress);
+    if (before.state !== 'pending' || before.next?.kind !== 'plan') return { status: before, exitCode: 0 };
     for (let attempts = 1; ; attempts += 1) {
       const result = await runOnce(part, item, before.next.plan);
       if (result === undefined) return undefined;
       const { outcome, judgement } = result;
       if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < jobAttemptsMax) continue;
       settle(jobKey(before.next), outcome, attempts);
-      const standing = itemStanding(part.name, item, progress);
-      const exitCode = standing.state === 'skipped' ? 0 : exitCodeFor(judgement, part.judgedBy);
-      return { standing, exitCode, judgement };
+      const status = itemStatus(part.name, item, progress);
+      const exitCode = status.state === 'skipped' ? 0 : exitCodeFor(judgement, part.judgedBy);
+      return { status, exitCode, judgement };
     }
   };
 
@@ -101,7 +101,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
      * Returns the features that a part needs and the node does not list. Empty before the first contract
      * check.
      */
-    lackingFor: ({ needs }: Part): readonly string[] =>
+    missingFeaturesFor: ({ needs }: Part): readonly string[] =>
       progress.has('contract') ? needs.filter((feature) => !lists(feature)) : [],
     /** Puts items with test cases first, because they take seconds and name the violated rule. */
     inOrder({ items }: Part): readonly Item[] {
@@ -118,10 +118,10 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       if (item.kind === 'rules' && lists('rpc')) await runCases(item);
       const planned = testFor(item, lists('rpc') ? ['rpc'] : []);
       if (planned?.kind === 'plan') return run(part, { ...planned, seeds: planned.seeds.slice(0, 1) });
-      const standing = itemStanding(part.name, item, progress);
-      if (standing.state === 'pending') return undefined;
-      const exitCodes: Partial<Record<ItemStanding['state'], ExitCode>> = { lost: 1, 'not-graded': 4 };
-      return { standing, exitCode: exitCodes[standing.state] ?? 0 };
+      const status = itemStatus(part.name, item, progress);
+      if (status.state === 'pending') return undefined;
+      const exitCodes: Partial<Record<ItemStatus['state'], ExitCode>> = { lost: 1, 'not-graded': 4 };
+      return { status, exitCode: exitCodes[status.state] ?? 0 };
     },
   };
 }

@@ -4,25 +4,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
-import { forgetMistake, keepQuestion, mistakesOf } from './mistakes.ts';
+import { deleteSavedReproducer, saveFailedCase, savedReproducersOf } from './mistakes.ts';
 
 test('a failed test case is saved only for the node that failed it', async () => {
   const store = await mkdtemp(join(tmpdir(), 'raft-lab-reproducers-'));
   const mine = nodeRecord({ cmd: './mine' }, { kind: 'process' }, {});
   const findings = [{ property: 'one-vote', summary: 'One vote.', details: [] }];
   const shown = [{ findings, remarks: [], seen: 'n1 voted twice' }];
-  expect(await mistakesOf(store, mine)).toEqual([]);
+  expect(await savedReproducersOf(store, mine)).toEqual([]);
   const file = join(store, 'drill-mistakes', 'election-one-vote.json');
-  await keepQuestion(file, { state: 'lost', why: 'It votes twice.', shown }, mine);
-  const [saved, ...others] = await mistakesOf(store, mine);
+  await saveFailedCase(file, { state: 'lost', why: 'It votes twice.', shown }, mine);
+  const [saved, ...others] = await savedReproducersOf(store, mine);
   expect(others).toEqual([]);
   expect(saved?.test).toMatchObject({
     ...{ mistake: 'one-vote-a-term', seen: 'n1 voted twice' },
     steps: [{ do: 'question', name: 'one-vote' }],
   });
   const theirs = nodeRecord({ cmd: './theirs' }, { kind: 'process' }, {});
-  expect(await mistakesOf(store, theirs)).toEqual([]);
-  if (saved !== undefined) await forgetMistake(saved);
-  expect(await mistakesOf(store, mine)).toEqual([]);
+  expect(await savedReproducersOf(store, theirs)).toEqual([]);
+  if (saved !== undefined) await deleteSavedReproducer(saved);
+  expect(await savedReproducersOf(store, mine)).toEqual([]);
   await rm(store, { recursive: true });
 });

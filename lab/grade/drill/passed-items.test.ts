@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { smallRubric } from '../testdata/small-class.ts';
-import { itemKey, keepPassed, partsLeft, partsNotPassed, readPassed } from './passed-items.ts';
+import { itemKey, writePassed, partsLeft, partsNotPassed, readPassed } from './passed-items.ts';
 
 let store: string;
 beforeAll(async () => {
@@ -36,8 +36,8 @@ test('a part has passed when all of its items have', () => {
 });
 
 test('passed items are stored per node', async () => {
-  await keepPassed(store, '--cmd ./mine', new Set(['contract/starts']));
-  await keepPassed(store, '--cmd ./yours', new Set());
+  await writePassed(store, '--cmd ./mine', new Set(['contract/starts']));
+  await writePassed(store, '--cmd ./yours', new Set());
   expect([...(await readPassed(store, '--cmd ./mine'))]).toEqual(['contract/starts']);
   expect([...(await readPassed(store, '--cmd ./another'))]).toEqual([]);
   await writeFile(join(store, 'drill.json'), '{"--cmd ./mine": 3}');

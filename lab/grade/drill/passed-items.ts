@@ -17,7 +17,7 @@ export async function readPassed(store: string, drill: string): Promise<Set<stri
   return new Set((await readAll(store))[drill]);
 }
 
-export async function keepPassed(store: string, drill: string, passed: ReadonlySet<string>): Promise<void> {
+export async function writePassed(store: string, drill: string, passed: ReadonlySet<string>): Promise<void> {
   const all = { ...(await readAll(store)), [drill]: [...passed] };
   await replaceFile(fileIn(store), `${JSON.stringify(all, null, 2)}\n`);
 }

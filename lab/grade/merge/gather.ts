@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replayCommand } from '../../support/lab-command.ts';
-import { notStored, LabError, messageOf, usage } from '../../support/lab-error.ts';
+import { writeError, LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
@@ -20,7 +20,10 @@ export interface GradedFolder {
 }
 
 /** @throws LabError `usage` if the journal has no line signed with this user's key */
-export async function readGradedFolder(folder: string, say: (line: string) => void): Promise<GradedFolder> {
+export async function readGradedFolder(
+  folder: string,
+  logLine: (line: string) => void,
+): Promise<GradedFolder> {
   const path = join(folder, journalName);
   const key = await keyForJournal(path);
   const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
@@ -35,7 +38,7 @@ export async function readGradedFolder(folder: string, say: (line: string) => vo
       `${path} is signed with a different key. Merge as the same user and on the same machine that graded it, or use the same RAFT_LAB_JOURNAL_KEY for grading and merging (docs/grading.md).`,
     );
   if (foreign > 0)
-    say(`${foreign} lines of ${path} are ignored, because they are not signed with this grader's key.`);
+    logLine(`${foreign} lines of ${path} are ignored, because they are not signed with this grader's key.`);
   const { gradedClass, jobs } = contentOf(lines);
   if (gradedClass === undefined)
     throw usage(
@@ -53,11 +56,11 @@ export async function gather(
   gradedClass: GradedClass,
   folders: readonly GradedFolder[],
   out: string,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<readonly Grade[]> {
   const { cluster, rubric, submissions } = gradedClass;
   await using cleanup = new AsyncDisposableStack();
-  const journal = await beginGrading(cleanup, out, gradedClass, say);
+  const journal = await beginGrading(cleanup, out, gradedClass, logLine);
   const submissionOf = new Map(submissions.map((record) => [record.id, record]));
   for (const { folder, jobs } of folders)
     for (const line of newLines(journal, jobs)) {
@@ -106,7 +109,7 @@ async function copyEvidence({ submission, job, outcome }: JobLine, from: string,
     await rm(target, { recursive: true, force: true });
     await cp(join(from, name), target, { recursive: true, verbatimSymlinks: true });
   } catch (cause) {
-    throw notStored(
+    throw writeError(
       `cannot copy ${join(from, name)} to ${target}`,
       cause,
       'Free some disk space, and merge again.',

@@ -42,7 +42,7 @@ async function graded(
     path: at(folder, journalName),
     key: Buffer.from(key),
     circumstances: circumstancesOf(gradedClass),
-    say: (line) => printed.push(line),
+    logLine: (line) => printed.push(line),
   });
   await journal.begin(gradedClass);
   for (const [student, job, outcome] of done) {
@@ -128,8 +128,8 @@ describe('a submission in several folders', () => {
     async (_, folders) => {
       await graded('passing', [...contract(ada), passed]);
       await graded('failing', [...contract(ada), failed]);
-      const standing = (await merged(...folders)).ada?.parts[1]?.items[0]?.standing;
-      expect(standing?.state).toBe('lost');
+      const status = (await merged(...folders)).ada?.parts[1]?.items[0]?.status;
+      expect(status?.state).toBe('lost');
       expect(await read('out', run, 'report.html')).toBe('from failing');
     },
   );
@@ -139,7 +139,7 @@ describe('a submission in several folders', () => {
     await graded('once', [...contract(ada), inconclusive]);
     await graded('twice', [...contract(ada), inconclusive, inconclusive]);
     const state = async (...folders: [string, ...string[]]) =>
-      (await merged(...folders)).ada?.parts[1]?.items[0]?.standing.state;
+      (await merged(...folders)).ada?.parts[1]?.items[0]?.status.state;
     expect(await state('once', 'twice', 'once')).toBe('pending');
     await graded('twice', [inconclusive]);
     expect(await state('twice')).toBe('pending');

@@ -16,13 +16,13 @@ import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 export async function merge(
   [first, ...others]: readonly [string, ...string[]],
   out: string,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<readonly Grade[]> {
-  const read = (folder: string) => readGradedFolder(folder, say);
+  const read = (folder: string) => readGradedFolder(folder, logLine);
   const parts = [await read(first), ...(await Promise.all(others.map(read)))] as const;
   const before = existsSync(join(out, journalName)) ? await read(out) : undefined;
-  const gradedClass = joinClasses(before === undefined ? parts : [before, ...parts], say);
-  return gather(gradedClass, parts, out, say);
+  const gradedClass = joinClasses(before === undefined ? parts : [before, ...parts], logLine);
+  return gather(gradedClass, parts, out, logLine);
 }
 
 /**
@@ -32,7 +32,7 @@ export async function merge(
  */
 function joinClasses(
   parts: readonly [GradedFolder, ...GradedFolder[]],
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
@@ -49,7 +49,7 @@ function joinClasses(
     for (const submission of other.submissions) {
       const before = submissions.get(submission.id);
       if (before !== undefined && before.digest !== submission.digest)
-        say(`${submission.id} was graded in two versions. The version in ${folder} is used.`);
+        logLine(`${submission.id} was graded in two versions. The version in ${folder} is used.`);
       submissions.set(submission.id, submission);
     }
   }

@@ -41,7 +41,7 @@ export function renderGradescope(grade: Grade): string {
 }
 
 function testOf(part: PartGrade, item: ItemGrade, number: string) {
-  const { state } = item.standing;
+  const { state } = item.status;
   const open = isUngraded(item) || state === 'pending';
   return {
     number,
@@ -68,13 +68,13 @@ export function renderPrairieLearn(grade: Grade): string {
     message: describeGrade(grade).join('\n'),
     tests: grade.parts.flatMap((part) =>
       part.items
-        .filter(({ standing }) => standing.state !== 'not-graded')
+        .filter(({ status }) => status.state !== 'not-graded')
         .map((item) => ({
           name: `${part.name}: ${item.name}`,
           description: item.says,
           points: item.earned,
           max_points: isSkipped(item) ? 0 : item.points,
-          message: states[item.standing.state].label,
+          message: states[item.status.state].label,
           output: formatItem(item),
         })),
     ),
@@ -92,7 +92,7 @@ export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>
     some.flatMap((item) => [
       '',
-      `${name}: ${item.name}, ${states[item.standing.state].label}`,
+      `${name}: ${item.name}, ${states[item.status.state].label}`,
       formatItem(item),
     ]),
   );

@@ -72,7 +72,7 @@ export function mostLost(grades: readonly Grade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
     part.items.map((item, i) => {
       const having = (state: GradedStatus['state']): Grade[] =>
-        grades.filter((grade) => grade.parts[at]?.items[i]?.standing.state === state);
+        grades.filter((grade) => grade.parts[at]?.items[i]?.status.state === state);
       const lostBy = having('lost');
       // The remaining submissions did not run the item, or had no conclusive result.
       const graded = lostBy.length + having('earned').length;
@@ -125,10 +125,10 @@ function notGradedSection(grades: readonly Grade[]): string[] {
 }
 
 function linesOf(grade: Grade, { name: part, items }: PartGrade): string[] {
-  return items.flatMap(({ name, points, standing }) =>
-    standing.state === 'not-graded'
+  return items.flatMap(({ name, points, status }) =>
+    status.state === 'not-graded'
       ? [
-          `<li><a href="${partLink(grade, part)}">${escaped(grade.name)}</a>, ${part}: ${name} (${points}): ${escaped(standing.why.split('\n')[0] ?? '')}</li>`,
+          `<li><a href="${partLink(grade, part)}">${escaped(grade.name)}</a>, ${part}: ${name} (${points}): ${escaped(status.why.split('\n')[0] ?? '')}</li>`,
         ]
       : [],
   );
@@ -190,8 +190,8 @@ function cell(grade: Grade, part: PartGrade): string {
  */
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>
-    !isPending(item) && item.standing.state !== 'earned' && !isUngraded(item);
-  const lostItems = items.filter(({ standing }) => standing.state === 'lost');
+    !isPending(item) && item.status.state !== 'earned' && !isUngraded(item);
+  const lostItems = items.filter(({ status }) => status.state === 'lost');
   return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }
 

@@ -43,7 +43,7 @@ export function describeSkips(grades: readonly Grade[]): string[] {
     parts.flatMap((part) =>
       part.items
         .filter(isSkipped)
-        .map(({ name, standing }) => ({ name: `${part.name}/${name}`, why: reasonOf(standing) })),
+        .map(({ name, status }) => ({ name: `${part.name}/${name}`, why: reasonOf(status) })),
     ),
   );
   return [...Map.groupBy(skipped, ({ why }) => why)].map(
@@ -51,31 +51,31 @@ export function describeSkips(grades: readonly Grade[]): string[] {
   );
 }
 
-export function reasonOf(standing: GradedStatus): string {
-  if ('why' in standing) return standing.why;
-  return standing.state === 'pending' ? 'This item has not been run yet.' : '';
+export function reasonOf(status: GradedStatus): string {
+  if ('why' in status) return status.why;
+  return status.state === 'pending' ? 'This item has not been run yet.' : '';
 }
 
-export function evidenceOf(standing: GradedStatus): readonly ItemEvidence[] {
-  return standing.state === 'earned' || standing.state === 'lost' ? standing.shown : [];
+export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
+  return status.state === 'earned' || status.state === 'lost' ? status.shown : [];
 }
 
 /**
  * Describes what was checked for an earned item. Empty for runs that an earlier version of the lab graded.
  */
-export function describeChecked(standing: GradedStatus): string {
-  if (standing.state !== 'earned') return '';
-  const counts = describeExamined(sumCounts(standing.shown.map(({ examined }) => examined)));
-  const unchecked = new Set(standing.shown.flatMap((shown) => shown.unchecked ?? []));
+export function describeChecked(status: GradedStatus): string {
+  if (status.state !== 'earned') return '';
+  const counts = describeExamined(sumCounts(status.shown.map(({ examined }) => examined)));
+  const unchecked = new Set(status.shown.flatMap((shown) => shown.unchecked ?? []));
   return counts === '' ? '' : [`Examined ${counts}.`, ...unchecked].join('\n');
 }
 
 const detailsMax = 40;
 
 /** Formats an item's description, result and evidence as plain text. */
-export function formatItem({ says, standing }: ItemGrade): string {
-  const lines = [says, reasonOf(standing) || describeChecked(standing)];
-  for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(standing)) {
+export function formatItem({ says, status }: ItemGrade): string {
+  const lines = [says, reasonOf(status) || describeChecked(status)];
+  for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap(findingLines));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);

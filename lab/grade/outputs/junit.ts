@@ -22,13 +22,13 @@ function suitesOf({ parts }: Grade, prefix = ''): TestSuite[] {
 }
 
 function testCase(item: ItemGrade): JunitCase {
-  const { name, standing } = item;
-  const { state } = standing;
+  const { name, status } = item;
+  const { state } = status;
   return {
     name,
     outcome: states[state].outcome,
     type: state,
-    message: reasonOf(standing),
+    message: reasonOf(status),
     text: formatItem(item),
   };
 }

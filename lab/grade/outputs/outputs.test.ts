@@ -76,8 +76,8 @@ describe('results.json', () => {
 describe('a submission that the lab could not grade', () => {
   const whole = grades.find(({ id }) => id === 'whole');
   if (whole === undefined) throw new Error('there is no such grade');
-  const standing = { state: 'not-graded', why: 'The machine stalled.' } as const;
-  const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, standing });
+  const status = { state: 'not-graded', why: 'The machine stalled.' } as const;
+  const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, status });
   /** Returns a grade whose first `count` parts were not graded, and whose other parts earned full points. */
   const without = (count: number) => {
     const parts = whole.parts.map((part, at) =>
@@ -148,7 +148,7 @@ describe('junit.xml', () => {
     const cases = (suites.testsuite ?? []).flatMap((suite) => suite.testcase ?? []);
     const items = grades.flatMap(({ parts }) => parts.flatMap((part) => part.items));
     const having = (...states: string[]) =>
-      items.filter(({ standing }) => states.includes(standing.state)).length;
+      items.filter(({ status }) => states.includes(status.state)).length;
     expect(cases).toHaveLength(items.length);
     expect(cases.filter(({ failure }) => failure !== undefined)).toHaveLength(having('lost', 'out-of-reach'));
     expect(cases.filter(({ error }) => error !== undefined)).toHaveLength(having('not-graded'));

@@ -1,8 +1,8 @@
 /** Formats points for the pages. A score has a neutral colour while any of its items is pending. */
 import { itemsOf, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 
-export function isPending({ standing }: ItemGrade): boolean {
-  return standing.state === 'pending';
+export function isPending({ status }: ItemGrade): boolean {
+  return status.state === 'pending';
 }
 
 /** Returns `4`, or `4…` while items are pending. */

@@ -57,7 +57,7 @@ export function remainingMs(grades: readonly Grade[], processes: number): number
 /** Items that are not attempted or not supported are never run, so they are not counted. */
 function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } {
   const items = itemsOf(grade).filter(
-    ({ standing }) => standing.state !== 'not-attempted' && standing.state !== 'unsupported',
+    ({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported',
   );
   const rest = pointsOf(items.filter(isPending));
   return { done: pointsOf(items) - rest, rest, ms: grade.ms };

@@ -1,8 +1,8 @@
 /** Renders the page of one submission: its points, the items that lost points, and the evidence. */
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
-import { htmlPage, lexicon } from '../../results/report/html-page.ts';
-import { promiseOf } from '../../check/verdict.ts';
+import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
+import { describeProperty } from '../../check/verdict.ts';
 import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-standing.ts';
@@ -28,7 +28,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
     ...skippedSection(grade),
     ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
-    `<footer><p>${describeTimeLimits(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${lexicon}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
+    `<footer><p>${describeTimeLimits(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
     '</main>',
   ]);
 }
@@ -68,7 +68,7 @@ function firstProblemSection({ blocker, parts }: Grade): string[] {
       `<section class="begin ${blocker.cause === 'lab' ? 'doubt' : 'broken'}"><h2>${blocker.cause === 'lab' ? 'Not graded' : 'Begin here'}</h2><p>${lines(blocker.why)}</p>${detailsBlock(blocker.details)}</section>`,
     ];
   const first = parts.flatMap((part) =>
-    part.items.filter(({ standing }) => standing.state === 'lost').map((item) => ({ part, item })),
+    part.items.filter(({ status }) => status.state === 'lost').map((item) => ({ part, item })),
   )[0];
   if (first === undefined) return [];
   return [
@@ -102,19 +102,19 @@ function partSection(part: PartGrade, grade: Grade): string {
 }
 
 function itemBlock(item: ItemGrade, { blocker }: Grade): string {
-  const { standing, points, earned } = item;
+  const { status, points, earned } = item;
   // The blocker is shown once at the top of the page, not on every item that it blocked.
-  const why = standing.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(standing);
-  const examined = describeChecked(standing);
+  const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
+  const examined = describeChecked(status);
   const score = isUngraded(item) ? '?' : earned;
   return [
-    `<article class="item ${standing.state}">`,
-    `<div class="line"><span class="mark">${states[standing.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[standing.state].label}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+    `<article class="item ${status.state}">`,
+    `<div class="line"><span class="mark">${states[status.state].mark}</span><span class="name">${escaped(item.name)}</span><span class="says">${escaped(item.says)}</span><span class="word">${states[status.state].label}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
     ...(why === '' ? [] : [`<p class="why">${lines(why)}</p>`]),
     ...(examined === ''
       ? []
       : [`<details class="why"><summary>What was examined</summary>${lines(examined)}</details>`]),
-    ...evidenceOf(standing).flatMap((evidence) => evidenceBlock(evidence, standing.state === 'lost')),
+    ...evidenceOf(status).flatMap((evidence) => evidenceBlock(evidence, status.state === 'lost')),
     '</article>',
   ].join('\n');
 }
@@ -134,7 +134,8 @@ function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
 
 function findingBlock({ property, summary, why, details }: JobFinding): string {
   const cause = why === undefined ? '' : `<p><b>Probable cause:</b> ${lines(why)}</p>`;
-  const description = property === linearizableWrites ? linearizableWritesDescription : promiseOf(property);
+  const description =
+    property === linearizableWrites ? linearizableWritesDescription : describeProperty(property);
   return `<div class="finding"><p><b>${escaped(property)}</b>${description === '' ? '' : ` <span class="soft">${escaped(description)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
 }
 

@@ -39,14 +39,14 @@ type QueuedJob = Job<QueuedTask, QueuedResult | null>;
 export async function createQueuePool(
   url: string,
   shutdown: AbortSignal,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<WorkerPool> {
   const closed = new AbortController();
   const connection = await connectionOptions(url, closed.signal);
   const redis = new Redis(connection);
   let isUnreachable = false;
   const reportOutage = (error: unknown): void => {
-    if (!isUnreachable) say(`Redis: ${messageOf(error)}. Grading resumes when Redis is available again.`);
+    if (!isUnreachable) logLine(`Redis: ${messageOf(error)}. Grading resumes when Redis is available again.`);
     isUnreachable = true;
   };
   const bundles = createBundleStore(redis, closed.signal, reportOutage);
@@ -159,7 +159,7 @@ export async function createQueuePool(
   const workerPoll = setInterval(() => void readWorkers().catch(() => undefined), readWorkersEveryMs);
   await readWorkers();
   if (workers.length === 0)
-    say(`No worker has connected yet. On each worker machine, run: ${labCommand} worker --queue ${url}`);
+    logLine(`No worker has connected yet. On each worker machine, run: ${labCommand} worker --queue ${url}`);
   return {
     do: (task, folders, scheduling) =>
       Promise.race([runUntilResult(task, folders, scheduling), shutdownTimeout]),

@@ -19,7 +19,7 @@ import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submissi
 import { accessibleWorkFolder } from '../submission/work-folder.ts';
 import { startLocalPool } from '../work/local-pool.ts';
 import { clusterFor } from '../work/node-under-test.ts';
-import type { ClusterWish, WorkerResponse, TaskFolders, Task } from '../work/task.ts';
+import type { GradingCluster, WorkerResponse, TaskFolders, Task } from '../work/task.ts';
 import { createBundleStore, type BundleStore } from './bundles.ts';
 import {
   queueName,
@@ -50,11 +50,17 @@ export interface QueueWorkerOptions {
   readonly name: string;
   readonly processes: number;
   readonly signal: AbortSignal;
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
 }
 
 /** @throws LabError if Redis cannot be reached, or the reference node fails on this machine */
-export async function workForQueue({ url, name, processes, signal, say }: QueueWorkerOptions): Promise<void> {
+export async function workForQueue({
+  url,
+  name,
+  processes,
+  signal,
+  logLine,
+}: QueueWorkerOptions): Promise<void> {
   /** Aborted with the error if this machine proves unable to grade. The worker then accepts no more tasks. */
   const unfit = new AbortController();
   const shutdown = AbortSignal.any([signal, unfit.signal]);
@@ -63,18 +69,18 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-worker-'));
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
   const redis = cleanup.adopt(new Redis(connection), (client) => client.disconnect());
-  const machine = cleanup.use(startLocalPool({ name, processes, folder, shutdown, say }));
+  const machine = cleanup.use(startLocalPool({ name, processes, folder, shutdown, logLine }));
   const bundles = createBundleStore(redis, shutdown, (error) =>
-    say(`Redis: ${messageOf(error)}. The task waits until Redis is available again.`),
+    logLine(`Redis: ${messageOf(error)}. The task waits until Redis is available again.`),
   );
-  const copies = await copiesOf(say);
+  const copies = await copiesOf(logLine);
 
-  const announced = new Set<ClusterWish>();
-  const lacksDiskFaults = async (cluster: ClusterWish): Promise<boolean> => {
+  const announced = new Set<GradingCluster>();
+  const lacksDiskFaults = async (cluster: GradingCluster): Promise<boolean> => {
     const skip = await machine.whyNoDiskFaults(cluster);
     if (skip === undefined || announced.has(cluster)) return skip !== undefined;
     announced.add(cluster);
-    say(
+    logLine(
       `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need disk faults go to a worker that supports them. If there is none, their items are skipped.`,
     );
     return true;
@@ -144,7 +150,7 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
   };
   const statusTimer = setInterval(() => void publishStatus().catch(() => undefined), workerStatusIntervalMs);
   await publishStatus();
-  say(`${name} is accepting tasks, ${processes} at a time.`);
+  logLine(`${name} is accepting tasks, ${processes} at a time.`);
   if (!shutdown.aborted) await once(shutdown, 'abort');
   clearInterval(statusTimer);
   await Promise.race([queue.close(), sleep(closeTimeoutMs, undefined, { ref: false })]);
@@ -156,9 +162,9 @@ export async function workForQueue({ url, name, processes, signal, say }: QueueW
  * Returns the folder for built copies. Its path is the same on every machine, because a build may embed
  * absolute paths.
  */
-async function copiesOf(say: (line: string) => void): Promise<string> {
+async function copiesOf(logLine: (line: string) => void): Promise<string> {
   const folder = await ownTemporaryFolder(`raft-lab-copies-${process.getuid?.() ?? 0}`);
-  const copies = isRoot() ? await accessibleWorkFolder(folder, say) : folder;
+  const copies = isRoot() ? await accessibleWorkFolder(folder, logLine) : folder;
   await clearOldCopies(copies);
   return copies;
 }

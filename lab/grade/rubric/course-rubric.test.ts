@@ -1,6 +1,6 @@
 /** No part of the rubric for MIT's course requires a feature that a later part introduces. */
 import { expect, test } from '@jest/globals';
-import { questions } from '../../conformance/cases/all-cases.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import type { Part } from './rubric.ts';
@@ -16,7 +16,7 @@ const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
   const names = parts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
   );
-  return questions.filter(({ name }) => names.includes(name));
+  return allCases.filter(({ name }) => names.includes(name));
 };
 
 test('before 3B nothing has to be committed', () => {

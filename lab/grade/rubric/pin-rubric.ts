@@ -4,7 +4,7 @@
  * same tests.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { selectCases, questions } from '../../conformance/cases/all-cases.ts';
+import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
@@ -58,7 +58,7 @@ function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boole
   // Older journals store only the test cases, not the selectors. The item counts as edited if a stored case
   // is no longer selected, or if a selector matches none of the stored cases.
   const selections = selectors.map(selectCases);
-  const cases = questions.filter(({ name }) => before.questions.includes(name));
+  const cases = allCases.filter(({ name }) => before.questions.includes(name));
   return (
     cases.every((candidate) => selections.some((selected) => selected.includes(candidate))) &&
     selections.every(

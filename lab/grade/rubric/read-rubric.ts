@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { contractSections } from '../../conformance/api/doctor.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
@@ -24,7 +24,7 @@ export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 const advice = 'The fields of a rubric are described in docs/grading.md.';
 
 /** The defaults of a rubric's plans. Three nodes are enough for most bugs, and the cheapest. */
-const planBase: Plan = drawPlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
+const planBase: Plan = generatePlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
 
 /** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
 export async function readRubric(file: string): Promise<Rubric> {

@@ -22,7 +22,7 @@ const next = (outcomes: Outcomes, student = submission()): string | undefined =>
 const graded = (outcomes: Outcomes, student = submission()): Grade =>
   gradeOf(smallRubric, student, progress(outcomes));
 const states = (grade: Grade): string[] =>
-  grade.parts.flatMap(({ items }) => items.map(({ standing }) => standing.state));
+  grade.parts.flatMap(({ items }) => items.map(({ status }) => status.state));
 const three = (cause: 'lab' | 'node') => [undecided(cause), undecided(cause), undecided(cause)];
 const all = {
   'reads/deposed/1': pass,
@@ -74,7 +74,7 @@ describe('points', () => {
   test('that are lost carry their evidence', () => {
     const grade = graded({ ...prepared, ...all, 'reads/deposed/1': fail });
     expect(grade).toMatchObject({ earned: 8.5, maximum: 12.5, finished: true });
-    expect(grade.parts[1]?.items[0]?.standing).toMatchObject({
+    expect(grade.parts[1]?.items[0]?.status).toMatchObject({
       state: 'lost',
       shown: [
         { seed: 1, findings: [{ property: 'linearizable' }], replay: expect.stringContaining('replay') },
@@ -101,7 +101,7 @@ describe('points', () => {
   test('of a part count in the maximum even if its feature is not listed, or the part is not attempted', () => {
     const unsupported = graded({ prepare: pass, contract: examined({}, []), ...all });
     expect(unsupported).toMatchObject({ earned: 9.5, maximum: 12.5, finished: true });
-    expect(unsupported.parts[2]?.items[0]?.standing).toMatchObject({
+    expect(unsupported.parts[2]?.items[0]?.status).toMatchObject({
       state: 'unsupported',
       why: expect.stringContaining('"idempotency"'),
     });

@@ -4,11 +4,11 @@
 import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
-import { itemStanding, type ItemStanding } from './item-standing.ts';
+import { itemStatus, type ItemStatus } from './item-standing.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =
-  | ItemStanding
+  | ItemStatus
   /** The submission's manifest excludes this part. */
   | { readonly state: 'not-attempted'; readonly why: string }
   /** An earlier failure, such as a failed build, prevented this item from running. */
@@ -37,7 +37,7 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     parts,
     /** The problem that prevented the remaining items from running. */
     blocker,
-    finished: parts.every(({ items }) => items.every(({ standing }) => standing.state !== 'pending')),
+    finished: parts.every(({ items }) => items.every(({ status }) => status.state !== 'pending')),
     /** Total time spent on this submission. */
     ms: [...progress.values()].reduce((all, { ms }) => all + ms, 0),
     /** The largest factor by which its time limits were extended for a slow machine. */
@@ -61,12 +61,12 @@ function partGrade(
     // Contract items keep their results even if a failed contract check blocks the other items.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
     if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
-    return itemStanding(part.name, item, progress);
+    return itemStatus(part.name, item, progress);
   };
   const items = part.items.map((item) => {
-    const standing = statusOf(item);
+    const status = statusOf(item);
     const { name, says, points } = item;
-    return { name, says, points, earned: standing.state === 'earned' ? points : 0, standing };
+    return { name, says, points, earned: status.state === 'earned' ? points : 0, status };
   });
   const graded = items.filter((item) => !isUngraded(item));
   return {
@@ -81,12 +81,12 @@ function partGrade(
 }
 
 /** Returns whether the item's points are excluded from both the score and the maximum. */
-export function isUngraded({ standing }: { readonly standing: GradedStatus }): boolean {
-  return standing.state === 'not-graded' || standing.state === 'skipped';
+export function isUngraded({ status }: { readonly status: GradedStatus }): boolean {
+  return status.state === 'not-graded' || status.state === 'skipped';
 }
 
-export function isSkipped({ standing }: ItemGrade): boolean {
-  return standing.state === 'skipped';
+export function isSkipped({ status }: ItemGrade): boolean {
+  return status.state === 'skipped';
 }
 
 /** The items of a part, or of all parts. */
@@ -104,7 +104,7 @@ export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
 }
 
 export function hasGradedItem(graded: Grade | PartGrade): boolean {
-  return itemsOf(graded).some((item) => !isUngraded(item) && item.standing.state !== 'pending');
+  return itemsOf(graded).some((item) => !isUngraded(item) && item.status.state !== 'pending');
 }
 
 /** The points that are in neither the score nor the maximum. */

@@ -29,7 +29,7 @@ export interface ItemEvidence extends JobEvidence {
  * - `skipped`: the lab cannot test it on this machine;
  * - `pending`, with the next job to run.
  */
-export type ItemStanding =
+export type ItemStatus =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'lost'; readonly why: string; readonly shown: readonly ItemEvidence[] }
   | { readonly state: 'unsupported'; readonly why: string }
@@ -37,7 +37,7 @@ export type ItemStanding =
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
   | { readonly state: 'pending'; readonly next: Job | undefined };
 
-export function itemStanding(part: string, item: Item, progress: SubmissionProgress): ItemStanding {
+export function itemStatus(part: string, item: Item, progress: SubmissionProgress): ItemStatus {
   const contract = finalOutcome(progress, 'contract');
   if (contract?.verdict !== 'examined') return { state: 'pending', next: { kind: 'contract' } };
   const { checks, features } = contract;
@@ -56,7 +56,7 @@ export function testFor<I extends Item>(item: I, features: readonly string[]): I
   return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
 }
 
-function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStanding {
+function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus {
   if (item.questions.length === 0)
     return skippedStatus({
       reason: 'the item selects only advisory test cases, which never fail a node',
@@ -67,9 +67,9 @@ function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStandin
   if (outcome.verdict !== 'examined')
     return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The test cases were not run.' };
   const itemChecks = outcome.checks.filter(({ check }) => item.questions.includes(check));
-  const standing = checksStatus(itemChecks, describeViolatedRules);
+  const status = checksStatus(itemChecks, describeViolatedRules);
   const missing = item.questions.filter((name) => !itemChecks.some(({ check }) => check === name));
-  if (missing.length === 0 || standing.state === 'lost') return standing;
+  if (missing.length === 0 || status.state === 'lost') return status;
   return skippedStatus({
     reason: `there is no result for ${missing.join(', ')}`,
     remedy: 'If this version of the lab no longer has these test cases, add --regrade.',
@@ -91,7 +91,7 @@ function describeViolatedRules(failed: readonly CheckResult[]): string {
 function checksStatus(
   itemChecks: readonly CheckResult[],
   describeFailures: typeof describeFailedChecks,
-): ItemStanding {
+): ItemStatus {
   const failed = itemChecks.filter(({ outcome }) => outcome === 'fail');
   if (failed.length > 0) {
     const evidence = { findings: failed.map(findingOf), remarks: [], seen: failed[0]?.seen };
@@ -121,7 +121,7 @@ function checksStatus(
   return { state: 'earned', shown: [{ ...noEvidence, examined }] };
 }
 
-function skippedStatus(skipped: JobSkip): ItemStanding {
+function skippedStatus(skipped: JobSkip): ItemStatus {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 
@@ -135,7 +135,7 @@ export function planJobs(part: string, { name, plan, seeds }: PlanItem): Extract
   return seeds.map((seed) => ({ kind: 'plan', part, item: name, plan: { ...plan, seed } }));
 }
 
-function planStatus(part: string, item: PlanItem, progress: SubmissionProgress): ItemStanding {
+function planStatus(part: string, item: PlanItem, progress: SubmissionProgress): ItemStatus {
   const passed: ItemEvidence[] = [];
   let inconclusiveReason: string | undefined;
   let skipped: JobSkip | undefined;
@@ -167,7 +167,7 @@ function planStatus(part: string, item: PlanItem, progress: SubmissionProgress):
     : { state: 'not-graded', why: inconclusiveReason };
 }
 
-function unsupported(missingFeatures: readonly string[]): ItemStanding {
+function unsupported(missingFeatures: readonly string[]): ItemStatus {
   return {
     state: 'unsupported',
     why: `Not tried: the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`,

@@ -6,7 +6,7 @@ import { conclude, describeSkip, type Skip } from '../../support/check-outcome.t
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 import { loadDuring } from '../../formats/history/hold-ups.ts';
-import { isLacking } from '../../check/properties/coverage.ts';
+import { isUnmet } from '../../check/properties/coverage.ts';
 import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';
 import { judgesByAll } from '../rubric/rubric.ts';
@@ -132,7 +132,7 @@ function causeOf({ facts, coverage }: Judgement, inconclusive: readonly Property
   if (inconclusive.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
   if (wasOverloaded(loadDuring(facts, { fromNs: 0, toNs: facts.endNs }))) return 'lab';
   if (facts.steps.some(({ last }) => last.value.stage === 'skipped')) return 'node';
-  return coverage.filter(isLacking).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
+  return coverage.filter(isUnmet).some(({ name }) => name.startsWith('fault:')) ? 'lab' : 'node';
 }
 
 function isViolated(result: PropertyResult | UnjudgedProperty): result is PropertyResult {

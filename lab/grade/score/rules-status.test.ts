@@ -39,8 +39,8 @@ const next = (rubric: Rubric, outcomes: Outcomes): string | undefined => {
   const job = nextJob(rubric, submission(), progress(outcomes));
   return job === undefined ? undefined : jobKey(job);
 };
-const standing = (rubric: Rubric, outcomes: Outcomes) =>
-  gradeOf(rubric, submission(), progress(outcomes)).parts[0]?.items[0]?.standing;
+const status = (rubric: Rubric, outcomes: Outcomes) =>
+  gradeOf(rubric, submission(), progress(outcomes)).parts[0]?.items[0]?.status;
 
 describe('a node that lists rpc', () => {
   test('runs all test cases in one job', () => expect(next(withPlan, withRpc)).toBe('rules'));
@@ -61,7 +61,7 @@ describe('a node that lists rpc', () => {
     ['loses the points if the precondition of a test case is never met', 'not-tried', { state: 'lost' }],
   ] as const)('%s', (_, outcome, expected) => {
     const all = { ...withRpc, rules: casesOutcome(outcome) };
-    expect(standing(withPlan, all)).toMatchObject(expected);
+    expect(status(withPlan, all)).toMatchObject(expected);
     expect(next(withPlan, all)).toBeUndefined();
   });
 });
@@ -72,18 +72,18 @@ test.each([
 ])('an item with %s earns no points, and loses none', (_, questions) => {
   const part = { name: 'reads', says: 'Reads.', needs: [], judgedBy: [], items: [{ ...alone, questions }] };
   const outcomes = { ...withRpc, rules: casesOutcome('pass') };
-  expect(standing({ ...smallRubric, parts: [part] }, outcomes)).toMatchObject({ state: 'skipped' });
+  expect(status({ ...smallRubric, parts: [part] }, outcomes)).toMatchObject({ state: 'skipped' });
 });
 
 describe('a node that does not list rpc', () => {
   test('runs the fallback plan, seed by seed', () => {
     expect(next(withPlan, withoutRpc)).toBe('reads/deposed/1');
-    expect(standing(withPlan, { ...withoutRpc, 'reads/deposed/1': fail })).toMatchObject({ state: 'lost' });
+    expect(status(withPlan, { ...withoutRpc, 'reads/deposed/1': fail })).toMatchObject({ state: 'lost' });
   });
 
   test('earns nothing if there is no fallback plan, and the missing feature is named', () => {
     expect(next(withoutPlan, withoutRpc)).toBeUndefined();
     const why: unknown = expect.stringContaining('"rpc"');
-    expect(standing(withoutPlan, withoutRpc)).toMatchObject({ state: 'unsupported', why });
+    expect(status(withoutPlan, withoutRpc)).toMatchObject({ state: 'unsupported', why });
   });
 });

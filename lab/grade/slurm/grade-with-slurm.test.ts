@@ -31,7 +31,7 @@ const grade = (command: string, options: Partial<SlurmOptions> = {}) =>
     command: (share) => `sh -c '${command}' ${share}`,
     options: [],
     signal: new AbortController().signal,
-    say: (line) => printed.push(line),
+    logLine: (line) => printed.push(line),
     ...options,
   });
 

@@ -17,7 +17,7 @@ import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
 import { isSkipped, isUngraded, itemsOf, type Grade } from '../score/grade.ts';
 import { probeMachine } from '../work/probe-disks.ts';
-import type { ClusterWish } from '../work/task.ts';
+import type { GradingCluster } from '../work/task.ts';
 import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
@@ -38,7 +38,7 @@ export interface SlurmOptions extends ClassRubricOptions {
 
 /** @throws LabError `environment` if Slurm is missing or rejects the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
-  const { out, jobs, command, options, signal, say } = slurm;
+  const { out, jobs, command, options, signal, logLine } = slurm;
   // Each job reads the pinned test cases from the journal that is prepared for its share.
   const gradedClass = { ...slurm.gradedClass, rubric: await classRubric(slurm.gradedClass.rubric, slurm) };
   await openOutput(out);
@@ -53,8 +53,8 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     const names = await readdir(shares).catch(() => []);
     const parts: GradedFolder[] = [];
     for (const name of names.filter((fileName) => !fileName.endsWith('.log')))
-      parts.push(await readGradedFolder(join(shares, name), say));
-    return gather(gradedClass, parts, out, say);
+      parts.push(await readGradedFolder(join(shares, name), logLine));
+    return gather(gradedClass, parts, out, logLine);
   };
 
   /** Waits for all jobs, or cancels them on abort. Merges the shares whenever a job has finished. */
@@ -70,7 +70,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
       before = open.length;
       most = Math.max(most, open.length);
       const progress = describeProgress(open, most);
-      if (progress !== latestProgress) say(progress);
+      if (progress !== latestProgress) logLine(progress);
       latestProgress = progress;
       await sleep(pollIntervalMs, undefined, { signal }).catch(() => undefined);
     }
@@ -90,10 +90,10 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
    * time.
    */
   const prepareShares = async (numbers: readonly number[]): Promise<void> => {
-    const whole = await readGradedFolder(out, say);
+    const whole = await readGradedFolder(out, logLine);
     for (const number of numbers) {
       const submissions = shareOf(gradedClass.submissions, { number, of: jobs });
-      await gather({ ...gradedClass, submissions }, [whole], join(shares, String(number)), say);
+      await gather({ ...gradedClass, submissions }, [whole], join(shares, String(number)), logLine);
     }
   };
 
@@ -108,7 +108,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 
   // Jobs of an earlier invocation that was killed may still be running.
   const before = await waitUntilFinished();
-  const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, say);
+  const hasDiskFaults = await announceSkips(gradedClass, before, { whyNoDiskFaults }, logLine);
   const able = new Set(gradedClass.submissions.filter(hasDiskFaults).map(({ id }) => id));
   const isOpen = (grade: Grade): boolean =>
     !grade.finished ||
@@ -117,11 +117,11 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
   if (open.length === 0 || isStopped()) return before;
   await prepareShares(open);
   await submit(open);
-  say(`Submitted to Slurm, one job for each unfinished share: ${open.join(', ')}.`);
+  logLine(`Submitted to Slurm, one job for each unfinished share: ${open.join(', ')}.`);
   const grades = await waitUntilFinished();
   if (isStopped()) return grades;
   for (const number of unfinished(grades))
-    say(
+    logLine(
       `Share ${number}/${jobs} is not finished: its job failed or hit its time limit. ${await describeLogEnd(logOf(String(number)))}`,
     );
   return grades;
@@ -131,7 +131,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
  * Jobs run as the current user, so a non-root process cluster can be probed here. Whether root or a container
  * engine can mount disks on a compute node is only known inside the job.
  */
-function whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
+function whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);
 }
 

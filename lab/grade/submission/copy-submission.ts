@@ -1,6 +1,6 @@
 import { chmod, cp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { giveToOwnUser, isRoot } from '../../cluster/process/own-user.ts';
+import { giveToSandboxUser, isRoot } from '../../cluster/process/own-user.ts';
 import { repairPrograms } from '../../cluster/process/repair-programs.ts';
 import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
 import { isLeftOut } from './file-names.ts';
@@ -41,7 +41,7 @@ export async function replaceCopy(to: string, fill: (temporary: string) => Promi
   const temporary = `${to}.half`;
   await rm(temporary, { recursive: true, force: true });
   await fill(temporary);
-  if (isRoot()) await giveToOwnUser(temporary);
+  if (isRoot()) await giveToSandboxUser(temporary);
   await rename(temporary, to);
 }
 

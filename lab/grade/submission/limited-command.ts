@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
-import { boundedCommand, environmentFor, killUser, ownUserOf } from '../../cluster/process/own-user.ts';
+import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../../cluster/process/own-user.ts';
 import { killGroup, processGroupOf } from '../../cluster/process/process-group.ts';
 import { killMarked } from '../../cluster/process/kill-all.ts';
 import { whyNotRunnable } from '../../cluster/process/why-not-runnable.ts';
@@ -30,7 +30,7 @@ export async function limitedCommand(
   limits: BuildLimits,
   signal: AbortSignal,
 ): Promise<BuildEnd> {
-  const user = await ownUserOf(directory);
+  const user = await sandboxUserOf(directory);
   const buildId = randomBytes(16).toString('hex');
   const mark = `RAFT_LAB_BUILD=${buildId}`;
   await using watchdog = await Watchdog.start();
@@ -87,7 +87,7 @@ export async function whyNotStarted(
 ): Promise<string | undefined> {
   const problem = await whyNotRunnable([program, ...args], directory, process.env.PATH);
   if (problem !== undefined) return problem;
-  const user = await ownUserOf(directory);
+  const user = await sandboxUserOf(directory);
   const child = spawn(program, args, {
     ...user,
     cwd: directory,

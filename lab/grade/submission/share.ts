@@ -9,7 +9,7 @@ export interface Share {
 const sharesMax = 10_000;
 
 /** @throws LabError `usage` if the text is not a valid share */
-export function shareNamed(text: string): Share {
+export function parseShare(text: string): Share {
   const [, number = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (number >= 1 && number <= of && of <= sharesMax) return { number, of };
   const range =

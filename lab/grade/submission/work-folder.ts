@@ -8,7 +8,7 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { newOwnUser } from '../../cluster/process/own-user.ts';
+import { newSandboxUser } from '../../cluster/process/own-user.ts';
 import { makeWorkFolder, ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
@@ -18,10 +18,10 @@ const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "
 /**
  * Returns the folder for the copies of submissions. It is inside `out`, or in the temporary folder if other
  * users cannot enter `out` (for example under /root).
- * @param say receives warnings about the fallback folder and about inaccessible programs
+ * @param logLine receives warnings about the fallback folder and about inaccessible programs
  * @throws LabError `usage` if a submission could not access its own copy
  */
-export async function accessibleWorkFolder(out: string, say: (line: string) => void): Promise<string> {
+export async function accessibleWorkFolder(out: string, logLine: (line: string) => void): Promise<string> {
   const inOutput = resolve(out, 'work');
   await makeWorkFolder(inOutput);
   const path = (process.env.PATH ?? '').split(delimiter).filter(isExecutable);
@@ -32,13 +32,13 @@ export async function accessibleWorkFolder(out: string, say: (line: string) => v
     );
   const programs = closed.filter((folder) => folder !== inOutput);
   if (programs.length > 0)
-    say(
+    logLine(
       `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
     );
   if (!closed.includes(inOutput)) return inOutput;
   // The name is deterministic, so that resumed grading can reuse its builds and stored runs can be replayed.
   const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', inOutput).slice(0, 16)}`);
-  say(
+  logLine(
     `Submissions run as dedicated users and cannot access ${inOutput}, so their copies are stored in ${work}.`,
   );
   return work;
@@ -55,7 +55,7 @@ async function inaccessibleAmong(folders: readonly string[]): Promise<string[]> 
   try {
     const { stdout } = await run('/bin/sh', ['-c', printClosed, 'sh', ...folders], {
       cwd: '/',
-      ...newOwnUser(),
+      ...newSandboxUser(),
     });
     return stdout.split('\n').filter((folder) => folder !== '');
   } catch (cause) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
  * @param folder receives `class/`, `rubric.yaml` and `quiet.yaml`
  * @param manifests the manifest of each submission, by id
  */
-export async function layClass(
+export async function writeClass(
   folder: string,
   manifests: Readonly<Record<string, unknown>>,
   rubric: string,

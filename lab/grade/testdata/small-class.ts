@@ -1,13 +1,13 @@
 /** Test fixtures: a rubric with three parts, and submissions with chosen job outcomes. */
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import { noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { Manifest, Submission } from '../submission/submission.ts';
 
-const plan = drawPlan({ seed: 0, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
+const plan = generatePlan({ seed: 0, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
 const planItem = (name: string, points: number, seeds: readonly number[], needs: readonly string[] = []) =>
   ({ kind: 'plan', name, points, says: `Does ${name}.`, needs, plan, seeds }) as const;
 

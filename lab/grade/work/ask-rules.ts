@@ -7,9 +7,9 @@ import { describeInconclusive } from '../../conformance/harness/outcome.ts';
 import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
 import { NodeNotTestable } from '../../conformance/runner/learn-from.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
-import { questions } from '../../conformance/cases/all-cases.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { renderConversation, renderNotTestable } from '../../conformance/report/render-results.ts';
+import { renderTranscript, renderNotTestable } from '../../conformance/report/render-results.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { Widening } from './calibration.ts';
 import type { CheckResult, JobOutcome } from './job.ts';
@@ -19,13 +19,13 @@ import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
  * Resolves with undefined if `signal` was aborted.
  * @param names the names of the test cases
  */
-export async function askRules(
+export async function runConformanceJob(
   node: NodeUnderTest,
   names: readonly string[],
   widening: Pick<Widening, 'factor'>,
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
-  const chosen = questions.filter(({ name }) => names.includes(name));
+  const chosen = allCases.filter(({ name }) => names.includes(name));
   const { readyTimeoutMs } = gradedClusterOptions(widening);
   const checks: CheckResult[] = [];
   try {
@@ -60,7 +60,7 @@ function toCheckResult(result: TestResult): CheckResult {
         describeRule(rule),
         `expected  ${expected}`,
         `seen      ${seen}`,
-        ...renderConversation(transcript),
+        ...renderTranscript(transcript),
       ];
       return { ...aboutOf(testCase), section: rule, outcome: 'fail', seen, text: lines.join('\n') };
     }

@@ -3,7 +3,7 @@
  */
 import * as z from 'zod';
 import { calibratedFactor } from '../../support/overload.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 
@@ -27,7 +27,7 @@ export type Widening = ReturnType<typeof wideningFor>;
 
 /** A plan in which the cluster loses its leader twice. */
 export const calibrationPlan: Plan = {
-  ...drawPlan({ seed: 1, nodes: 3, durationMs: 6_000, kinds: [], rate: 300 }),
+  ...generatePlan({ seed: 1, nodes: 3, durationMs: 6_000, kinds: [], rate: 300 }),
   schedule: [
     { id: 'killed', afterMs: 1_000, fault: { kind: 'kill', target: 'leader' }, forMs: 1_000 },
     {

@@ -13,9 +13,15 @@ import {
   renderFinding,
   type CheckFinding,
 } from '../../conformance/api/doctor.ts';
-import { labsFault, type CheckResult, type JobOutcome } from './job.ts';
+import { inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
-import { despiteOverload, overloadWords, startLoadMeter, type Load, type TimedAttempt } from './overload.ts';
+import {
+  despiteOverload,
+  describeOverload,
+  startLoadMeter,
+  type Load,
+  type TimedAttempt,
+} from './overload.ts';
 import type { Widening } from './calibration.ts';
 
 /**
@@ -33,7 +39,9 @@ export async function examineContract(
   const outcome = await despiteOverload((more) =>
     examineOnce(node, { factor: factor * more, sections, leaderMs }, signal),
   );
-  return outcome === 'overloaded' ? labsFault('contract', overloadWords('a check ran out of time')) : outcome;
+  return outcome === 'overloaded'
+    ? inconclusiveOutcome('contract', describeOverload('a check ran out of time'))
+    : outcome;
 }
 
 interface Examination {
@@ -66,7 +74,7 @@ async function examineOnce(
   if (signal.aborted) return { result: undefined, timeouts: [] };
   const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
-    return { result: labsFault(untried.check, untried.reason), timeouts: [] };
+    return { result: inconclusiveOutcome(untried.check, untried.reason), timeouts: [] };
   const statuses = await statusesOf(cluster, factor);
   // If every status request timed out, the node would seem to list no features and lose the items that need
   // one.

@@ -113,7 +113,7 @@ export function failedOutcome(property: string, summary: string, details: string
 }
 
 /** The outcome of a job that could not be completed because of the lab or its machine. */
-export function labsFault(property: string, summary: string): JobOutcome {
+export function inconclusiveOutcome(property: string, summary: string): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
 }
 

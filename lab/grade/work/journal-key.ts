@@ -4,7 +4,7 @@ import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { notStored, usage } from '../../support/lab-error.ts';
+import { writeError, usage } from '../../support/lab-error.ts';
 import { readSignedLines } from './signed-lines.ts';
 
 const keyBytes = 32;
@@ -40,7 +40,7 @@ export async function journalKey(environment: NodeJS.ProcessEnv = process.env): 
     return await readFile(file);
   } catch (cause) {
     const advice = 'Set XDG_STATE_HOME to a folder that only you can write to.';
-    throw notStored('cannot store the key that signs the grading journal', cause, advice);
+    throw writeError('cannot store the key that signs the grading journal', cause, advice);
   }
 }
 

@@ -57,7 +57,7 @@ test.each([[short], [long]])('a grade shows every line of a failure from a relea
   const details = lines.flatMap((line) => line.replace('  asked  ', '  request').split('\n'));
   const head = ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness'];
   expect(grade.blocker?.details).toEqual([...head, ...details]);
-  expect(grade.parts[0]?.items[0]?.standing).toMatchObject({
+  expect(grade.parts[0]?.items[0]?.status).toMatchObject({
     shown: [{ findings: [{ details: ['contract  docs/contract.md#readiness', ...details] }] }],
   });
 });

@@ -30,7 +30,7 @@ const open = (circumstances: Partial<typeof usual> = {}, key = ours) =>
     path: file,
     key,
     circumstances: { ...usual, ...circumstances },
-    say: (line) => printed.push(line),
+    logLine: (line) => printed.push(line),
   });
 
 async function reopened(circumstances: Partial<typeof usual> = {}, key = ours) {

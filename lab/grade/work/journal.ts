@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LabError, notStored } from '../../support/lab-error.ts';
+import { LabError, writeError } from '../../support/lab-error.ts';
 import { lockName } from '../../support/lock-name.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { keyForJournal } from './journal-key.ts';
@@ -72,7 +72,7 @@ export async function beginGrading(
   cleanup: AsyncDisposableStack,
   out: string,
   gradedClass: GradedClass,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<Journal> {
   await openOutput(out);
   const lock = cleanup.use(await lockName(`grade-${hash('sha256', await realpath(out)).slice(0, 32)}`));
@@ -84,7 +84,7 @@ export async function beginGrading(
   const circumstances = circumstancesOf(gradedClass);
   const path = join(out, journalName);
   const journal = cleanup.use(
-    await Journal.open({ path, key: await keyForJournal(path), circumstances, say }),
+    await Journal.open({ path, key: await keyForJournal(path), circumstances, logLine }),
   );
   await journal.begin(gradedClass);
   return journal;
@@ -95,13 +95,13 @@ export interface JournalOptions {
   readonly key: Buffer;
   readonly circumstances: Circumstances;
   /** Receives warnings about journal lines that this grader did not write. */
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
 }
 
 export class Journal implements AsyncDisposable {
   readonly #file: SignedLines;
   readonly #path: string;
-  readonly #say: (line: string) => void;
+  readonly #logLine: (line: string) => void;
   readonly #circumstances: Circumstances;
   /** The job lines, by submission id. */
   readonly #jobs = new Map<string, JobLine[]>();
@@ -109,23 +109,23 @@ export class Journal implements AsyncDisposable {
   #gradedClass: GradedClass | undefined;
   #isUserWarned = false;
 
-  private constructor(file: SignedLines, { path, circumstances, say }: JournalOptions) {
+  private constructor(file: SignedLines, { path, circumstances, logLine }: JournalOptions) {
     this.#file = file;
     this.#path = path;
     this.#circumstances = circumstances;
-    this.#say = say;
+    this.#logLine = logLine;
   }
 
   static async open(options: JournalOptions): Promise<Journal> {
-    const { path, key, say, circumstances } = options;
-    await importUnsigned(path, key, circumstances.formerRubric, say);
+    const { path, key, logLine, circumstances } = options;
+    await importUnsigned(path, key, circumstances.formerRubric, logLine);
     const file = await openSignedLines(path, key);
     const journal = new Journal(file, options);
     const { gradedClass, jobs } = contentOf(file.lines);
     journal.#gradedClass = gradedClass;
     for (const line of jobs) journal.#remember(line);
     if (file.foreign > 0)
-      say(
+      logLine(
         `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To continue another user's grading as root, run sudo from that account.`,
       );
     return journal;
@@ -210,7 +210,7 @@ export class Journal implements AsyncDisposable {
         await this.#warnIfModified();
         await this.#file.append(JSON.stringify(entry));
       } catch (cause) {
-        throw notStored(
+        throw writeError(
           `cannot write ${this.#path}`,
           cause,
           'Free some disk space, then run the same command to resume.',
@@ -223,7 +223,7 @@ export class Journal implements AsyncDisposable {
   async #warnIfModified(): Promise<void> {
     if (!(await this.#file.wasModified()) || this.#isUserWarned) return;
     this.#isUserWarned = true;
-    this.#say(
+    this.#logLine(
       `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class in containers (--cluster docker).`,
     );
   }

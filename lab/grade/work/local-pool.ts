@@ -5,10 +5,10 @@
 import { join } from 'node:path';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
-import type { ClusterWish, TaskFolders, Task } from './task.ts';
+import type { GradingCluster, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
 
@@ -24,18 +24,18 @@ export interface LocalPoolOptions {
   readonly folder: string;
   /** Aborts all running tasks. They then finish soon with the response `stopped`. */
   readonly shutdown: AbortSignal;
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
 }
 
-export function startLocalPool({ name, processes: count, folder, shutdown, say }: LocalPoolOptions) {
-  const entry = moduleBeside(import.meta.url, './main');
+export function startLocalPool({ name, processes: count, folder, shutdown, logLine }: LocalPoolOptions) {
+  const entry = siblingModule(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
   const free = [...processes];
   /** Tasks that are waiting for a free process, in FIFO order. */
   const waiting: ((worker: WorkerProcess) => void)[] = [];
-  const measurements = new Map<ClusterWish, { readonly widening: Widening; readonly atMs: number }>();
-  const probes = new Map<ClusterWish, Promise<Skip | undefined>>();
-  const noDiskFaults: Partial<Record<ClusterWish, Skip>> = {};
+  const measurements = new Map<GradingCluster, { readonly widening: Widening; readonly atMs: number }>();
+  const probes = new Map<GradingCluster, Promise<Skip | undefined>>();
+  const noDiskFaults: Partial<Record<GradingCluster, Skip>> = {};
   let measuring: Promise<void> | undefined;
   const isShuttingDown = (): boolean => shutdown.aborted;
 
@@ -47,7 +47,7 @@ export function startLocalPool({ name, processes: count, folder, shutdown, say }
     else next(worker);
   };
 
-  const calibrate = async (worker: WorkerProcess, cluster: ClusterWish, at: number) => {
+  const calibrate = async (worker: WorkerProcess, cluster: GradingCluster, at: number) => {
     const runDirectory = join(folder, 'calibration', String(at));
     for (let attempt = 1; ; attempt += 1) {
       const response = await worker.do({ kind: 'calibrate', cluster, runDirectory }, shutdown);
@@ -59,16 +59,16 @@ export function startLocalPool({ name, processes: count, folder, shutdown, say }
   };
 
   /** Calibrates on all processes at once, to reproduce the load during grading. */
-  const measure = async (cluster: ClusterWish): Promise<void> => {
+  const measure = async (cluster: GradingCluster): Promise<void> => {
     const all = await Promise.all(processes.map(() => acquire()));
     try {
       if (isShuttingDown()) return;
-      say(`Calibrating: running the reference node ${count === 1 ? 'once' : `${count} times at once`}.`);
+      logLine(`Calibrating: running the reference node ${count === 1 ? 'once' : `${count} times at once`}.`);
       const calibrations = await Promise.all(all.map((worker, at) => calibrate(worker, cluster, at + 1)));
       const whole = calibrations.filter((calibration) => calibration !== undefined);
       if (whole.length < all.length) return;
       const widening = wideningFor(whole);
-      say(widening.says);
+      logLine(widening.says);
       measurements.set(cluster, { widening, atMs: performance.now() });
     } finally {
       for (const worker of all) release(worker);
@@ -76,7 +76,7 @@ export function startLocalPool({ name, processes: count, folder, shutdown, say }
   };
 
   /** Returns the time limit factor, and calibrates first if needed. Returns undefined if aborted. */
-  const wideningIn = async (cluster: ClusterWish): Promise<Widening | undefined> => {
+  const wideningIn = async (cluster: GradingCluster): Promise<Widening | undefined> => {
     for (;;) {
       const measurement = measurements.get(cluster);
       if (measurement !== undefined && performance.now() - measurement.atMs < calibratedForMs)
@@ -113,7 +113,7 @@ export function startLocalPool({ name, processes: count, folder, shutdown, say }
         release(worker);
       }
     },
-    async whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined> {
+    async whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined> {
       const probe = probes.get(cluster) ?? probeMachine(cluster);
       probes.set(cluster, probe);
       const skip = await probe;

@@ -7,7 +7,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { runInto } from '../../results/run-store/stored-run.ts';
 import { judge } from '../../check/verdict.ts';
-import { askRules } from './ask-rules.ts';
+import { runConformanceJob } from './ask-rules.ts';
 import { ensureHome } from './build-environment.ts';
 import { examineContract } from './examine-contract.ts';
 import type { JobOutcome } from './job.ts';
@@ -65,7 +65,7 @@ async function outcomeOf(
     case 'contract':
       return examineContract(node, widening, signal);
     case 'rules':
-      return askRules(node, task.questions, widening, signal);
+      return runConformanceJob(node, task.questions, widening, signal);
     case 'plan':
       return runPlan(node, task, folders.outputs, widening, signal);
   }

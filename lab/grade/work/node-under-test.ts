@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { courseProgram } from '../../course/lay-course.ts';
-import type { LoneNode } from '../../conformance/runner/lone-nodes.ts';
+import type { SingleNode } from '../../conformance/runner/lone-nodes.ts';
 import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
 import type { Widening } from './calibration.ts';
-import type { ClusterWish } from './task.ts';
+import type { GradingCluster } from './task.ts';
 
 const readyTimeoutMs = 10_000;
 
-export interface NodeUnderTest extends ChosenCluster, Pick<LoneNode, 'labSyncsWrites'> {
+export interface NodeUnderTest extends ChosenCluster, Pick<SingleNode, 'labSyncsWrites'> {
   readonly choice: NodeChoice;
   /** Extra environment variables for each node. */
   readonly env: Readonly<Record<string, string>>;
@@ -30,7 +30,7 @@ export const imageOf = (digest: string): string => `raft-lab/submission:${digest
  */
 export async function nodeUnderTest(
   { manifest, digest }: SubmissionRecord,
-  preferred: ClusterWish,
+  preferred: GradingCluster,
   directory: string,
 ): Promise<NodeUnderTest> {
   if ('problem' in manifest) throw new TypeError('there is nothing to run');
@@ -50,7 +50,7 @@ export async function nodeUnderTest(
 /** Without a command or an image, the choice selects the reference node. */
 export async function gradedNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
   const chosen = await chooseCluster(
-    { ...choice, isStrangers: true },
+    { ...choice, isUntrusted: true },
     (line) => void process.stderr.write(`${line}\n`),
   );
   return { ...chosen, name: name ?? chosen.name, choice, env: {} };
@@ -66,7 +66,7 @@ export function gradedClusterOptions({ factor }: Pick<Widening, 'factor'>) {
  * Returns the preferred cluster if the submission can run in it. A submission without a command falls back to
  * containers. Returns undefined if containers are required and the submission has no image.
  */
-export function clusterOf(manifest: Manifest, preferred: ClusterWish): ClusterWish | undefined {
+export function clusterOf(manifest: Manifest, preferred: GradingCluster): GradingCluster | undefined {
   const { command, image, dockerfile, course, reference, mutant } = manifest;
   if (course !== undefined || reference === true || mutant !== undefined) return preferred;
   const contained = image !== undefined || dockerfile !== undefined;
@@ -75,6 +75,6 @@ export function clusterOf(manifest: Manifest, preferred: ClusterWish): ClusterWi
 }
 
 /** Like `clusterOf`, but returns the preferred cluster for a submission that cannot run. */
-export function clusterFor({ manifest }: SubmissionRecord, preferred: ClusterWish): ClusterWish {
+export function clusterFor({ manifest }: SubmissionRecord, preferred: GradingCluster): GradingCluster {
   return 'problem' in manifest ? preferred : (clusterOf(manifest, preferred) ?? preferred);
 }

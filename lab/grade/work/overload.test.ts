@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
-import { itemStanding } from '../score/item-standing.ts';
+import { itemStatus } from '../score/item-standing.ts';
 import { examined, progress } from '../testdata/small-class.ts';
-import { askRules } from './ask-rules.ts';
+import { runConformanceJob } from './ask-rules.ts';
 import { examineContract } from './examine-contract.ts';
 import type { NodeUnderTest } from './node-under-test.ts';
 import { despiteOverload, type Load } from './overload.ts';
@@ -50,9 +50,9 @@ describe('a node that does not respond in the conformance tests', () => {
     ['is not graded on an overloaded machine', true, 'not-graded'],
     ['loses the points on an idle machine', false, 'lost'],
   ])('%s', async (_, isStarved, state) => {
-    const rules = await askRules(nodeWith(silent, isStarved), item.questions, unscaled, signal);
+    const rules = await runConformanceJob(nodeWith(silent, isStarved), item.questions, unscaled, signal);
     if (rules === undefined) throw new Error('the job was interrupted');
-    expect(itemStanding('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
+    expect(itemStatus('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
       state,
     });
   });

@@ -47,6 +47,6 @@ export async function despiteOverload<T>(
 }
 
 /** @param event a clause, such as "the build ran out of time" */
-export function overloadWords(event: string): string {
+export function describeOverload(event: string): string {
   return `The machine was overloaded when ${event}. Reduce its load and try again.`;
 }

@@ -9,7 +9,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { contentDigest } from '../submission/content-digest.ts';
 import { submissionLimits } from '../submission/submission.ts';
-import { labsFault } from './job.ts';
+import { inconclusiveOutcome } from './job.ts';
 import { prepare } from './prepare.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -85,7 +85,7 @@ testWithGo.each([
       // The worker turns a LabError into an inconclusive outcome, so the test does the same.
       const outcome = await prepared().catch((error: unknown) => {
         if (!(error instanceof LabError)) throw error;
-        return labsFault('lab', error.message);
+        return inconclusiveOutcome('lab', error.message);
       });
       expect(outcome).toMatchObject(expected);
     } finally {

@@ -4,17 +4,17 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../../support/make-folder.ts';
 import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
 import { whyGoFailed } from '../../course/go-environment.ts';
-import { layCourse } from '../../course/lay-course.ts';
+import { writeBridgeInto } from '../../course/lay-course.ts';
 import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
 import { programOnPath } from '../submission/work-folder.ts';
-import { noEvidence, failedOutcome, labsFault, type JobOutcome } from './job.ts';
+import { noEvidence, failedOutcome, inconclusiveOutcome, type JobOutcome } from './job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { clusterOf, goImage, imageOf, nodeUnderTest } from './node-under-test.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
-import { despiteOverload, overloadWords, startLoadMeter } from './overload.ts';
-import type { ClusterWish, TaskFolders, Task } from './task.ts';
+import { despiteOverload, describeOverload, startLoadMeter } from './overload.ts';
+import type { GradingCluster, TaskFolders, Task } from './task.ts';
 
 const outputLinesMax = 25;
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
@@ -38,7 +38,9 @@ export async function prepare(
     const load = meter.lap();
     return { result, timeouts: result.verdict === 'fail' && load.ms >= buildSeconds * 1_000 ? [load] : [] };
   });
-  return outcome === 'overloaded' ? labsFault('build', overloadWords('the build ran out of time')) : outcome;
+  return outcome === 'overloaded'
+    ? inconclusiveOutcome('build', describeOverload('the build ran out of time'))
+    : outcome;
 }
 
 async function prepareOnce(
@@ -51,12 +53,15 @@ async function prepareOnce(
   if ('problem' in manifest) return failedOutcome('raft-lab.json', manifest.problem);
   const cluster = clusterOf(manifest, preferred);
   if (cluster === undefined)
-    return labsFault(
+    return inconclusiveOutcome(
       'raft-lab.json',
       'Grading runs in containers, but the manifest names neither an image nor a dockerfile.',
     );
   if (manifest.course !== undefined && cluster === 'process' && programOnPath('go') === undefined)
-    return labsFault('build', '"go" is not installed on this machine. Install it (https://go.dev/dl).');
+    return inconclusiveOutcome(
+      'build',
+      '"go" is not installed on this machine. Install it (https://go.dev/dl).',
+    );
   const logFile = join(outputs, log);
   await makeFolder(dirname(logFile));
   const { buildImage, image, course } = manifest;
@@ -70,7 +75,7 @@ async function prepareOnce(
     const goProblem = course === undefined ? undefined : whyGoFailed(output);
     const toolProblem = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
     const machineProblem = goProblem ?? toolProblem ?? (await whyNoSpace([copy, tmpdir()]));
-    if (machineProblem !== undefined) return labsFault('build', machineProblem);
+    if (machineProblem !== undefined) return inconclusiveOutcome('build', machineProblem);
     return failedOutcome('build', describe(problem), lastLines(output));
   };
   let build = manifest.build;
@@ -79,7 +84,7 @@ async function prepareOnce(
     await copySubmission(source, copy, async (temporary) => {
       if (course === undefined) return;
       await removeLinks(temporary);
-      build = await layCourse(temporary, course, { buildsHere: cluster === 'process' });
+      build = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process' });
       // Building as the grader is safe, because Go runs no student code at build time. It also reuses this
       // user's build cache.
       if (cluster === 'process') end = await limitedCommand(build, temporary, limits, signal);
@@ -108,7 +113,7 @@ async function prepareOnce(
   }
   const built = await ownImage(task, copy, signal);
   const engineProblem = built && whyEngineFailed(built);
-  if (engineProblem !== undefined) return labsFault('build', engineProblem);
+  if (engineProblem !== undefined) return inconclusiveOutcome('build', engineProblem);
   const failure =
     built &&
     (await failureOf(
@@ -144,7 +149,7 @@ export async function ownImage(
 /** Checks that the submission's node can be started. */
 async function tryCommand(
   submission: SubmissionRecord,
-  cluster: ClusterWish,
+  cluster: GradingCluster,
   copy: string,
 ): Promise<JobOutcome> {
   let source;
@@ -158,15 +163,15 @@ async function tryCommand(
   const problem = await whyNotStarted(source.argv, source.directory ?? copy);
   if (problem === undefined) return { verdict: 'pass', ...noEvidence };
   if (shortages.test(problem))
-    return labsFault('start', `This machine cannot start another process (${problem}).`);
+    return inconclusiveOutcome('start', `This machine cannot start another process (${problem}).`);
   const program = programOnPath(source.argv[0]);
   if (program !== undefined)
-    return labsFault(
+    return inconclusiveOutcome(
       'start',
       `The submission's user cannot start ${program} (${problem}): install it for all users.`,
     );
   const notInstalled = whyNotInstalled(source.argv[0], copy);
-  if (notInstalled !== undefined) return labsFault('start', notInstalled);
+  if (notInstalled !== undefined) return inconclusiveOutcome('start', notInstalled);
   return failedOutcome(
     'start',
     `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,

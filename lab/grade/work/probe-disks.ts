@@ -5,16 +5,16 @@
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { LoneNodes, type LoneNode } from '../../conformance/runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../../conformance/runner/lone-nodes.ts';
 import { gradedNode } from './node-under-test.ts';
-import type { ClusterWish } from './task.ts';
+import type { GradingCluster } from './task.ts';
 
 /**
  * Creates a cluster with a disk, without starting a node. Returns why that failed, or undefined if the disk
  * was mounted.
  */
-export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
-  await using nodes = await LoneNodes.prepare(node);
+export async function probeDisks(node: SingleNode): Promise<Skip | undefined> {
+  await using nodes = await NodeLauncher.prepare(node);
   await using runner = new TestRunner(nodes);
   return await runner.probeDisks();
 }
@@ -23,7 +23,7 @@ export async function probeDisks(node: LoneNode): Promise<Skip | undefined> {
  * Probes with the reference node. Also returns undefined if the cluster is unavailable, which the jobs report
  * later.
  */
-export async function probeMachine(cluster: ClusterWish): Promise<Skip | undefined> {
+export async function probeMachine(cluster: GradingCluster): Promise<Skip | undefined> {
   try {
     return await probeDisks(await gradedNode({ cluster }));
   } catch (error) {

@@ -39,7 +39,7 @@ export async function runPlan(
     again,
     record,
     signal,
-    say: () => undefined,
+    logLine: () => undefined,
     onError: (why: string) => void errors.push(why),
   };
   const smallTest = await reproducerOfRun(judgement, node, options);

@@ -6,11 +6,11 @@ import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { JobOutcome } from './job.ts';
 
-export type ClusterWish = Exclude<ClusterKind, 'sim'>;
+export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 
 interface TaskBase {
   readonly submission: SubmissionRecord;
-  readonly cluster: ClusterWish;
+  readonly cluster: GradingCluster;
   /** The build's time limit. Every task has it, because another machine may have to rebuild the image. */
   readonly buildSeconds: number;
 }
@@ -54,7 +54,7 @@ export interface TaskFolders {
 
 /** A request to a worker process. */
 export type WorkerRequest =
-  | { readonly kind: 'calibrate'; readonly cluster: ClusterWish; readonly runDirectory: string }
+  | { readonly kind: 'calibrate'; readonly cluster: GradingCluster; readonly runDirectory: string }
   | {
       readonly kind: 'task';
       readonly task: Task;

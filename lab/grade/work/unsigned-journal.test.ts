@@ -45,7 +45,7 @@ const open = (formerRubric = rubric) =>
     path: file,
     key: Buffer.alloc(32, 1),
     circumstances: { jobs, cluster: 'process', formerRubric },
-    say: (each) => printed.push(each),
+    logLine: (each) => printed.push(each),
   });
 
 async function verdicts(formerRubric = rubric) {

@@ -6,7 +6,7 @@ import { copyFile, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import * as z from 'zod';
 import { formerSections } from '../../support/former-names.ts';
-import { notStored, usage } from '../../support/lab-error.ts';
+import { writeError, usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { calibrationSchema, wideningFor } from './calibration.ts';
@@ -33,7 +33,7 @@ export async function importUnsigned(
   path: string,
   key: Buffer,
   rubric: string | undefined,
-  say: (line: string) => void,
+  logLine: (line: string) => void,
 ): Promise<void> {
   const text = await readFile(path, 'utf8').catch(() => '');
   const unsigned = unsignedJobs(linesBeforeSigned(text));
@@ -56,14 +56,14 @@ export async function importUnsigned(
 
   const original = `${path}.unsigned`;
   await copyFile(path, original).catch((cause: unknown) => {
-    throw notStored(
+    throw writeError(
       `cannot write ${original}`,
       cause,
       'Free some disk space, then run the same command to resume.',
     );
   });
   await replaceFile(path, signLines([...jobs.map((line) => JSON.stringify(line)), ...lines], key));
-  say(
+  logLine(
     `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They are kept and have now been signed. The original journal is saved as ${original}.`,
   );
 }

@@ -3,7 +3,7 @@
  * queue.
  */
 import type { Skip } from '../../support/check-outcome.ts';
-import type { ClusterWish, WorkerResponse, TaskFolders, Task } from './task.ts';
+import type { GradingCluster, WorkerResponse, TaskFolders, Task } from './task.ts';
 
 export interface WorkerPool extends AsyncDisposable {
   /**
@@ -15,7 +15,7 @@ export interface WorkerPool extends AsyncDisposable {
    */
   do(task: Task, folders: TaskFolders, scheduling: TaskScheduling): Promise<TaskResult>;
   /** Returns undefined if some worker can inject power cuts and disk faults, or if that is not known yet. */
-  whyNoDiskFaults(cluster: ClusterWish): Promise<Skip | undefined>;
+  whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined>;
   /** Returns the currently active workers. */
   workers(): readonly WorkerStatus[];
 }
@@ -46,5 +46,5 @@ export interface WorkerStatus {
   /** The worker's calibration. Undefined until it has been calibrated. */
   readonly measured: { readonly factor: number; readonly says: string } | undefined;
   /** The cluster kinds in which the worker cannot inject disk faults, with the reason. */
-  readonly noDiskFaults?: Readonly<Partial<Record<ClusterWish, Skip>>>;
+  readonly noDiskFaults?: Readonly<Partial<Record<GradingCluster, Skip>>>;
 }

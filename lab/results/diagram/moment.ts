@@ -45,7 +45,7 @@ export interface NodeMoment {
 }
 
 /** Returns the state of a node that has not reported anything yet. */
-export function unheard(id: string): NodeMoment {
+export function initialNode(id: string): NodeMoment {
   return {
     ...{ id, state: 'down', role: 'idle', term: 0, votedFor: null, leader: null },
     ...{ snapshotIndex: 0, entries: [], lastIndex: 0, flushedIndex: 0, commitIndex: 0 },
@@ -63,7 +63,7 @@ export function describeRole({ state, role }: Pick<NodeMoment, 'state' | 'role'>
 export type Topic = 'election' | 'entries' | 'answer' | 'refusal' | 'heartbeat' | 'snapshot';
 
 /** One message, from when it is sent until it arrives or is lost. */
-export interface Passage {
+export interface Transmission {
   readonly id: number;
   readonly from: string;
   readonly to: string;
@@ -73,7 +73,7 @@ export interface Passage {
   readonly sentNs: number;
   /** When the message arrives or is lost. Undefined while a network fault holds it back. */
   readonly endNs: number | undefined;
-  readonly fate: 'under way' | 'arrived' | 'lost';
+  readonly delivery: 'under way' | 'arrived' | 'lost';
 }
 
 export interface LinkCut {
@@ -86,7 +86,7 @@ export interface Moment {
   readonly atNs: number;
   readonly nodes: readonly NodeMoment[];
   /** The messages in flight. */
-  readonly passages: readonly Passage[];
+  readonly transmissions: readonly Transmission[];
   readonly cuts: readonly LinkCut[];
 }
 
@@ -108,11 +108,11 @@ export interface Mark {
 }
 
 /** The input of a space-time diagram: everything that happened between two times. */
-export interface Stretch {
+export interface TimeWindow {
   readonly fromNs: number;
   readonly toNs: number;
   readonly nodes: readonly string[];
-  readonly standings: readonly RoleSpan[];
-  readonly passages: readonly Passage[];
+  readonly roleSpans: readonly RoleSpan[];
+  readonly transmissions: readonly Transmission[];
   readonly marks: readonly Mark[];
 }

@@ -1,7 +1,7 @@
 /** Renders the nodes in a ring, with the messages that are in flight between them. */
 import { escaped } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { describeRole, type Moment, type NodeMoment, type NodeRole, type Passage } from './moment.ts';
+import { describeRole, type Moment, type NodeMoment, type NodeRole, type Transmission } from './moment.ts';
 
 const width = 560;
 const height = 470;
@@ -20,12 +20,12 @@ interface Point {
 
 /** Returns an SVG. Nodes have a `data-node` and links a `data-link` attribute, for click handlers. */
 export function renderRing(moment: Moment): string {
-  const { nodes, passages, atNs } = moment;
+  const { nodes, transmissions, atNs } = moment;
   const positions = new Map(nodes.map(({ id }, at) => [id, positionOf(at, nodes.length)]));
   return [
     `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="nodes and messages in flight">`,
     ...linksOf(moment, positions),
-    ...passages.flatMap((transmission) => dot(transmission, atNs, positions)),
+    ...transmissions.flatMap((transmission) => dot(transmission, atNs, positions)),
     ...nodes.map((node) => renderNode(node, positions.get(node.id) ?? centre, atNs)),
     '</svg>',
   ].join('');
@@ -52,7 +52,7 @@ function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>)
 }
 
 function dot(
-  { from, to, topic, says, sentNs, endNs }: Passage,
+  { from, to, topic, says, sentNs, endNs }: Transmission,
   atNs: number,
   positions: ReadonlyMap<string, Point>,
 ): string[] {

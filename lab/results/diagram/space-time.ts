@@ -1,7 +1,7 @@
 /** Renders a space-time diagram: one lane per node, and one arrow per message from sender to receiver. */
 import { escaped } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
-import { describeRole, type Mark, type Passage, type RoleSpan, type Stretch } from './moment.ts';
+import { describeRole, type Mark, type Transmission, type RoleSpan, type TimeWindow } from './moment.ts';
 import { round } from './ring.ts';
 
 const width = 760;
@@ -13,8 +13,8 @@ const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
 /** @param nowNs the current time, which is marked by a vertical line */
-export function renderSpaceTime(timeWindow: Stretch, nowNs?: number): string {
-  const { fromNs, toNs, nodes, standings, passages, marks } = timeWindow;
+export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): string {
+  const { fromNs, toNs, nodes, roleSpans, transmissions, marks } = timeWindow;
   const height = top + nodes.length * laneHeight;
   const x = (atNs: number): number =>
     round(left + ((clamped(atNs, timeWindow) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
@@ -27,8 +27,8 @@ export function renderSpaceTime(timeWindow: Stretch, nowNs?: number): string {
       (node) =>
         `<text x="14" y="${y(node) + 4}">${escaped(node)}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${escaped(node)}</text>`,
     ),
-    ...standings.filter(({ node }) => hasLane(node)).map((span) => lane(span, x, y)),
-    ...passages
+    ...roleSpans.filter(({ node }) => hasLane(node)).map((span) => lane(span, x, y)),
+    ...transmissions
       .filter(({ from, to }) => hasLane(from) && hasLane(to))
       .flatMap((transmission) => arrow(transmission, toNs, x, y)),
     ...marks.filter(({ node }) => hasLane(node)).map((mark) => renderMark(mark, x, y)),
@@ -42,11 +42,11 @@ export function renderSpaceTime(timeWindow: Stretch, nowNs?: number): string {
 type Across = (atNs: number) => number;
 type Down = (node: string) => number;
 
-function clamped(atNs: number, { fromNs, toNs }: Stretch): number {
+function clamped(atNs: number, { fromNs, toNs }: TimeWindow): number {
   return Math.min(toNs, Math.max(fromNs, atNs));
 }
 
-function grid({ fromNs, toNs }: Stretch, x: Across, height: number): string[] {
+function grid({ fromNs, toNs }: TimeWindow, x: Across, height: number): string[] {
   const wanted = (toNs - fromNs) / gridLines / 1e6;
   const stepNs = (stepsMs.find((step) => step >= wanted) ?? 60_000) * 1e6;
   const lines: string[] = [];
@@ -64,15 +64,15 @@ function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y:
   return `<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${escaped(node)}: ${describeRole({ state, role })}, term ${term}</title></line>`;
 }
 
-function arrow(transmission: Passage, toNs: number, x: Across, y: Down): string[] {
-  const { from, to, topic, says, sentNs, endNs = toNs, fate } = transmission;
+function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): string[] {
+  const { from, to, topic, says, sentNs, endNs = toNs, delivery } = transmission;
   const begin = { x: x(sentNs), y: y(from) };
   // The arrow of a lost message stops halfway.
-  const isLost = fate === 'lost';
+  const isLost = delivery === 'lost';
   const part = isLost ? 0.5 : endNs > toNs ? (toNs - sentNs) / (endNs - sentNs) : 1;
   const end = { x: x(Math.min(endNs, toNs)), y: begin.y + (y(to) - begin.y) * part };
   const line = `<line class="${topic}${isLost ? ' lost' : ''}" stroke-width="${topic === 'heartbeat' ? 0.6 : 1.6}" x1="${begin.x}" y1="${begin.y}" x2="${end.x}" y2="${round(end.y)}"><title>${escaped(`${from} → ${to}: ${says}${isLost ? ' (lost)' : ''}`)}</title></line>`;
-  const hasArrived = fate === 'arrived' && endNs <= toNs;
+  const hasArrived = delivery === 'arrived' && endNs <= toNs;
   if (topic === 'heartbeat' || (!hasArrived && !isLost)) return [line];
   const tip = isLost
     ? `<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`

@@ -3,7 +3,7 @@ import type { NodeMoment, RoleSpan } from './moment.ts';
 /**
  * Records the state, role and term of each node over time. A new span starts whenever one of them changes.
  */
-export class Standings {
+export class RoleSpans {
   readonly #all: RoleSpan[] = [];
 
   take(node: string, { state, role, term }: Pick<NodeMoment, 'state' | 'role' | 'term'>, atNs: number): void {

@@ -77,5 +77,5 @@ export function bilingual(tag: string, { en, zh }: Text, attributes = ''): strin
 }
 
 /** HTML that explains the notation used in the evidence and on the timeline. */
-export const lexicon =
+export const notationHelp =
   'Times are measured from the start of the run. A <b>process</b> is a test client; after a request with an unknown outcome, the client continues under a new process number. <code>c14-22</code> is the 22nd value that client 14 wrote.';

@@ -4,7 +4,7 @@ import { buildStory } from '../story/tell-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { escaped } from '../../support/escape.ts';
 import { ruleViolationNote, headline } from './headline.ts';
-import { bilingual, htmlPage, lexicon, styleSheets } from './html-page.ts';
+import { bilingual, htmlPage, notationHelp, styleSheets } from './html-page.ts';
 import type { RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
@@ -104,7 +104,7 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
 const timelineSection = [
   '<section id="timeline-section">',
   '<h2>Timeline</h2>',
-  `<p class="small">${lexicon}</p>`,
+  `<p class="small">${notationHelp}</p>`,
   '<div class="row buttons">',
   '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
   '<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>',

@@ -2,7 +2,7 @@
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Uptime, Poll } from '../../check/facts/polls.ts';
-import { strikes } from '../../check/facts/steps.ts';
+import { injectedSteps } from '../../check/facts/steps.ts';
 
 export interface NodeBand {
   readonly state: Status['role'] | 'down' | 'paused';
@@ -26,7 +26,7 @@ export function nodeBands({
   steps,
   endNs,
 }: Facts): ReadonlyMap<NodeId, readonly NodeBand[]> {
-  const pauses = strikes(steps).filter(({ fault }) => fault.kind === 'pause');
+  const pauses = injectedSteps(steps).filter(({ fault }) => fault.kind === 'pause');
   return new Map(
     plan.nodes.map((node) => {
       const paused = pauses

@@ -7,7 +7,7 @@ import { escaped } from '../../support/escape.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
-import { promiseOf, type Judgement } from '../../check/verdict.ts';
+import { describeProperty, type Judgement } from '../../check/verdict.ts';
 import { listed, seconds } from '../../check/words.ts';
 import { groupSkips } from './skips.ts';
 
@@ -31,7 +31,7 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
       others.length === 0
         ? ''
         : `<details><summary>${others.length} more</summary>${others.join('\n')}</details>`;
-    return section(verdict, name, words[verdict], promiseOf(name), `${first}\n${more}`);
+    return section(verdict, name, words[verdict], describeProperty(name), `${first}\n${more}`);
   };
   const ticks = passed.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`);
   const rest = [
@@ -73,7 +73,7 @@ function compactCard(result: PropertyResult): string {
   ]
     .map((text) => `<p class="small">${escaped(text)}</p>`)
     .join('\n');
-  return section(verdict, name, words[verdict], promiseOf(name), summaries);
+  return section(verdict, name, words[verdict], describeProperty(name), summaries);
 }
 
 function line(kind: string, summary: string, cards: readonly string[]): string {

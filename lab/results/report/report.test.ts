@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { escaped } from '../../support/escape.ts';
 import { buildStory } from '../story/tell-story.ts';
-import { lexicon } from './html-page.ts';
+import { notationHelp } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { factsOf } from '../../check/facts/facts.ts';
@@ -281,7 +281,7 @@ describe('report.html', () => {
     const html = renderHtml(judgement, results, info);
     expect(html).toMatch(/0\.\d{3} s\D+0\.\d{3} s: nodes\/n\d\.log/);
     expect(html).toMatch(/<code>isolate-1<\/code><\/td><td>isolate n1/);
-    expect(html).toContain(lexicon);
+    expect(html).toContain(notationHelp);
   });
 
   test('loads no external resources', () => {

@@ -1,6 +1,6 @@
 /** The tables below the timeline in `report.html`. */
 import type { Plan } from '../../formats/plan/plan.ts';
-import { meaningOfNeed } from '../../check/properties/coverage-requirements.ts';
+import { meaningOfRequirement } from '../../check/properties/coverage-requirements.ts';
 import { seconds } from '../../check/words.ts';
 import { escaped } from '../../support/escape.ts';
 import type { Results } from './results.ts';
@@ -19,7 +19,7 @@ export function latencyTable({ latencyMs }: Results): string {
 export function coverageTable({ coverage }: Results): string {
   if (coverage.length === 0) return '';
   const rows = coverage.map(({ name, needed, seen, notJudged }) => [
-    cell(`<code>${escaped(name)}</code> <small>${escaped(meaningOfNeed(name) ?? '')}</small>`),
+    cell(`<code>${escaped(name)}</code> <small>${escaped(meaningOfRequirement(name) ?? '')}</small>`),
     number(needed),
     notJudged === undefined ? number(seen, seen < needed) : number('skipped'),
   ]);

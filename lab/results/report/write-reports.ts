@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { notStored } from '../../support/lab-error.ts';
+import { writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
@@ -25,7 +25,7 @@ export async function writeReports(judgement: Judgement, info: RunInfo): Promise
   try {
     await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(directory, name), text)));
   } catch (cause) {
-    throw notStored(`cannot write the report into ${directory}`, cause, advice);
+    throw writeError(`cannot write the report into ${directory}`, cause, advice);
   }
   await replaceFile(join(directory, 'results.json'), `${JSON.stringify(results, null, 2)}\n`, advice);
   return results;

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { systemNames } from '../../cluster/adapters/systems.ts';
+import { adapterNames } from '../../cluster/adapters/systems.ts';
 import { argvOf, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { ifPresent } from './if-present.ts';
 
@@ -72,7 +72,7 @@ export function nodeRecord(
 
 /** Makes the path of an adapter file absolute, since a replay may run in another directory. */
 function nameOfSystem(speaks: string): string {
-  return systemNames.includes(speaks) ? speaks : resolve(speaks);
+  return adapterNames.includes(speaks) ? speaks : resolve(speaks);
 }
 
 function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {

@@ -1,6 +1,6 @@
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { notStored } from '../../support/lab-error.ts';
+import { writeError } from '../../support/lab-error.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { nodeFile, type NodeRecord } from './node-record.ts';
@@ -35,18 +35,18 @@ export async function createRunDirectory(
     return { runId, path };
   } catch (cause) {
     const advice = 'Free some disk space, or choose another folder with --out.';
-    throw notStored(`cannot store the run in ${store}`, cause, advice);
+    throw writeError(`cannot store the run in ${store}`, cause, advice);
   }
 }
 
 /** Writes the files that exist before the run starts: `plan.json` and `node.json`. */
 export async function fillRunDirectory(path: string, plan: Plan, node?: NodeRecord): Promise<void> {
   await mkdir(join(path, 'nodes'), { recursive: true });
-  await keepPlan(path, plan);
+  await writePlanFile(path, plan);
   if (node !== undefined) await writeFile(join(path, nodeFile), `${JSON.stringify(node, null, 2)}\n`);
 }
 
-export async function keepPlan(path: string, plan: Plan): Promise<void> {
+export async function writePlanFile(path: string, plan: Plan): Promise<void> {
   await writeFile(join(path, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`);
 }
 

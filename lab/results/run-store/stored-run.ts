@@ -7,12 +7,12 @@ import { writeReports } from '../report/write-reports.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
 import { isStuck } from '../../check/properties/available.ts';
-import { unseenNeeds } from '../../check/properties/coverage.ts';
+import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { factsOf, type Run } from '../../check/facts/facts.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
-import { hasOwnLines } from '../../formats/history/own-lines.ts';
+import { hasFreeFormLines } from '../../formats/history/own-lines.ts';
 import { readTrace, type TraceEvent } from '../../formats/history/trace.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
@@ -51,7 +51,7 @@ export async function runInto(
       readyTimeoutMs: 10_000,
       ...clusterOptions,
     },
-    lacking: (history) => unseenNeeds({ plan, history }),
+    lacking: (history) => unmetRequirements({ plan, history }),
     ...(settings.keepGoing === true ? {} : { isStuck: (history) => isStuck(factsOf({ plan, history })) }),
     openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
   });
@@ -102,7 +102,7 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     const node = file.slice(0, -suffix.length);
     const trace = readTrace(log);
     if (trace.length > 0) traces.set(node, trace);
-    if (hasOwnLines(log)) logs.set(node, log);
+    if (hasFreeFormLines(log)) logs.set(node, log);
   }
   let messages: readonly MessageLine[] | undefined;
   if (files.includes(messagesFile)) {

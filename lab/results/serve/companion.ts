@@ -5,7 +5,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import type { ButtonAction } from './actions.ts';
 
 /** Generous, because starting a process can be slow on an overloaded machine. */
@@ -33,14 +33,14 @@ export interface ActionReply {
  * this process has exited and no page has been open for a while.
  * @param drive performs the user's actions, if the page may control the cluster
  */
-export async function startCompanion(
+export async function startServerProcess(
   store: string,
   run: string,
   drive?: (action: ButtonAction) => Promise<void>,
 ): Promise<string> {
   const { NODE_OPTIONS: _, ...env } = process.env;
   // Detach the child, so that it does not receive the Ctrl-C that stops the run.
-  const child = fork(moduleBeside(import.meta.url, './main'), { detached: true, stdio: 'ignore', env });
+  const child = fork(siblingModule(import.meta.url, './main'), { detached: true, stdio: 'ignore', env });
   child.send({ store, run, isDriven: drive !== undefined } satisfies ServerTask);
   try {
     const limit = AbortSignal.timeout(startTimeoutMs);

@@ -5,7 +5,7 @@ import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { escaped } from '../../support/escape.ts';
-import { phaseWords } from '../../run/progress.ts';
+import { phaseLabels } from '../../run/progress.ts';
 import type { LiveRun } from './live-run.ts';
 import { nodeButtons } from './node-buttons.ts';
 
@@ -54,7 +54,7 @@ function numbers({ progress, nowNs }: LiveRun): string {
   const row = (name: string, value: string, mark = ''): string =>
     `<dt class="soft">${name}</dt><dd class="${mark}">${escaped(value)}</dd>`;
   return [
-    row('phase', `${phaseWords[phase]}, at ${Math.floor(nowNs / 1e9)} s`),
+    row('phase', `${phaseLabels[phase]}, at ${Math.floor(nowNs / 1e9)} s`),
     row('clients', `${progress.okPerSecond(nowNs)} ok/s`),
     row('', `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`),
     leader === undefined

@@ -1,7 +1,13 @@
 /** The current cluster state and statistics of a run, updated incrementally from its history events. */
 import { LatestRequests } from '../diagram/requests.ts';
-import { Standings } from '../diagram/standings.ts';
-import { unheard, type LinkCut, type Moment, type NodeMoment, type Stretch } from '../diagram/moment.ts';
+import { RoleSpans } from '../diagram/standings.ts';
+import {
+  initialNode,
+  type LinkCut,
+  type Moment,
+  type NodeMoment,
+  type TimeWindow,
+} from '../diagram/moment.ts';
 import { Configurations } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NemesisEvent, NodeId } from '../../formats/history/history.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
@@ -19,7 +25,7 @@ export class LiveRun {
    */
   nowNs = 0;
   readonly #nodes: Map<NodeId, NodeMoment>;
-  readonly #standings = new Standings();
+  readonly #roleSpans = new RoleSpans();
   readonly #configurations: Configurations;
   /** The active faults, by step id. */
   readonly #activeFaults = new Map<string, NemesisEvent['value']>();
@@ -28,7 +34,7 @@ export class LiveRun {
 
   constructor(plan: Plan) {
     this.plan = plan;
-    this.#nodes = new Map(plan.nodes.map((id) => [id, { ...unheard(id), voters: plan.voters }]));
+    this.#nodes = new Map(plan.nodes.map((id) => [id, { ...initialNode(id), voters: plan.voters }]));
     this.#configurations = new Configurations(plan.voters);
   }
 
@@ -51,7 +57,7 @@ export class LiveRun {
   }
 
   get moment(): Moment {
-    return { atNs: this.nowNs, nodes: [...this.#nodes.values()], passages: [], cuts: this.#cuts() };
+    return { atNs: this.nowNs, nodes: [...this.#nodes.values()], transmissions: [], cuts: this.#cuts() };
   }
 
   /**
@@ -59,13 +65,13 @@ export class LiveRun {
    * per second. In a run shorter than `ns` the window still ends at the present, because a narrow screen
    * shows only the end.
    */
-  recentWindow(ns: number): Stretch {
+  recentWindow(ns: number): TimeWindow {
     const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;
     const fromNs = Math.max(0, toNs - ns);
-    const standings = this.#standings
+    const roleSpans = this.#roleSpans
       .between(fromNs, toNs)
       .map((span) => ({ ...span, toNs: Math.min(span.toNs, this.nowNs) }));
-    return { fromNs, toNs, nodes: this.plan.nodes, standings, passages: [], marks: [] };
+    return { fromNs, toNs, nodes: this.plan.nodes, roleSpans, transmissions: [], marks: [] };
   }
 
   #seeFault({ value }: NemesisEvent): void {
@@ -105,9 +111,9 @@ export class LiveRun {
   }
 
   #change(id: NodeId, change: Partial<NodeMoment>): void {
-    const node = { ...(this.#nodes.get(id) ?? unheard(id)), ...change };
+    const node = { ...(this.#nodes.get(id) ?? initialNode(id)), ...change };
     this.#nodes.set(id, node);
-    this.#standings.take(id, node, this.nowNs);
+    this.#roleSpans.take(id, node, this.nowNs);
   }
 
   #cuts(): LinkCut[] {

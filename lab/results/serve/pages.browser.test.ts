@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { phaseWords } from '../../run/progress.ts';
+import { phaseLabels } from '../../run/progress.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../report/testdata/browser.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { startServer, type PageServer } from './server.ts';
@@ -75,7 +75,7 @@ describeInBrowser('the pages of a store', () => {
     await add(1_000, Infinity);
     await writeFile(join(directory, 'results.json'), await readFile(join(store, '2-stale/results.json')));
     await page.locator('#outcome .fail').waitFor();
-    expect(await page.locator('#numbers').textContent()).toContain(phaseWords.stop);
+    expect(await page.locator('#numbers').textContent()).toContain(phaseLabels.stop);
   });
 
   test.each(['', '?text=nothing', 'compare?run=1-calm&run=2-stale', 'runs/none/'])(

@@ -1,25 +1,25 @@
 import { expect, test } from '@jest/globals';
-import type { Passage } from '../diagram/moment.ts';
+import type { Transmission } from '../diagram/moment.ts';
 import { readTrace } from '../../formats/history/trace.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import { smallTraces } from '../report/testdata/small-traces.ts';
 import { transmissionsIn, windowsBefore } from './message-arrows.ts';
 
-const passages = transmissionsIn(smallTraces)(0, Infinity);
+const transmissions = transmissionsIn(smallTraces)(0, Infinity);
 
 /** Formats an arrow as `n1 113 → n2 117`, with times in milliseconds. */
-function formatArrow({ from, sentNs, to, endNs = 0 }: Passage): string {
+function formatArrow({ from, sentNs, to, endNs = 0 }: Transmission): string {
   return `${from} ${sentNs / 1e6} → ${to} ${endNs / 1e6}`;
 }
 
 test('a vote points to the leader of its term, and never backwards in time', () => {
-  const votes = passages.filter(({ topic }) => topic === 'election');
+  const votes = transmissions.filter(({ topic }) => topic === 'election');
   // The lab read n3's vote only after n1 had reported its election.
   expect(votes.map(formatArrow)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
 });
 
 test('entries point to each follower, and acknowledgements point to the leader’s commit', () => {
-  const others = passages.filter(({ topic }) => topic !== 'election');
+  const others = transmissions.filter(({ topic }) => topic !== 'election');
   // The only number in a label is the last log index.
   expect(
     others.map((transmission) => `${transmission.says.replaceAll(/\D/g, '')}: ${formatArrow(transmission)}`),
@@ -54,8 +54,8 @@ test('a time window ends at its step, and contains the roles of the nodes', () =
   expect(windowsBefore([121e6], run)).toEqual([]);
   const [timeWindow] = windowsBefore([121e6], { ...run, traces: smallTraces });
   expect(timeWindow).toMatchObject({ fromNs: 103e6, toNs: 123e6, nodes: ['n1', 'n2', 'n3'] });
-  expect(timeWindow?.passages).toHaveLength(4);
-  expect(timeWindow?.standings.filter(({ role }) => role === 'leader')).toMatchObject([
+  expect(timeWindow?.transmissions).toHaveLength(4);
+  expect(timeWindow?.roleSpans.filter(({ role }) => role === 'leader')).toMatchObject([
     { node: 'n1', term: 1, fromNs: 112e6 },
   ]);
 });

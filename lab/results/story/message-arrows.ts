@@ -1,6 +1,6 @@
 /** Reconstructs the messages that preceded each step of a story from the nodes' traces. */
-import type { Passage, Stretch } from '../diagram/moment.ts';
-import { Standings } from '../diagram/standings.ts';
+import type { Transmission, TimeWindow } from '../diagram/moment.ts';
+import { RoleSpans } from '../diagram/standings.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { TraceEvent, Traces } from '../../formats/history/trace.ts';
@@ -17,31 +17,31 @@ const marginNs = 2e6;
  * Returns a time window that ends at each of the given times. Empty if the run has neither traces nor
  * captured messages.
  */
-export function windowsBefore(timesNs: readonly number[], facts: Facts): Stretch[] {
+export function windowsBefore(timesNs: readonly number[], facts: Facts): TimeWindow[] {
   const traces = tracesIn(facts);
   if (traces.size === 0) return [];
   const transmissionsBetween = transmissionsIn(traces);
   const parts = timesNs.map((atNs) => {
     const earliestNs = Math.max(0, atNs - windowNsMax);
-    const passages = transmissionsBetween(earliestNs, atNs);
-    const endsNs = passages.flatMap(({ sentNs, endNs = atNs }) => [sentNs, endNs]);
-    const fromNs = Math.max(earliestNs, passages.length === 0 ? 0 : Math.min(...endsNs) - marginNs);
-    return { passages, fromNs, toNs: atNs + marginNs, samplesNs: [fromNs, atNs, ...endsNs] };
+    const transmissions = transmissionsBetween(earliestNs, atNs);
+    const endsNs = transmissions.flatMap(({ sentNs, endNs = atNs }) => [sentNs, endNs]);
+    const fromNs = Math.max(earliestNs, transmissions.length === 0 ? 0 : Math.min(...endsNs) - marginNs);
+    return { transmissions, fromNs, toNs: atNs + marginNs, samplesNs: [fromNs, atNs, ...endsNs] };
   });
   // The nodes' roles are sampled at both ends of every arrow.
   const clusterAt = watchedCluster(facts, traces, undefined, []);
-  const lanes = new Standings();
+  const lanes = new RoleSpans();
   for (const ns of parts.flatMap(({ samplesNs }) => samplesNs).toSorted((a, b) => a - b))
     for (const node of clusterAt(ns).moment.nodes) lanes.take(node.id, node, ns);
-  return parts.map(({ passages, fromNs, toNs }) => {
-    const standings = lanes.between(fromNs, toNs);
-    const nodes = facts.plan.nodes.filter((id) => standings.some(({ node }) => node === id));
-    return { fromNs, toNs, nodes, standings, passages, marks: [] };
+  return parts.map(({ transmissions, fromNs, toNs }) => {
+    const roleSpans = lanes.between(fromNs, toNs);
+    const nodes = facts.plan.nodes.filter((id) => roleSpans.some(({ node }) => node === id));
+    return { fromNs, toNs, nodes, roleSpans, transmissions, marks: [] };
   });
 }
 
 /** Returns a function that finds the most recent messages that followers traced between two times. */
-export function transmissionsIn(traces: Traces): (fromNs: number, toNs: number) => Passage[] {
+export function transmissionsIn(traces: Traces): (fromNs: number, toNs: number) => Transmission[] {
   const leaders = new Map<number, NodeId>();
   /** Trace events by node, event type and term, with keys such as `n1 commit 3`. */
   const lineGroups = new Map<string, TraceEvent[]>();
@@ -57,7 +57,7 @@ export function transmissionsIn(traces: Traces): (fromNs: number, toNs: number) 
     followerEvents
       .filter(({ timeNs }) => timeNs >= fromNs && timeNs <= toNs)
       .slice(-arrowsMax)
-      .map((event, id) => ({ id, fate: 'arrived', ...arrowOf(event, lineGroups) }));
+      .map((event, id) => ({ id, delivery: 'arrived', ...arrowOf(event, lineGroups) }));
 }
 
 /** A trace event that shows the follower's end of a message. */
@@ -104,7 +104,7 @@ function followerEventsIn(
 function arrowOf(
   { node, peer, term, line, timeNs }: FollowerEvent,
   lineGroups: ReadonlyMap<string, readonly TraceEvent[]>,
-): Pick<Passage, 'from' | 'to' | 'topic' | 'says' | 'sentNs' | 'endNs'> {
+): Pick<Transmission, 'from' | 'to' | 'topic' | 'says' | 'sentNs' | 'endNs'> {
   const index = 'index' in line ? line.index : 0;
   const timeOf = (raft: TraceEvent['line']['raft']): number | undefined =>
     lineGroups

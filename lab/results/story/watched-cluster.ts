@@ -73,7 +73,7 @@ export function watchedCluster(
     for (const watched of present) watched.readUpTo(atNs);
     const part = partOf(present, marked);
     const nodes = present.map((watched) => nodeAt(watched, part, period, atNs));
-    return { moment: { atNs, nodes, passages: [], cuts: cutsIn(period) }, part };
+    return { moment: { atNs, nodes, transmissions: [], cuts: cutsIn(period) }, part };
   };
 }
 

@@ -3,7 +3,7 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import type { View } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
-import { pinnedFault, pinsOf, pinsSomething, resolvePinned } from './pins.ts';
+import { pinnedFault, pinsOf, hasReplayableFaults, resolvePinned } from './pins.ts';
 
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'hold' };
 const kill: Fault = { kind: 'kill', target: 'leader' };
@@ -24,12 +24,12 @@ describe('the pins of a history', () => {
       ['cut', { kind: 'resolved', nodes: ['n2'], rules }],
       ['late', { kind: 'skipped', code: 'skipped-in-recording', reason }],
     ]);
-    expect(pinsSomething(pins)).toBe(true);
+    expect(hasReplayableFaults(pins)).toBe(true);
   });
 
   test('leave nothing to replay if every step was skipped', () => {
     const { history } = new RunBuilder({}).stage(300, 'late', 'skipped', kill, { reason }).build();
-    expect(pinsSomething(pinsOf(history))).toBe(false);
+    expect(hasReplayableFaults(pinsOf(history))).toBe(false);
   });
 });
 

@@ -3,7 +3,7 @@
  * differs.
  */
 import type { HistoryEvent } from '../../formats/history/history.ts';
-import { concernsDisks, type Fault } from '../../formats/plan/plan.ts';
+import { affectsDisks, type Fault } from '../../formats/plan/plan.ts';
 import { fallbackId } from './disks.ts';
 import { skipped, type Resolution, type ResolvedFault, type View } from './nemesis.ts';
 
@@ -33,7 +33,7 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
     if (stage !== 'skipped') continue;
     // A disk fault that had targets was skipped only because the machine could not inject it. Later steps may
     // refer to its nodes.
-    const hadTargets = concernsDisks(fault) && nodes.length > 0;
+    const hadTargets = affectsDisks(fault) && nodes.length > 0;
     if (hadTargets) fallbacks.add(fallbackId(step));
     pins.set(
       step,
@@ -46,7 +46,7 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
 }
 
 /** Returns whether any fault was injected, so that there is something to replay. */
-export function pinsSomething(pins: Pins): boolean {
+export function hasReplayableFaults(pins: Pins): boolean {
   return pins.values().some(({ kind }) => kind === 'resolved');
 }
 

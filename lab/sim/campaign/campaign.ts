@@ -2,7 +2,7 @@
 import type { ExitCode } from '../../check/verdict.ts';
 import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
-import { withConsecutiveSeeds, Workers, type ManyRuns } from './workers.ts';
+import { withConsecutiveSeeds, Workers, type CampaignOptions } from './workers.ts';
 
 /** The content of `store/sim-latest.json`. */
 export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
@@ -15,8 +15,8 @@ const msPerMinute = 60_000;
 const progressEveryMs = 2_000;
 
 /** @param replay returns the command that replays a seed */
-export async function runCampaign(runs: ManyRuns, replay: (seed: number) => string) {
-  const { firstSeed, seeds, durationMs, mutant, say } = runs;
+export async function runCampaign(runs: CampaignOptions, replay: (seed: number) => string) {
+  const { firstSeed, seeds, durationMs, mutant, logLine } = runs;
   const startMs = performance.now();
   const progress = { runs: 0, failed: 0, loggedMs: startMs };
   await using workers = new Workers(runs, seeds);
@@ -25,13 +25,13 @@ export async function runCampaign(runs: ManyRuns, replay: (seed: number) => stri
     progress.runs += 1;
     if (verdict !== 'pass') {
       progress.failed += 1;
-      say(`${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}\n  ${replay(seed)}`);
+      logLine(`${verdict} ${finding?.property ?? ''}: ${finding?.message ?? ''}\n  ${replay(seed)}`);
     }
     const nowMs = performance.now();
     if (nowMs - progress.loggedMs < progressEveryMs) return;
     progress.loggedMs = nowMs;
     const perMinute = Math.round((progress.runs / (nowMs - startMs)) * msPerMinute);
-    say(`${progress.runs} of ${seeds} runs, ${perMinute} per minute, ${progress.failed} not passed`);
+    logLine(`${progress.runs} of ${seeds} runs, ${perMinute} per minute, ${progress.failed} not passed`);
   });
   const wallSeconds = (performance.now() - startMs) / 1_000;
   const counters = zeroCounts();

@@ -6,9 +6,9 @@ import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeRule, raftRules } from '../../check/invariants/catalogue.ts';
 import { markdownTable, type Block } from './markdown-table.ts';
-import { unseenBy } from './out-of-reach.ts';
+import { unobservableMutants } from './out-of-reach.ts';
 import type { SeedSummary } from './seed-summary.ts';
-import { hasFailed, sayOf, Workers, type ManyRuns } from './workers.ts';
+import { hasFailed, logMutantResult, Workers, type CampaignOptions } from './workers.ts';
 
 /**
  * These seeds were not used while developing the diagnosis. A mutant that fails in none of them is not
@@ -20,18 +20,18 @@ const seeds = 6;
 const marks = { correct: '✓', incorrect: '✗', none: '–' };
 
 /** Runs every externally observable mutant until it fails. Returns a section for docs/mutants.md. */
-export async function measureDiagnosis(runs: ManyRuns): Promise<readonly Block[]> {
+export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly Block[]> {
   const failures = new Map<string, SeedSummary>();
   await using workers = new Workers(runs);
   for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
     const tasks = mutants
-      .filter(({ name }) => unseenBy[name] === undefined && !failures.has(name))
+      .filter(({ name }) => unobservableMutants[name] === undefined && !failures.has(name))
       .map(({ name }) => ({ seed, mutant: name, blackBox: true, traced: true, keepGoing: true }));
     await workers.run(tasks, (run) => {
       const { mutant = '' } = run.task;
       if (!hasFailed(run)) return;
       failures.set(mutant, run);
-      sayOf(runs, mutant, run.cause?.says ?? 'no diagnosis');
+      logMutantResult(runs, mutant, run.cause?.says ?? 'no diagnosis');
     });
   }
   return sectionOf(failures);

@@ -12,7 +12,7 @@ test('a mined plan contains only the faults that are needed to expose the mutant
     rate: 50,
     workers: 2,
     signal: new AbortController().signal,
-    say: () => undefined,
+    logLine: () => undefined,
   });
   const kinds = mined?.plan.schedule.map(({ fault }) => fault.kind) ?? [];
   expect(kinds.length).toBeGreaterThan(0);

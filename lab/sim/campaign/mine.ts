@@ -6,12 +6,18 @@
  * client history or a node status, the schedule is shrunk to the steps that are needed.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { cards } from '../../formats/plan/cards.ts';
-import { drawPlan, movedTo, scheduleOf } from '../../formats/plan/draw-plan.ts';
+import { faultTemplates } from '../../formats/plan/cards.ts';
+import { generatePlan, shiftedBy, scheduleOf } from '../../formats/plan/draw-plan.ts';
 import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
 import { generateSimRun } from '../sim-plan.ts';
 import type { FirstFinding } from '../sim-run.ts';
-import { hasFailed, withConsecutiveSeeds, Workers, type ManyRuns, type RunRequest } from './workers.ts';
+import {
+  hasFailed,
+  withConsecutiveSeeds,
+  Workers,
+  type CampaignOptions,
+  type RunRequest,
+} from './workers.ts';
 
 export interface MinedPlan {
   readonly plan: Plan;
@@ -33,14 +39,14 @@ const afterwardsMs = 4_000;
 const rerunSeeds = 10;
 
 /** Returns the plans that were found, at most one per seed. */
-export async function minePlans(runs: ManyRuns): Promise<readonly MinedPlan[]> {
-  const { mutant, firstSeed, seeds, nodes, durationMs, rate, say } = runs;
+export async function minePlans(runs: CampaignOptions): Promise<readonly MinedPlan[]> {
+  const { mutant, firstSeed, seeds, nodes, durationMs, rate, logLine } = runs;
   await using workers = new Workers(runs);
   const world = { mutant, blackBox: true };
   const watched = await workers.run(
     Array.from({ length: seeds }, (_, i) => {
       const seed = firstSeed + i;
-      const { schedule } = drawPlan({ seed, nodes, durationMs, kinds: faultKinds, rate });
+      const { schedule } = generatePlan({ seed, nodes, durationMs, kinds: faultKinds, rate });
       return { ...world, seed, schedule, keepGoing: true };
     }),
   );
@@ -48,7 +54,7 @@ export async function minePlans(runs: ManyRuns): Promise<readonly MinedPlan[]> {
   for (const { task: original, seed, violationsAtMs } of watched) {
     const moments = spread(violationsAtMs);
     if (moments.length === 0) continue;
-    say(`seed ${seed}: an invariant is violated at ${formatTimes(moments)}`);
+    logLine(`seed ${seed}: an invariant is violated at ${formatTimes(moments)}`);
     const taskOf = (schedule: readonly Step[]): RunRequest => ({
       ...world,
       seed,
@@ -95,11 +101,11 @@ const endOf = (schedule: readonly Step[]): number =>
 /** Returns the steps that start before `atMs`, followed by one or two random fault templates. */
 function followedBy(schedule: readonly Step[], atMs: number, random: Random): Step[] {
   const templates = random.sample(
-    cards.filter(({ lane }) => lane === 'hard'),
+    faultTemplates.filter(({ lane }) => lane === 'hard'),
     random.int(1, 2),
   );
   const moves = templates.map((template) =>
-    movedTo(Math.ceil(atMs) + random.int(0, followsWithinMs), template.deal(random)),
+    shiftedBy(Math.ceil(atMs) + random.int(0, followsWithinMs), template.generate(random)),
   );
   return [...schedule.filter(({ afterMs }) => afterMs < atMs), ...scheduleOf(moves, 'f')];
 }

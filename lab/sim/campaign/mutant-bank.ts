@@ -8,9 +8,9 @@ import {
   hasFailed,
   withConsecutiveSeeds,
   mutantsOf,
-  sayOf,
+  logMutantResult,
   Workers,
-  type ManyRuns,
+  type CampaignOptions,
   type ResultFile,
 } from './workers.ts';
 
@@ -34,7 +34,10 @@ export interface MutantBank {
  */
 const outOfReachSeedsMax = 200;
 
-export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>): Promise<MutantBank> {
+export async function runMutantBank(
+  runs: CampaignOptions,
+  file: ResultFile<MutantBank>,
+): Promise<MutantBank> {
   await using workers = new Workers(runs);
   let bank = file.earlier;
   for (const { name } of mutantsOf(runs)) {
@@ -44,7 +47,7 @@ export async function runMutantBank(runs: ManyRuns, file: ResultFile<MutantBank>
     if (earlier !== undefined && (earlier.caught !== null || earlier.runs >= seedsMax)) continue;
     const search = await firstFailure(workers, seedsMax, name);
     const { caught } = search;
-    sayOf(
+    logMutantResult(
       runs,
       name,
       caught ? `seed ${caught.seed}, ${caught.property}` : `not caught in ${search.runs} runs`,

@@ -15,7 +15,7 @@ export const outOfReach: Readonly<Record<string, string>> = {
  * contract, or do so only under conditions that do not occur in runs of real nodes. The simulator's
  * invariants detect them.
  */
-export const unseenBy: Readonly<Record<string, string>> = {
+export const unobservableMutants: Readonly<Record<string, string>> = {
   'is-disturbed': 'an unnecessary election costs a few milliseconds, and the contract does not forbid it',
   'leads-alone':
     'a leader without a quorum can neither commit nor serve reads, even if it does not step down',

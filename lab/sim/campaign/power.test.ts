@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { measuredPower } from '../../check/notes/worth.ts';
-import { unseenBy } from './out-of-reach.ts';
+import { unobservableMutants } from './out-of-reach.ts';
 import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 
 const mutant = (name: string): NamedMutant => ({
@@ -64,6 +64,6 @@ test('writes the seconds until each catch as JSON', () => {
 
 test('every mutant in `unseenBy` and in the measured figures exists', () => {
   const names = mutants.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(Object.keys(unseenBy)));
+  expect(names).toEqual(expect.arrayContaining(Object.keys(unobservableMutants)));
   expect(names).toEqual(expect.arrayContaining(measuredPower.map(([name]) => name)));
 });

@@ -6,14 +6,14 @@ import type { NamedMutant } from '../../support/mutants.ts';
 import { chanceWithin } from '../../check/notes/chance.ts';
 import type { FirstFinding } from '../sim-run.ts';
 import { markdownPage, markdownTable } from './markdown-table.ts';
-import { unseenBy } from './out-of-reach.ts';
+import { unobservableMutants } from './out-of-reach.ts';
 import {
   hasFailed,
   withConsecutiveSeeds,
   mutantsOf,
-  sayOf,
+  logMutantResult,
   Workers,
-  type ManyRuns,
+  type CampaignOptions,
   type ResultFile,
   type RunRequest,
 } from './workers.ts';
@@ -46,7 +46,7 @@ export interface Power {
  * Runs the seeds that the result file is still missing. Returns only the mutants whose runs are all complete.
  */
 export async function measurePower(
-  runs: ManyRuns,
+  runs: CampaignOptions,
   file: ResultFile<readonly PowerRun[]>,
 ): Promise<readonly Power[]> {
   const { firstSeed, seeds } = runs;
@@ -57,7 +57,7 @@ export async function measurePower(
       mutant: mutant ?? undefined,
       blackBox: true,
       traced: true,
-      overheard: true,
+      captured: true,
     };
     return [...withConsecutiveSeeds(task, mutant === null ? seeds * referenceRunsPerSeed : seeds)];
   };
@@ -72,7 +72,7 @@ export async function measurePower(
     const isTold = !hasFailed(run) && run.cause !== undefined;
     results.push({ mutant, seed, finding, isTold });
     const how = finding?.property ?? (isTold ? 'not caught, but visible in the traces' : 'not caught');
-    sayOf(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
+    logMutantResult(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
     await file.keep(results);
   });
   return nodes.flatMap((mutant) => {
@@ -97,7 +97,9 @@ export function powerTable(
     const tracesOnly = power.runs.filter(({ isTold }) => isTold).length;
     return { mutant, findings, runs: power.runs.length, caught: findings.length, tracesOnly };
   });
-  const visible = rows.filter(({ mutant, caught }) => caught > 0 || unseenBy[mutant.name] === undefined);
+  const visible = rows.filter(
+    ({ mutant, caught }) => caught > 0 || unobservableMutants[mutant.name] === undefined,
+  );
   const seeds = rows[0]?.runs ?? 0;
   const reference = powers.find((power) => power.mutant === null) ?? { runs: [] };
   const alarms = findingsOf(reference).length;
@@ -144,7 +146,7 @@ export function powerTable(
       ['mutant', 'what it does', 'why'],
       rows
         .filter((row) => !visible.includes(row))
-        .map(({ mutant }) => [`\`${mutant.name}\``, mutant.does, unseenBy[mutant.name]]),
+        .map(({ mutant }) => [`\`${mutant.name}\``, mutant.does, unobservableMutants[mutant.name]]),
     ),
   );
 }

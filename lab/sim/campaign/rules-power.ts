@@ -1,8 +1,8 @@
 /** Measures which mutants the conformance suite catches, in virtual time, and writes docs/rules-power.md. */
 import type { NamedMutant } from '../../support/mutants.ts';
-import { cards } from '../../formats/plan/cards.ts';
+import { faultTemplates } from '../../formats/plan/cards.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
-import { questions } from '../../conformance/cases/all-cases.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
 import {
   raftRuleNames,
@@ -12,8 +12,8 @@ import {
 } from '../../check/invariants/catalogue.ts';
 import { runCasesInVirtualTime } from '../rules.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
-import { unseenBy } from './out-of-reach.ts';
-import { mutantsOf, sayOf, type ManyRuns } from './workers.ts';
+import { unobservableMutants } from './out-of-reach.ts';
+import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';
 
 const seed = 1;
 
@@ -64,14 +64,18 @@ const livenessRules: readonly RaftRuleName[] = [
 type Row = Awaited<ReturnType<typeof testMutant>>;
 
 /** Returns the Markdown page, or undefined if the run was interrupted. */
-export async function rulesPower(runs: ManyRuns): Promise<string | undefined> {
+export async function conformancePower(runs: CampaignOptions): Promise<string | undefined> {
   const rows: Row[] = [];
   for (const mutant of mutantsOf(runs)) {
     if (runs.signal.aborted) return undefined;
     const row = await testMutant(mutant);
     rows.push(row);
     const [first] = row.failures;
-    sayOf(runs, mutant.name, first === undefined ? 'not found' : `${first.rule} (${first.testCase.name})`);
+    logMutantResult(
+      runs,
+      mutant.name,
+      first === undefined ? 'not found' : `${first.rule} (${first.testCase.name})`,
+    );
   }
   return pageOf(rows);
 }
@@ -100,7 +104,7 @@ function pageOf(rows: readonly Row[]): string {
   const missed = rows.filter(({ failures }) => failures.length === 0);
   const unsafe = found.filter(({ failures }) => failures.some(({ rule }) => !livenessRules.includes(rule)));
   const unsafeAndMissed = missed.filter(
-    ({ mutant: { name } }) => !(name in unseenBy || name in missedButSafe),
+    ({ mutant: { name } }) => !(name in unobservableMutants || name in missedButSafe),
   );
   const attributed = found.filter(namesItsRule);
   return markdownPage(
@@ -128,7 +132,7 @@ function pageOf(rows: readonly Row[]): string {
       missed.map(({ mutant: { name, does }, hints }) => [
         `\`${name}\``,
         does,
-        `${unseenBy[name] ?? missedAndUnsafe[name] ?? missedButSafe[name] ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
+        `${unobservableMutants[name] ?? missedAndUnsafe[name] ?? missedButSafe[name] ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
       ]),
     ),
     ...reportsTable(),
@@ -138,15 +142,17 @@ function pageOf(rows: readonly Row[]): string {
 /** Lists the public bug reports for each test case, and for each invariant that all test cases check. */
 function reportsTable(): readonly Block[] {
   const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
-  const reported = [...questions, ...invariants].flatMap(({ name, says, reports = [] }) =>
+  const reported = [...allCases, ...invariants].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],
   );
   const combinations = new Map(
-    cards.flatMap(({ combination }) => (combination ? [[combination.name, combination.reports]] : [])),
+    faultTemplates.flatMap(({ combination }) =>
+      combination ? [[combination.name, combination.reports]] : [],
+    ),
   );
   return [
     '## Bugs in other implementations',
-    `Public reports of the bugs that the test cases detect. ${questions.filter(({ reports }) => reports === undefined).length} of ${questions.length} test cases have none.`,
+    `Public reports of the bugs that the test cases detect. ${allCases.filter(({ reports }) => reports === undefined).length} of ${allCases.length} test cases have none.`,
     markdownTable(['test case or rule', 'correct behaviour', 'reports'], reported),
     'Public reports of bugs that the fault combinations of a default run target.',
     markdownTable(

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
-import { moduleBeside } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/module-beside.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
@@ -12,7 +12,7 @@ const heapMbMax = 2_048;
 const sourceCondition = '--conditions=raft-lab:source';
 
 /** The options that all kinds of campaign share. */
-export interface ManyRuns extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
+export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly mutant: string | undefined;
@@ -21,7 +21,7 @@ export interface ManyRuns extends Pick<SimRunOptions, 'nodes' | 'durationMs' | '
   /** No new run starts after this signal is aborted. */
   readonly signal: AbortSignal;
   /** Prints a progress line. */
-  readonly say: (line: string) => void;
+  readonly logLine: (line: string) => void;
 }
 
 /** The file that lets a long campaign be resumed. */
@@ -32,12 +32,12 @@ export interface ResultFile<Results> {
 }
 
 /** Returns the mutant that the options select, or all mutants if they select none. */
-export function mutantsOf({ mutant }: ManyRuns): readonly NamedMutant[] {
+export function mutantsOf({ mutant }: CampaignOptions): readonly NamedMutant[] {
   return mutant === undefined ? mutants : [mutantNamed(mutant)];
 }
 
-export function sayOf({ say }: ManyRuns, mutant: string, result: string): void {
-  say(`${mutant.padEnd(32)} ${result}`);
+export function logMutantResult({ logLine }: CampaignOptions, mutant: string, result: string): void {
+  logLine(`${mutant.padEnd(32)} ${result}`);
 }
 
 /** A request for one run. The number of nodes, the duration and the rate default to those of the campaign. */
@@ -48,13 +48,13 @@ interface FinishedRun extends SeedSummary {
 }
 
 export class Workers implements AsyncDisposable {
-  readonly #runs: ManyRuns;
+  readonly #runs: CampaignOptions;
   readonly #workers: readonly Worker[];
 
   /** @param tasksMax the number of tasks, so that no more threads than tasks are started */
-  constructor(runs: ManyRuns, tasksMax = Infinity) {
+  constructor(runs: CampaignOptions, tasksMax = Infinity) {
     this.#runs = runs;
-    const file = moduleBeside(import.meta.url, 'main');
+    const file = siblingModule(import.meta.url, 'main');
     // When the lab runs from source, its threads need the same export condition, however the lab was loaded.
     const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
     this.#workers = Array.from(

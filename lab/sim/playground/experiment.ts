@@ -9,7 +9,7 @@ import { isClientEvent } from '../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { mutantImplementations } from '../mutant-implementations.ts';
-import { drawPlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/draw-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { Clients } from '../../run/clients.ts';
 import { Operator } from '../../run/operator.ts';
@@ -244,7 +244,7 @@ export function inNs(atMs: number): number {
 }
 
 function planOf({ seed, rate, voters, snapshotEntries = 40, electionMs = [400, 800] }: Setup): Plan {
-  const plan = drawPlan({
+  const plan = generatePlan({
     seed,
     nodes: nodeNames.length,
     durationMs: 1_000,

@@ -179,7 +179,7 @@ class OneVoteRequestAtATime extends Raft {
   }
 }
 
-export const asksOneAtATime: Mutant = { name: 'one-vote-request-at-a-time', parts: withCore(OneVoteRequestAtATime) };
+export const oneVoteRequestAtATime: Mutant = { name: 'one-vote-request-at-a-time', parts: withCore(OneVoteRequestAtATime) };
 
 export const situations: Mutations = {
   'time-outs-drawn-anew': { parts: withCore(ReusesElectionTimeout) },

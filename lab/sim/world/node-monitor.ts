@@ -2,7 +2,7 @@
  * Observes the core and the registers of one incarnation of a node. It checks the invariants after every
  * step, emits events and updates the counters. The node itself runs unmodified.
  */
-import type { ChangeAnswer, Effects, Input } from '@raft-lab/node/core/effects.ts';
+import type { ChangeResult, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message, Outgoing } from '@raft-lab/node/core/messages.ts';
 import { electionTicks } from '@raft-lab/node/core/roles.ts';
@@ -198,7 +198,7 @@ export class NodeMonitor {
     for (const change of changes) this.#onChangeResult(change);
   }
 
-  #onChangeResult({ request, outcome }: ChangeAnswer): void {
+  #onChangeResult({ request, outcome }: ChangeResult): void {
     const { counts } = this.#world;
     this.#changes.delete(request);
     if (outcome === 'done') counts.changesDone += 1;

@@ -4,7 +4,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { raftRules, type Rules } from '@raft-lab/node/core/rules.ts';
-import type { Cluster, ClusterOptions, Entrance, NodeExit } from '../../cluster/cluster.ts';
+import type { Cluster, ClusterOptions, AccessPath, NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -182,8 +182,8 @@ export class SimCluster implements Cluster {
     return Promise.resolve();
   }
 
-  endpoint(node: NodeId, entrance: Entrance): Endpoint {
-    const name = `${entrance} ${node}`;
+  endpoint(node: NodeId, via: AccessPath): Endpoint {
+    const name = `${via} ${node}`;
     const cachedEndpoint = this.#endpoints.get(name);
     if (cachedEndpoint !== undefined) return cachedEndpoint;
     const endpoint = new SimEndpoint({
@@ -192,7 +192,7 @@ export class SimCluster implements Cluster {
       random: seededRandom(forkSeed(this.#options.seed, `door ${name}`)),
       links: this.links,
       node: this.#node(node),
-      entrance,
+      via,
     });
     this.#endpoints.set(name, endpoint);
     return endpoint;

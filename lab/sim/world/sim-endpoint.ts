@@ -3,7 +3,7 @@
  * traffic bypasses them.
  */
 import type { Random } from '@raft-lab/workloads';
-import type { Entrance } from '../../cluster/cluster.ts';
+import type { AccessPath } from '../../cluster/cluster.ts';
 import {
   EndpointError,
   type Endpoint,
@@ -27,7 +27,7 @@ export interface SimEndpointOptions {
   readonly random: Random;
   readonly links: SimLinks;
   readonly node: Pick<SimNode, 'id' | 'isUp' | 'serve'>;
-  readonly entrance: Entrance;
+  readonly via: AccessPath;
 }
 
 export class SimEndpoint implements Endpoint {
@@ -71,9 +71,9 @@ export class SimEndpoint implements Endpoint {
 
   /** Sends data in one direction. Returns false if the link closes the connection instead. */
   #transmit(direction: 'request' | 'response', bytes: number, deliver: () => void): boolean {
-    const { time, random, links, node, entrance } = this.#options;
+    const { time, random, links, node, via } = this.#options;
     const delayMs = delayMsMin + randomFraction(random) * (delayMsMax - delayMsMin);
-    if (entrance === 'observer') {
+    if (via === 'observer') {
       time.after(delayMs * nsPerMs, deliver);
       return true;
     }

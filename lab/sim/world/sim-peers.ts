@@ -5,7 +5,7 @@
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { PeerEvents, PeerSimulator } from '../../cluster/played-peers.ts';
-import { readRpcLine, type Answer, type Call } from '../../formats/history/rpc.ts';
+import { readRpcLine, type RpcResponse, type Call } from '../../formats/history/rpc.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Receiver } from './peer-network.ts';
@@ -16,7 +16,7 @@ const delayMs = 0.2;
 interface Connection {
   readonly codec: RpcCodec;
   /** Pending requests from the fake peer, by request id. */
-  readonly open: Map<number, (response: Answer | undefined) => void>;
+  readonly open: Map<number, (response: RpcResponse | undefined) => void>;
 }
 
 export class SimPeers implements PeerSimulator {
@@ -35,7 +35,7 @@ export class SimPeers implements PeerSimulator {
     this.#events = events;
   }
 
-  call(from: NodeId, call: Call): Promise<Answer | undefined> {
+  call(from: NodeId, call: Call): Promise<RpcResponse | undefined> {
     return new Promise((resolve) => {
       const connection = this.#connectionOf(from);
       const id = ++this.#calls;

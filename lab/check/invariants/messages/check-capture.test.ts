@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { Answer, Call, LogEntry } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
 import { checkCapture, type NodeEvent } from './check-capture.ts';
 
 interface Rpc {
   readonly from: string;
   readonly to: string;
   readonly call: Call;
-  readonly answer?: Answer | undefined;
+  readonly answer?: RpcResponse | undefined;
 }
 
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
@@ -35,7 +35,7 @@ const append = (
   after: readonly [index: number, term: number],
   entries: readonly (number | LogEntry)[],
   leaderCommit: number,
-  answer?: Answer,
+  answer?: RpcResponse,
 ): Rpc => ({
   ...{ from, to, answer },
   call: {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Answer, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
 import { checkResentCommands, checkSender } from './check-message.ts';
 import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
@@ -24,7 +24,7 @@ function leader() {
   const send = (from: string, to: string, request: Call) => {
     const message = index.addRequest({ from, to, request, timeNs: 0 });
     check(message);
-    return (response: Answer) => check(index.addResponse(message.exchange, { response, timeNs: 0 }));
+    return (response: RpcResponse) => check(index.addResponse(message.exchange, { response, timeNs: 0 }));
   };
   const respond = send('n1', 'n2', appendOf());
   return { node, rules, send, acknowledge: () => respond({ term: 1, success: true }) };

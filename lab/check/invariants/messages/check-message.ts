@@ -1,6 +1,6 @@
 /** Checks one captured message against the invariants. Call these functions right after adding it to the index. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Answer, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
 import { checkCommitInOwnTerm, checkCommitQuorum, checkLeaderCompleteness } from '../rules/commits.ts';
 import { checkLogSurvivesRestart } from '../rules/durability.ts';
 import {
@@ -123,7 +123,7 @@ function checkNewCommit(
   { term, leaderCommit: index }: AppendEntries,
 ): Violation | undefined {
   const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
-  const voterConfigs = leader.votings.toReversed();
+  const voterConfigs = leader.voterConfigs.toReversed();
   return (
     checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
     checkCommitInOwnTerm(leader.name, term, { index })
@@ -158,7 +158,7 @@ function checkCandidateLog(candidate: NodeState, request: RequestVote): Violatio
 function checkResponse(
   index: MessageIndex,
   { from, to, request, receiverBefore: before }: Exchange,
-  response: Answer,
+  response: RpcResponse,
 ): Results {
   if (before === undefined) return [];
   const responder = index.node(to);

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { Commits } from './commits.ts';
 import { Configurations } from './configurations.ts';
@@ -22,7 +22,7 @@ interface CapturedRequest {
 }
 
 interface CapturedResponse {
-  readonly response: Answer;
+  readonly response: RpcResponse;
   readonly timeNs: number;
   readonly isLost?: boolean;
 }
@@ -40,7 +40,7 @@ export interface Exchange extends CapturedRequest {
 /** The request of `exchange` or, if `response` is set, one of its responses. */
 export interface IndexedMessage {
   readonly exchange: Exchange;
-  readonly response?: Answer;
+  readonly response?: RpcResponse;
   readonly timeNs: number;
 }
 

@@ -1,6 +1,6 @@
 /** The state of one node, as far as the messages that it sends and receives reveal it. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Answer, AppendEntries, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import { isQuorum, type VoterConfig } from '../quorums.ts';
 import { AcknowledgedLog, type StoredEntry } from './acknowledged-log.ts';
 import type { Commits } from './commits.ts';
@@ -41,7 +41,7 @@ export interface RequestNews {
 
 export class NodeState {
   /** The node uses one of these configurations, given with their log indexes if known. If empty, quorums are not checked. */
-  votings: readonly (VoterConfig & { readonly index?: number })[];
+  voterConfigs: readonly (VoterConfig & { readonly index?: number })[];
   /** Whether the node's vote for itself counts. False while a disk fault prevents it from persisting that vote. */
   hasOwnVote = true;
   /** Whether the node must keep the entries that it replicates as the leader. A failing disk may lose them. */
@@ -60,7 +60,7 @@ export class NodeState {
 
   constructor(name: NodeId, voterConfigs: readonly VoterConfig[], commits: Commits) {
     this.name = name;
-    this.votings = voterConfigs;
+    this.voterConfigs = voterConfigs;
     this.#commits = commits;
   }
 
@@ -93,7 +93,7 @@ export class NodeState {
   /** Returns the configurations that the node may have used as a candidate in `term`, the latest first. */
   electionConfigs(term: number): readonly VoterConfig[] {
     const indexMin = this.#ownTerm(term).configIndexAsCandidate ?? 0;
-    return this.votings.filter(({ index = Infinity }) => index >= indexMin).toReversed();
+    return this.voterConfigs.filter(({ index = Infinity }) => index >= indexMin).toReversed();
   }
 
   restarted(): void {
@@ -139,7 +139,7 @@ export class NodeState {
   }
 
   /** @param before the result of `receivesRequest` */
-  sendsResponse(peer: NodeId, request: Call, response: Answer, before: NodeSnapshot): void {
+  sendsResponse(peer: NodeId, request: Call, response: RpcResponse, before: NodeSnapshot): void {
     // The response may have been sent before or after the disk was wiped.
     if (before.diskWipes !== this.#diskWipes) return;
     if (response.term > this.#term.value)
@@ -150,7 +150,7 @@ export class NodeState {
       this.#log.acknowledges(request, matchIndex, this.#incarnation);
   }
 
-  receivesResponse(peer: NodeId, request: Call, response: Answer): void {
+  receivesResponse(peer: NodeId, request: Call, response: RpcResponse): void {
     const own = this.#ownTerm(request.term);
     // Some voters respond with the term that they had before the request. Their vote is still for the requested term.
     if (isBindingVoteRequest(request) && response.voteGranted === true && response.term <= request.term)
@@ -202,6 +202,6 @@ export class NodeState {
   }
 
   #mayBeQuorum(isIn: (voter: NodeId) => boolean): boolean {
-    return this.votings.length === 0 || this.votings.some((config) => isQuorum(config, isIn));
+    return this.voterConfigs.length === 0 || this.voterConfigs.some((config) => isQuorum(config, isIn));
   }
 }

@@ -1,5 +1,5 @@
 /** What a single request or response states about the logs. */
-import type { Answer, AppendEntries, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import type { Position } from '../term-log.ts';
 
 /** Returns the position of the entry at `prevLogIndex`, followed by the positions of the entries in the request. */
@@ -19,7 +19,7 @@ export function commitIndexIn(request: Call): number {
 /** Returns the index up to which a response proves that the follower's log matches the leader's, if it proves that. */
 export function matchIndexIn(
   request: Call,
-  { term, success, matchIndex, nextOffset }: Answer,
+  { term, success, matchIndex, nextOffset }: RpcResponse,
 ): number | undefined {
   if (term !== request.term) return undefined;
   if (request.type === 'AppendEntries' && success === true)

@@ -1,6 +1,6 @@
 /** When terms started, and when entries were acknowledged and committed. Used to check the timing of client responses. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { SentEntry } from './entries.ts';
 import { commitIndexIn, isBindingVoteRequest, matchIndexIn } from './rpc-facts.ts';
 
@@ -68,7 +68,7 @@ export class Timeline {
     leadership.commitIndex.raise(commitIndexIn(request), timeNs);
   }
 
-  addResponse(follower: NodeId, request: Call, response: Answer, timeNs: number): void {
+  addResponse(follower: NodeId, request: Call, response: RpcResponse, timeNs: number): void {
     const leadership = this.#leaderships.get(request.term);
     const matchIndex = matchIndexIn(request, response);
     if (leadership === undefined || matchIndex === undefined) return;

@@ -1,6 +1,6 @@
 /** Invariants of membership changes and leadership transfer (Raft §6; thesis §3.10, §4). */
 import type { NodeId } from '../../../formats/history/history.ts';
-import { quorumsIntersect, toldOf, type VoterConfig } from '../quorums.ts';
+import { quorumsIntersect, describeVoters, type VoterConfig } from '../quorums.ts';
 import type { Violation } from '../violation.ts';
 import { violated } from './violated.ts';
 
@@ -49,7 +49,7 @@ export function checkQuorumsIntersect(
   return violated(
     'quorums-intersect',
     node,
-    `changed the voters from ${toldOf(previous)} to ${toldOf(next)} in one step`,
+    `changed the voters from ${describeVoters(previous)} to ${describeVoters(next)} in one step`,
   );
 }
 

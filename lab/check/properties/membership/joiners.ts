@@ -3,7 +3,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
 import { graceNs } from '../../facts/calm.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { strikes } from '../../facts/steps.ts';
+import { injectedSteps } from '../../facts/steps.ts';
 import { late, violation, type Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { seconds } from '../../words.ts';
@@ -14,7 +14,9 @@ import { seconds } from '../../words.ts';
  */
 export function votersNeverReached(facts: Facts): Check {
   const { history, lives, committed, steps, tries } = facts;
-  const cuts = strikes(steps).filter(({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate');
+  const cuts = injectedSteps(steps).filter(
+    ({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate',
+  );
   const findings = committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.flatMap((node) => {
       const request = history.find((event) => requestsNode(event, node));

@@ -3,7 +3,7 @@
  * response, and matches each response to its RPC.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Answer, Call, LogEntry } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
 import { EtcdConfigurations } from './configurations.ts';
 import { readResponse, readCall, types } from './messages.ts';
 import type { Message } from './raftpb.ts';
@@ -15,7 +15,7 @@ interface SentCall {
 }
 
 export type CallOrResponse =
-  { readonly id: number; readonly call: Call } | { readonly re: number; readonly response: Answer };
+  { readonly id: number; readonly call: Call } | { readonly re: number; readonly response: RpcResponse };
 
 /** How many RPCs to remember per link. This is more than a leader sends before it waits for responses. */
 const sentMax = 4_096;
@@ -59,7 +59,7 @@ export class CallMatcher {
 
   #responseIn(from: NodeId, to: NodeId, message: Message): CallOrResponse | undefined {
     const sent = this.#sentBy(to, from);
-    const responseTo = ({ call, isHeartbeat }: SentCall): Answer | undefined =>
+    const responseTo = ({ call, isHeartbeat }: SentCall): RpcResponse | undefined =>
       call.type === 'InstallSnapshot' && message.index < call.lastIncludedIndex
         ? undefined
         : readResponse(message, call, isHeartbeat);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import { readResponse, readCall, writeResponse, writeCall } from './messages.ts';
 import { readMessage, writeMessage, type Message } from './raftpb.ts';
 
@@ -15,7 +15,7 @@ const append: Call = {
 const vote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 7, lastLogTerm: 2, transfer: true };
 const preVote: Call = { type: 'RequestVote', term: 3, lastLogIndex: 7, lastLogTerm: 2, preVote: true };
 
-test.each<[string, Call, Answer]>([
+test.each<[string, Call, RpcResponse]>([
   ['a vote', vote, { term: 3, voteGranted: true }],
   ['a pre-vote', preVote, { term: 3, voteGranted: true }],
   ['a rejected pre-vote', preVote, { term: 5, voteGranted: false }],

@@ -2,7 +2,7 @@
  * Translates between the RPCs of `docs/rpc.md` and etcd's messages. etcd's messages are one-way, so a
  * response is matched to an RPC by its type and log position.
  */
-import type { Answer, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
 import type { Entry, Message } from './raftpb.ts';
 
 /** The values of etcd's `MessageType`. */
@@ -98,7 +98,7 @@ export function readCall(message: Message, database = ''): Call | undefined {
 }
 
 /** @param request the message to respond to */
-export function writeResponse(request: Message, response: Answer): Partial<Message> | undefined {
+export function writeResponse(request: Message, response: RpcResponse): Partial<Message> | undefined {
   const { type, index, entries, context, snapshot } = request;
   const { term, success, voteGranted, index: readable } = response;
   const reject = voteGranted !== true;
@@ -124,7 +124,7 @@ export function writeResponse(request: Message, response: Answer): Partial<Messa
 }
 
 /** Returns undefined if the message is not a response to this RPC. */
-export function readResponse(message: Message, call: Call, isHeartbeat: boolean): Answer | undefined {
+export function readResponse(message: Message, call: Call, isHeartbeat: boolean): RpcResponse | undefined {
   const { type, term, index, reject } = message;
   switch (call.type) {
     case 'RequestVote': {

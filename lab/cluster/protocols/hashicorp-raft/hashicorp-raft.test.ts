@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import { hashicorpRaft } from './hashicorp-raft.ts';
 
 const names = new Map([
@@ -42,7 +42,7 @@ test('round-trips RPCs and responses, regardless of chunk boundaries', () => {
     callee.readCalls(bytes.subarray(from, cuts[at + 1] ?? bytes.length)),
   );
   expect(read).toEqual([{ id: 1, call: append, bytes }]);
-  const response: Answer = { term: 7, success: true };
+  const response: RpcResponse = { term: 7, success: true };
   expect(caller.readResponses(callee.writeResponse(1, response))).toMatchObject([{ re: 4, response }]);
 });
 

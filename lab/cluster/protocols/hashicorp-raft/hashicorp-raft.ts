@@ -1,7 +1,7 @@
 /** The peer protocol of hashicorp/raft. On each connection, responses come in the order of the RPCs. */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { ParsedResponse, ParsedCall, Ends, PeerProtocol, ConnectionCodec } from '../wire.ts';
 import { Messages } from './messages.ts';
 import { UnfinishedMessage, Unpacker } from './msgpack.ts';
@@ -91,7 +91,7 @@ class Connection implements ConnectionCodec {
    * Returns an empty buffer while an earlier RPC has no response. The response is then written together with
    * that one.
    */
-  writeResponse(re: number, response: Answer): Buffer {
+  writeResponse(re: number, response: RpcResponse): Buffer {
     const open = this.#open.find(({ id }) => id === re);
     if (open !== undefined) open.response = this.#messages.writeResponse(this.#ends.to, open.call, response);
     const waiting = this.#open.findIndex((pending) => pending.response === undefined);

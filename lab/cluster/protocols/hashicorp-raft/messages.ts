@@ -3,7 +3,7 @@
  * and `net_transport.go` of the library). Some of its messages carry no term, so each node's last term is
  * tracked here.
  */
-import type { Answer, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
 
@@ -61,7 +61,7 @@ export class Messages {
     }
   }
 
-  writeResponse(from: NodeId, call: Call, response: Answer): Buffer {
+  writeResponse(from: NodeId, call: Call, response: RpcResponse): Buffer {
     return Buffer.concat([pack(none), pack({ ...this.#header(from), ...responseFields(call, response) })]);
   }
 
@@ -105,7 +105,7 @@ export class Messages {
   }
 
   /** @param node the sender of the response */
-  readResponse(from: Unpacker, call: Call, node: NodeId): Answer {
+  readResponse(from: Unpacker, call: Call, node: NodeId): RpcResponse {
     const problem = from.text();
     const fields = from.fields();
     const statedTerm = number(fields.Term ?? this.#termOf(node));
@@ -161,7 +161,7 @@ export class Messages {
 
 const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
 
-function responseFields(call: Call, response: Answer): Fields {
+function responseFields(call: Call, response: RpcResponse): Fields {
   const { term: Term, success: Success = false, voteGranted: Granted = false } = response;
   switch (call.type) {
     case 'RequestVote':

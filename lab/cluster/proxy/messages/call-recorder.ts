@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../formats/history/history.ts';
-import { compactResponse, shortCall } from '../../../formats/history/messages.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import { compactResponse, compactRequest } from '../../../formats/history/messages.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { MessageRecord } from './message-record.ts';
 import type { Chunk } from './spool.ts';
 
@@ -44,7 +44,7 @@ export class CallRecorder {
     if (this.#calls.size > callsMax && oldest !== undefined) this.#calls.delete(oldest);
   }
 
-  addResponse(re: number, response: Answer, chunk: Chunk): void {
+  addResponse(re: number, response: RpcResponse, chunk: Chunk): void {
     // Ignore responses to RPCs that were not recorded, such as an implementation's custom RPCs.
     const request = this.#calls.get(re);
     if (request === undefined) return;
@@ -59,14 +59,14 @@ export class CallRecorder {
   #idOf(link: NodeLink, call: Call, chunk: Chunk): RecordedCall {
     if (call.type !== 'AppendEntries' || call.entries.length > 0)
       return { id: this.#record.call(link.from, link.to, call, chunk), beat: undefined };
-    const json = JSON.stringify([chunk.lost, shortCall(call)]);
+    const json = JSON.stringify([chunk.lost, compactRequest(call)]);
     if (link.beat?.call === json) this.#record.beat();
     else link.beat = { call: json, id: this.#record.call(link.from, link.to, call, chunk) };
     return { id: link.beat.id, beat: link.beat };
   }
 }
 
-function differsFromLast(beat: Beat, response: Answer): boolean {
+function differsFromLast(beat: Beat, response: RpcResponse): boolean {
   const json = JSON.stringify(compactResponse(response));
   if (beat.response === json) return false;
   beat.response = json;

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { MessageEffect } from '../../network/links.ts';
 import { InOrderInterceptor } from './in-order-interceptor.ts';
 import { MessageCapture } from './message-capture.ts';
@@ -23,7 +23,7 @@ const append = (index: number): Call => ({
   ...{ type: 'AppendEntries', term: 2, prevLogIndex: index, prevLogTerm: 2, leaderCommit: index },
   entries: [{ term: 2, command: { data: `x = ${index}`, extensions: '' } }],
 });
-const success: Answer = { term: 2, success: true };
+const success: RpcResponse = { term: 2, success: true };
 
 /** Returns a connection from n1 to n2 whose ends use the library's encoding. */
 function connection() {

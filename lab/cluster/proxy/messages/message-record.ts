@@ -1,8 +1,8 @@
 /** Writes the captured messages to `messages.jsonl`. `lab/formats/history/messages.ts` defines the format. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../formats/history/history.ts';
-import { compactResponse, shortCall, type MessageLine } from '../../../formats/history/messages.ts';
-import type { Answer, Call } from '../../../formats/history/rpc.ts';
+import { compactResponse, compactRequest, type MessageLine } from '../../../formats/history/messages.ts';
+import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { Chunk } from './spool.ts';
 
 /** Lines are buffered until they exceed this many characters. */
@@ -28,11 +28,11 @@ export class MessageRecord implements Disposable {
     if (this.#missed !== undefined) this.#append(this.#missed);
     this.#missed = undefined;
     this.#calls += 1;
-    this.#append({ time, from, to, id: this.#calls, call: shortCall(call), ...(lost && { lost }) });
+    this.#append({ time, from, to, id: this.#calls, call: compactRequest(call), ...(lost && { lost }) });
     return this.#calls;
   }
 
-  response(re: number, response: Answer, { time, lost }: When): void {
+  response(re: number, response: RpcResponse, { time, lost }: When): void {
     this.#append({ time, re, answer: compactResponse(response), ...(lost && { lost }) });
   }
 

@@ -2,7 +2,7 @@
  * A simulated cluster of reference nodes. An interceptor between the nodes and the doctor adds a contract
  * violation.
  */
-import { NodeStartError, type Entrance, type NodeExit } from '../../../cluster/cluster.ts';
+import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../../cluster/played-peers.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
@@ -104,9 +104,9 @@ export class FaultyCluster extends SimCluster {
     this.#exitListeners.push(listener);
   }
 
-  override endpoint(node: NodeId, entrance: Entrance): Endpoint {
+  override endpoint(node: NodeId, via: AccessPath): Endpoint {
     const { reply, origin } = this.#fault;
-    const endpoint = super.endpoint(node, entrance);
+    const endpoint = super.endpoint(node, via);
     return {
       ...(origin === undefined ? {} : { origin }),
       send: async (request) => {

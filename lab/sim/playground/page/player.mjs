@@ -137,9 +137,9 @@ export class Player {
   }
 
   #isWorthSeeing() {
-    const { nodes, passages } = this.moment;
+    const { nodes, transmissions } = this.moment;
     return (
-      passages.some(({ topic }) => topic !== 'heartbeat') ||
+      transmissions.some(({ topic }) => topic !== 'heartbeat') ||
       nodes.some(({ role, state }) => role.endsWith('candidate') && state === 'up')
     );
   }

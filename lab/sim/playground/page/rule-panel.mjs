@@ -3,8 +3,8 @@ import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
 import { renderSequenceDiagram } from '../../../conformance/report/sequence-diagram.ts';
-import { questions } from '../../../conformance/cases/all-cases.ts';
-import { renderConversation } from '../../../conformance/report/render-results.ts';
+import { allCases } from '../../../conformance/cases/all-cases.ts';
+import { renderTranscript } from '../../../conformance/report/render-results.ts';
 
 export function rulePanel({ testResult, translate, runTest }) {
   const change = ({ currentTarget: { elements } }) => runTest(elements.testCase.value, elements.mutant.value);
@@ -14,7 +14,7 @@ export function rulePanel({ testResult, translate, runTest }) {
     <form lang="en" @change=${change}>
       <select name="testCase" aria-label=${translate('testCase')}>
         <option value=""></option>
-        ${questions.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
+        ${allCases.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
       </select>
       <select name="mutant" aria-label=${translate('node')}>
         <option value="">${translate('correctNode')}</option>
@@ -31,5 +31,5 @@ function resultSection({ outcome, expected, seen, transcript }, translate) {
       ${outcome === 'failed' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>
     <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(transcript, outcome))}</div>
-    <pre lang="en">${renderConversation(transcript).join('\n')}</pre>`;
+    <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;
 }

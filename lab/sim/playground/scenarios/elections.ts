@@ -54,8 +54,8 @@ export const elections: readonly PlaygroundScenario[] = [
       );
     },
     isReproduced: ({ moments, nowNs }) => {
-      const { standings } = moments.between(0, nowNs);
-      const candidates = standings.filter(({ role }) => role === 'pre-candidate' || role === 'candidate');
+      const { roleSpans } = moments.between(0, nowNs);
+      const candidates = roleSpans.filter(({ role }) => role === 'pre-candidate' || role === 'candidate');
       return new Set(candidates.map(({ node }) => node)).size === 1;
     },
   },
@@ -96,9 +96,9 @@ export const elections: readonly PlaygroundScenario[] = [
       await narrateLeader(driver, node);
     },
     isReproduced: ({ moments, nowNs }) => {
-      const { standings } = moments.between(0, nowNs);
-      const candidateTerm = standings.find(({ role }) => role === 'candidate')?.term;
-      return !standings.some(({ role, term }) => role === 'leader' && term === candidateTerm);
+      const { roleSpans } = moments.between(0, nowNs);
+      const candidateTerm = roleSpans.find(({ role }) => role === 'candidate')?.term;
+      return !roleSpans.some(({ role, term }) => role === 'leader' && term === candidateTerm);
     },
   },
   {

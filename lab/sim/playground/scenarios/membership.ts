@@ -198,8 +198,8 @@ export const membership: readonly PlaygroundScenario[] = [
         `${removed} 在被隔离期间遭到移除，自己并不知情。${leader} 在没有它的情况下领导任期 ${driver.term(leader)}。`,
       );
       driver.do({ do: 'rejoin', node: removed });
-      const requestsVotes = ({ passages }: Moment): boolean =>
-        passages.some(({ from, topic }) => from === removed && topic === 'election');
+      const requestsVotes = ({ transmissions }: Moment): boolean =>
+        transmissions.some(({ from, topic }) => from === removed && topic === 'election');
       await driver.until(requestsVotes);
       await driver.narrate(
         `${removed} is reconnected. It receives no heartbeats, so it starts a pre-vote.`,

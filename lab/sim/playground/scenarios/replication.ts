@@ -278,7 +278,7 @@ async function runFigure8(driver: ScenarioDriver): Promise<void> {
   await driver.until(
     () =>
       driver.node(first).commitIndex >= entry ||
-      driver.now.passages.every(({ from, topic }) => from === first || topic !== 'answer'),
+      driver.now.transmissions.every(({ from, topic }) => from === first || topic !== 'answer'),
   );
   await driver.wait(2);
   if (driver.node(first).commitIndex >= entry)

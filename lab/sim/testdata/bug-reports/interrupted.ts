@@ -9,7 +9,7 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { heldBy, inEachHalf, majorityOf } from '@raft-lab/node/mutants/quorums.ts';
-import { follows, says, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { overrideRules, rewriteOutgoing, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { keyOf } from './key-of.ts';
 
 /** Returns whether only a leader sends this kind of message. */
@@ -365,7 +365,7 @@ export const interrupted: Mutations = {
    * entries commit without a majority of the new voters.
    */
   'commits-with-itself-as-no-voter': {
-    parts: follows(({ id }) => ({
+    parts: overrideRules(({ id }) => ({
       replicatedIndex: inEachHalf((voters, matchOf) =>
         heldBy(majorityOf(voters), [...new Set([...voters, id])], matchOf),
       ),
@@ -394,7 +394,7 @@ export const interrupted: Mutations = {
    * elected.
    */
   'denies-itself-its-vote': {
-    parts: follows(({ id, rules }) => ({
+    parts: overrideRules(({ id, rules }) => ({
       countVotes: (configuration, voteOf) =>
         rules.countVotes(configuration, (voter) =>
           voter === id && !configuration.voters.includes(id) ? undefined : voteOf(voter),
@@ -406,7 +406,7 @@ export const interrupted: Mutations = {
    * a cluster with one voter, every read on a learner fails.
    */
   'ignores-learner-reads-as-only-voter': {
-    parts: says((outgoing, { status: { voters, outgoing: left } }) => {
+    parts: rewriteOutgoing((outgoing, { status: { voters, outgoing: left } }) => {
       const isAlone = voters.length === 1 && left.length === 0;
       return isAlone && outgoing.message.kind === 'read-index-answer' ? null : outgoing;
     }),

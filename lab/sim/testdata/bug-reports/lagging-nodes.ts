@@ -4,7 +4,7 @@ import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex } from '@raft-lab/node/core/ids.ts';
 import type { Progress } from '@raft-lab/node/core/progress.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
 class DiesOfMiddleChunks extends OpenRaft {
@@ -90,7 +90,7 @@ export const latecomers: Mutations = {
    * when there is no leader.
    */
   'learns-no-term-from-refused-pre-votes': {
-    parts: hears((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
+    parts: rewriteIncoming((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
   },
   /**
    * A node crashes on a chunk from the middle of a snapshot (logcabin/logcabin#174). Triggered by a restart
@@ -102,7 +102,7 @@ export const latecomers: Mutations = {
    * demotion.
    */
   'refuses-snapshots-that-demote-it': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'snapshot-chunk' && !isVoter(message.configuration, status.id) ? null : message,
     ),
   },

@@ -13,7 +13,7 @@ import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
 /** Base class for mutants that truncate their log incorrectly. */
@@ -133,7 +133,7 @@ export const logs: Mutations = {
    * A lagging node that times out first keeps raising the term, but cannot win.
    */
   'grants-pre-votes-to-any-log': {
-    parts: hears((message) =>
+    parts: rewriteIncoming((message) =>
       message.kind === 'vote-request' && message.pre
         ? { ...message, last: { ...message.last, term: Number.MAX_SAFE_INTEGER } }
         : message,

@@ -4,7 +4,7 @@ import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
 import { keyOf } from './key-of.ts';
 
 /** Carries its vote over into later terms, until a leader is elected. */
@@ -123,7 +123,7 @@ export const responses: Mutations = {
    * leader crashes under load and the node with the shorter log campaigns first, no leader is ever elected.
    */
   'ignores-pre-votes-as-candidate': {
-    parts: hears((message, { status }) => {
+    parts: rewriteIncoming((message, { status }) => {
       if (message.kind !== 'vote-request' || !message.pre || status.role !== 'candidate') return message;
       // A pre-vote carries the sender's term plus one.
       return message.term - 1 > status.term ? message : null;
@@ -144,7 +144,7 @@ export const responses: Mutations = {
    * it (baidu/braft#262). With five voters, the target is not elected.
    */
   'refuses-the-chosen-successor-as-follower': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'vote-request' && status.role !== 'leader' ? { ...message, transfer: false } : message,
     ),
   },

@@ -8,7 +8,7 @@ import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { follows, hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { overrideRules, rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
 /** Steps down on any append from another leader, even one with a stale term. */
@@ -134,7 +134,7 @@ export const terms: Mutations = {
    * all its requests.
    */
   'ignores-responses-of-later-terms': {
-    parts: hears((message, { status }) => {
+    parts: rewriteIncoming((message, { status }) => {
       const { kind, term } = message;
       const isResponse =
         kind === 'append-ack' ||
@@ -149,7 +149,7 @@ export const terms: Mutations = {
    * A single voter that restarts from persisted state stays a candidate forever (async-raft/async-raft#29).
    */
   'stays-candidate-alone': {
-    parts: follows(({ recovered, rules }) => ({
+    parts: overrideRules(({ recovered, rules }) => ({
       countVotes: (configuration, voteOf) => {
         const isAlone = configuration.voters.length === 1 && configuration.outgoing.length === 0;
         return isAlone && recovered.hardState.term > 0 ? 'pending' : rules.countVotes(configuration, voteOf);

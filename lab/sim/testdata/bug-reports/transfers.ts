@@ -1,7 +1,7 @@
 /** Mutants based on public bug reports about leadership transfer. */
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { hears, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
 import { OpenRaft } from './open-raft.ts';
 
 class WritesWhileHandingOver extends OpenRaft {
@@ -46,7 +46,7 @@ export const handovers: Mutations = {
    * target needs that vote for a majority.
    */
   'refuses-its-successor': {
-    parts: hears((message, { status }) =>
+    parts: rewriteIncoming((message, { status }) =>
       message.kind === 'vote-request' && status.role === 'leader' ? { ...message, transfer: false } : message,
     ),
   },
