@@ -19,7 +19,7 @@ import { Worker } from 'node:worker_threads';
 import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { NodeLauncher } from '../lab/conformance/runner/lone-nodes.ts';
+import { NodeLauncher } from '../lab/conformance/runner/node-launcher.ts';
 import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
-import { simulatedSingleNode } from '../lab/sim/rules.ts';
+import { simulatedSingleNode } from '../lab/sim/conformance.ts';
 import { readReproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { replayOn } from '../lab/conformance/reproducer/replay.ts';
 

@@ -1,7 +1,7 @@
 /** Checks that the results pages list every property, every field of results.json and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { generatePlan } from '../lab/formats/plan/draw-plan.ts';
+import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { renderResults } from '../lab/results/report/results.ts';
 import { judge } from '../lab/check/verdict.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../lab/support/mutants.ts';
 import { allCases as all } from '../lab/conformance/cases/all-cases.ts';
-import { runCasesInVirtualTime } from '../lab/sim/rules.ts';
+import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'rules-power.md'), 'utf8');
 const cells = page

@@ -5,15 +5,15 @@ export type { ClusterOptions, NodeSource } from './cluster/cluster.ts';
 export type {
   CreateCustomCluster as CreateCluster,
   CustomCluster as Cluster,
-} from './cluster/own-cluster.ts';
+} from './cluster/custom-cluster.ts';
 export { createDockerCluster } from './cluster/create-docker-cluster.ts';
 export { createProcessCluster } from './cluster/process/process-cluster.ts';
 export type { Adapter, LaunchSettings, NodeHandle } from './cluster/adapters/adapter.ts';
-export { adapterFor } from './cluster/adapters/systems.ts';
+export { adapterFor } from './cluster/adapters/load-adapter.ts';
 export type { HistoryEvent } from './formats/history/history.ts';
 export { readHistory } from './formats/history/read-history.ts';
 export { LabError, type LabErrorCode } from './support/lab-error.ts';
-export { generatePlan, type PlanOptions } from './formats/plan/draw-plan.ts';
+export { generatePlan, type PlanOptions } from './formats/plan/generate/generate-plan.ts';
 export type { Fault, Plan, Step } from './formats/plan/plan.ts';
 export { readPlan } from './formats/plan/read-plan.ts';
 export { run, type RunOutcome, type RunSettings } from './run/run.ts';
@@ -30,4 +30,4 @@ export type {
 export {
   /** @deprecated Use `generatePlan`. */
   generatePlan as drawPlan,
-} from './formats/plan/draw-plan.ts';
+} from './formats/plan/generate/generate-plan.ts';

@@ -7,7 +7,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readCourseFolder } from '../lab/course/course-folder.ts';
-import { writeBridgeInto } from '../lab/course/lay-course.ts';
+import { writeBridgeInto } from '../lab/course/write-bridge.ts';
 
 const samples = [
   { sample: 'examples/mit', raftFolder: '.' },

@@ -12,7 +12,7 @@ import { renderResults } from '../../lab/results/report/results.ts';
 import type { RunInfo } from '../../lab/results/report/run-info.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
-import { buildStory } from '../../lab/results/story/tell-story.ts';
+import { buildStory } from '../../lab/results/story/build-story.ts';
 
 /** Mutants whose `source` names a real project that had the same bug. */
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];

@@ -12,7 +12,7 @@ import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
 import { findSubmissions } from '../../lab/grade/submission/find-submissions.ts';
 import { jobContents } from '../../lab/grade/work/journal.ts';
 import { keyVariable } from '../../lab/grade/work/journal-key.ts';
-import { generatePlan } from '../../lab/formats/plan/draw-plan.ts';
+import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
 import { readPlan } from '../../lab/formats/plan/read-plan.ts';
 import type { Results } from '../../lab/results/report/results.ts';
 import { recheckRun } from './recheck-run.ts';

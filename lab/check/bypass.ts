@@ -10,9 +10,9 @@ import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
-import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/reach.ts';
+import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/connectivity.ts';
 import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
-import { listed, seconds } from './words.ts';
+import { listed, seconds } from './format.ts';
 
 export const bypassed = {
   reason: 'the nodes bypass the links of the lab, so network faults had no effect',

@@ -9,12 +9,12 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import { exceededLimit } from '../formats/history/hold-ups.ts';
+import { exceededLimit } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { RaftRuleName } from './invariants/catalogue.ts';
 import type { formatDetails } from './violation-formats.ts';
-import { nsPerMs, seconds } from './words.ts';
+import { nsPerMs, seconds } from './format.ts';
 
 /**
  * `undecided` means inconclusive. It never counts as a pass, and its evidence suggests a run that would be

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Run } from './facts/facts.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
 import { formatCause } from './violation-formats.ts';
-import { seconds } from './words.ts';
+import { seconds } from './format.ts';
 
 /** Puts the violation first among the results, and skips the properties that fail only because its node was stopped. */
 export function withSimViolation(

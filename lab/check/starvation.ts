@@ -4,15 +4,15 @@
  * periods in which a majority had to serve.
  */
 import { isQuorum } from '../formats/history/configurations.ts';
-import { loadDuring } from '../formats/history/hold-ups.ts';
+import { loadDuring } from '../formats/history/delays.ts';
 import { wasOverloaded } from '../support/overload.ts';
 import { impairsNodes } from '../formats/plan/plan.ts';
-import { graceNs } from './facts/calm.ts';
+import { graceNs } from './facts/fault-free.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { injectedSteps } from './facts/steps.ts';
 import { inconclusive, overloaded, type Finding } from './property.ts';
-import { seconds } from './words.ts';
+import { seconds } from './format.ts';
 
 /** The share of the fault phase that unplanned outages may take. */
 const outageShareMax = 1 / 2;

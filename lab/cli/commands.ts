@@ -74,7 +74,7 @@ export const commands: readonly CommandEntry[] = [
     usage: '[options] <files...>',
     description: 'the former name of replay for reproducer files',
     hidden: true,
-    load: async () => (await import('./again-command.ts')).defineAgain,
+    load: async () => (await import('./replay-reproducers.ts')).defineAgain,
   },
   {
     name: 'drill',

@@ -11,14 +11,14 @@ import {
   type CheckFinding,
 } from '../conformance/api/doctor.ts';
 import { chooseNode } from '../course/choose-node.ts';
-import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { describeNode } from './describe-node.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { clusterOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface DoctorOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';

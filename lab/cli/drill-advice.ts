@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import type { Item, Part } from '../grade/rubric/rubric.ts';
-import type { ItemStatus } from '../grade/score/item-standing.ts';
+import type { ItemStatus } from '../grade/score/item-status.ts';
 
 /**
  * Maximum number of detail lines shown for a run: the last ones, since its report has them all. A doctor

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { ItemStatus } from '../grade/score/item-standing.ts';
+import type { ItemStatus } from '../grade/score/item-status.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { chooseNode } from '../course/choose-node.ts';
 import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
@@ -10,7 +10,7 @@ import {
   savedReproducerFile,
   savedReproducersOf,
   type SavedReproducer,
-} from '../grade/drill/mistakes.ts';
+} from '../grade/drill/saved-reproducers.ts';
 import {
   itemKey,
   writePassed,
@@ -25,20 +25,20 @@ import type { Item, Part, Rubric } from '../grade/rubric/rubric.ts';
 import { probeDisks } from '../grade/work/probe-disks.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
-import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
-import type { SingleNode } from '../conformance/runner/lone-nodes.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import type { SingleNode } from '../conformance/runner/node-launcher.ts';
 import { replayReproducer } from '../conformance/reproducer/replay.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { listed } from '../check/words.ts';
+import { listed } from '../check/format.ts';
 import { drillAdvice } from './drill-advice.ts';
 import { describeNode } from './describe-node.ts';
 import { wrapLines } from './wrap-lines.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption } from './option-values.ts';
 import { addNodeOptions, sameNode, type NodeOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface DrillOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';

@@ -4,7 +4,7 @@
  */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ManualDriver } from '../run/hand-conductor.ts';
+import type { ManualDriver } from '../run/manual-driver.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
@@ -23,7 +23,7 @@ import { replayNotes } from './replay-notes.ts';
 import { report } from './report.ts';
 import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 export interface ExecuteOptions extends RunOptions {
   readonly plan: Plan;
@@ -199,8 +199,8 @@ async function showRun({ out, open, driver }: ExecuteOptions, { runId }: RunDire
   if (!open && driver === undefined) return;
   try {
     // Loaded lazily, because these modules are slow to load and most runs do not need them.
-    const { startServerProcess } = await import('../results/serve/companion.ts');
-    const { performAction } = await import('../results/serve/drive-by-hand.ts');
+    const { startServerProcess } = await import('../results/serve/server-process.ts');
+    const { performAction } = await import('../results/serve/perform-action.ts');
     const { openBrowser } = await import('../results/serve/open-browser.ts');
     const drive = driver && ((act: Parameters<typeof performAction>[1]) => performAction(driver, act));
     const link = await startServerProcess(resolve(out), runId, drive);

@@ -16,7 +16,7 @@ import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface GradeCommandOptions {
   readonly rubric: string;

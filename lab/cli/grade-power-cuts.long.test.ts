@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
 import { probeMachine } from '../grade/work/probe-disks.ts';
 
 const main = join(import.meta.dirname, 'main.ts');

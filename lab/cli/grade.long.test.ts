@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
 import { eventually } from '../cluster/testdata/eventually.ts';
 import { hasInEnvironment, livingProcesses } from '../cluster/process/proc.ts';
 

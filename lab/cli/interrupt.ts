@@ -1,4 +1,4 @@
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 const parentPollIntervalMs = 500;
 

@@ -4,11 +4,11 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { argvOf } from '../cluster/choose-cluster.ts';
-import { imageFor } from '../cluster/image-for.ts';
+import { imageFor } from '../cluster/docker/images/image-for.ts';
 import { labCommand, nodeFlags } from '../support/lab-command.ts';
 import { messageOf, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { listed } from '../check/words.ts';
+import { listed } from '../check/format.ts';
 
 /**
  * The folder of the starters: `examples/starters` in a checkout, and a bundled copy in the published package.

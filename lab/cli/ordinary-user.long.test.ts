@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
-import { writeClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
 import type { Results } from '../results/report/results.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { retryTest } from '../support/testing/retry-test.ts';

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { ManualDriver } from '../run/hand-conductor.ts';
-import { manualPlan } from '../formats/plan/plan-by-hand.ts';
-import { randomSeed } from '../formats/plan/draw-plan.ts';
-import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
+import { ManualDriver } from '../run/manual-driver.ts';
+import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
+import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
 import { executeRun } from './execute-run.ts';
 import { clusterOption, numberOption, rateOption, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';

@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/lay-class.ts';
-import { isRoot } from '../cluster/process/own-user.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
+import { isRoot } from '../cluster/process/sandbox-user.ts';
 import { password, RedisServer } from '../grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../grade/queue/testdata/with-redis.ts';
 

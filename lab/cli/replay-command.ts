@@ -6,7 +6,7 @@ import { setupOf } from '../formats/history/setup.ts';
 import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { addReproducerOptions, replayReproducers } from './again-command.ts';
+import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
 import { executeRun } from './execute-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test as inTurn } from '@jest/globals';
 import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 
 /** The tests run concurrently. Each has its own run. */
 const test = inTurn.concurrent;

@@ -19,9 +19,9 @@ import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.
 import { phasesOf, type Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
-import { isPowerEstimate } from '../check/notes/worth.ts';
+import { isPowerEstimate } from '../check/notes/power-estimate.ts';
 import type { Judgement } from '../check/verdict.ts';
-import { nsPerMs } from '../check/words.ts';
+import { nsPerMs } from '../check/format.ts';
 
 export interface ReportOptions {
   /** Print `results.json` instead of the summary. */

@@ -5,14 +5,14 @@ import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
-import { randomSeed } from '../formats/plan/draw-plan.ts';
+import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { resultsPage } from '../conformance/report/html.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
-import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { nodesAtATime, testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
-import { NodeLauncher, type SingleNode } from '../conformance/runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../conformance/runner/node-launcher.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import {
@@ -28,12 +28,12 @@ import {
 import { fuzz, summaryOf, type FuzzResult, type FuzzOptions } from '../conformance/fuzz/fuzz.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { requirePeerProtocol } from '../cluster/adapters/systems.ts';
+import { requirePeerProtocol } from '../cluster/adapters/load-adapter.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface RulesOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';

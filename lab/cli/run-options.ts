@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { NodeChoice } from '../cluster/choose-cluster.ts';
 import { flag, nodeFlags } from '../support/lab-command.ts';
-import { adapterNames } from '../cluster/adapters/systems.ts';
+import { adapterNames } from '../cluster/adapters/load-adapter.ts';
 import { isSecret } from '../results/run-store/node-record.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';

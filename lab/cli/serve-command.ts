@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { shellWord } from '../support/shell-word.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { numberOption } from './option-values.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface ServeOptions {
   readonly port: number;

@@ -6,8 +6,8 @@ import { renderSteps } from '../conformance/report/render-reproducer.ts';
 import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import type { SingleNode } from '../conformance/runner/lone-nodes.ts';
-import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import type { SingleNode } from '../conformance/runner/node-launcher.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
 import {
@@ -32,7 +32,7 @@ import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface ShrinkOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';

@@ -13,11 +13,11 @@ import { mutantTable } from '../sim/campaign/mutant-table.ts';
 import { measureDiagnosis } from '../sim/campaign/diagnosis-accuracy.ts';
 import { outOfReach } from '../sim/campaign/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
-import { conformancePower } from '../sim/campaign/rules-power.ts';
+import { conformancePower } from '../sim/campaign/conformance-power.ts';
 import type { CampaignOptions } from '../sim/campaign/workers.ts';
 import { interruptSignal } from './interrupt.ts';
 import { readResults } from './read-results.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */

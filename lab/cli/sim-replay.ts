@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { mutantNamed } from '../support/mutants.ts';
-import { SimMessageCapture } from '../sim/overheard.ts';
+import { SimMessageCapture } from '../sim/sim-message-capture.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { report } from './report.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { writeClass } from '../grade/testdata/lay-class.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
 import { describeWithSlurm } from '../grade/slurm/testdata/with-slurm.ts';
 
 const classOf: Readonly<Record<string, unknown>> = {

@@ -1,11 +1,11 @@
 import { Option, type Command } from 'commander';
-import { generatePlan, randomSeed, type PlanOptions } from '../formats/plan/draw-plan.ts';
+import { generatePlan, randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { type FaultKind, generatedKinds } from '../formats/plan/plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { requestedPlan } from '../formats/plan/requested-plan.ts';
+import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { usage } from '../support/lab-error.ts';
-import { unsupportedFaultsOf, planOptionsForAdapter } from '../cluster/adapters/systems.ts';
-import { worthwhileRuns } from '../check/notes/worth.ts';
+import { unsupportedFaultsOf, planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { worthwhileRuns } from '../check/notes/power-estimate.ts';
 import { executeRun } from './execute-run.ts';
 import {
   clusterOption,
@@ -16,7 +16,7 @@ import {
   type ClusterChoice,
 } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface TestOptions extends RunOptions {
   readonly cluster: ClusterChoice;

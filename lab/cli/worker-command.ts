@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface WorkerCommandOptions {
   readonly queue: string;

@@ -5,9 +5,9 @@ import type { ClusterKind, CreateCluster, NodeSource } from './cluster.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { imageFor } from './image-for.ts';
+import { imageFor } from './docker/images/image-for.ts';
 import type { Adapter } from './adapters/adapter.ts';
-import { adapterFor } from './adapters/systems.ts';
+import { adapterFor } from './adapters/load-adapter.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';
 
 type Command = string | readonly [string, ...string[]];

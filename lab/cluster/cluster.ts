@@ -10,7 +10,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
-import type { PeerEvents, PeerSimulator } from './played-peers.ts';
+import type { PeerEvents, PeerSimulator } from './peers/peer-simulator.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';
 

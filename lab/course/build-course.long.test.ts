@@ -8,7 +8,7 @@ import { runConformanceTests } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
 import { whyNotReadable } from './choose-node.ts';
 import { goCaches } from './go-environment.ts';
-import { writeBridgeInto } from './lay-course.ts';
+import { writeBridgeInto } from './write-bridge.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/course did not run. They need Go.\n\n');

@@ -22,7 +22,7 @@ import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { buildLogOf, reproducerFile, type GradingCluster, type TaskFolders, type Task } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
-import { itemStatus } from './score/item-standing.ts';
+import { itemStatus } from './score/item-status.ts';
 import { findBlocker } from './score/blocker.ts';
 
 export interface Grading {

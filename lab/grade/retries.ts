@@ -2,7 +2,7 @@
 import { jobAttemptsMax } from '../support/overload.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf, isUngraded } from './score/grade.ts';
-import { planJobs, testFor } from './score/item-standing.ts';
+import { planJobs, testFor } from './score/item-status.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
 import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';

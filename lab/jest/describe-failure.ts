@@ -4,9 +4,9 @@
  */
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { storyText } from '../results/story/story-lines.ts';
-import { buildStory } from '../results/story/tell-story.ts';
+import { buildStory } from '../results/story/build-story.ts';
 import type { PropertyResult } from '../check/property.ts';
-import { seconds } from '../check/words.ts';
+import { seconds } from '../check/format.ts';
 import type { RunHistory } from './run-history.ts';
 
 const evidenceMax = 2;

@@ -13,7 +13,7 @@ export {
   type ConformanceSettings,
 } from './run-conformance-tests.ts';
 export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
-export type { ActiveFault } from '../run/hand-conductor.ts';
+export type { ActiveFault } from '../run/manual-driver.ts';
 export type { RunMatchers } from './matchers.ts';
 export type { RunHistory } from './run-history.ts';
 export { runPlan, type PlanSettings } from './run-plan.ts';
@@ -40,4 +40,4 @@ export {
 export type {
   /** @deprecated Use `ActiveFault`. */
   ActiveFault as InForce,
-} from '../run/hand-conductor.ts';
+} from '../run/manual-driver.ts';

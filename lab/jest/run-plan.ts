@@ -1,5 +1,5 @@
-import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
-import { generatePlan, randomSeed } from '../formats/plan/draw-plan.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { openRun } from './open-run.ts';
 import type { RunHistory } from './run-history.ts';

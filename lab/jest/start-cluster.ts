@@ -1,10 +1,10 @@
-import { randomSeed } from '../formats/plan/draw-plan.ts';
+import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { planOptionsForAdapter } from '../cluster/adapters/systems.ts';
-import { ManualDriver } from '../run/hand-conductor.ts';
+import { planOptionsForAdapter } from '../cluster/adapters/load-adapter.ts';
+import { ManualDriver } from '../run/manual-driver.ts';
 import { openRun, type OpenRun } from './open-run.ts';
-import { manualPlan } from '../formats/plan/plan-by-hand.ts';
+import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
 import { adapterOf, type NodeSettings } from './settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { TestCluster } from './test-cluster.ts';

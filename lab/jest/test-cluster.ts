@@ -1,7 +1,7 @@
 import type { CutKind } from '../cluster/network/links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { Fault } from '../formats/plan/plan.ts';
-import type { ManualDriver, ActiveFault } from '../run/hand-conductor.ts';
+import type { ManualDriver, ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
 
 /** A target of docs/plan.md, such as `leader`, `followers:1` or `n2`, or a list of node names. */

@@ -2,7 +2,7 @@ import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
 import { cpuWaitMsMin } from '../support/overload.ts';
-import { waitReportIntervalMs } from '../formats/history/hold-ups.ts';
+import { waitReportIntervalMs } from '../formats/history/delays.ts';
 import { statusSchema, type Status, type NodeId } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
 import type { NodeController } from './node-controller.ts';

@@ -8,7 +8,7 @@ import {
 import type { Cluster } from '../cluster/cluster.ts';
 import type { OperatorEvent } from '../formats/history/history.ts';
 import { editOf } from './nemesis/edit.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { Operator } from './operator.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NemesisEvent } from '../formats/history/history.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { CustomCluster } from '../cluster/own-cluster.ts';
+import type { CustomCluster } from '../cluster/custom-cluster.ts';
 import { LabError } from '../support/lab-error.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { run, type RunSettings } from './run.ts';
 
 const settings: Omit<RunSettings, 'createCluster'> = {

@@ -5,7 +5,7 @@
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
-import { withFallbacks, type CreateCustomCluster } from '../cluster/own-cluster.ts';
+import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';

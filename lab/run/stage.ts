@@ -10,7 +10,7 @@ import {
   waitReportIntervalMs,
   type Delays,
   type Lag,
-} from '../formats/history/hold-ups.ts';
+} from '../formats/history/delays.ts';
 import type { LabError } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { NodeController } from './node-controller.ts';

@@ -1,5 +1,5 @@
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
-import { exceededLimit, delaysOf } from '../formats/history/hold-ups.ts';
+import { exceededLimit, delaysOf } from '../formats/history/delays.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { blocksNode } from '../formats/plan/plan.ts';
 

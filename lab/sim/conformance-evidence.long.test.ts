@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
@@ -15,7 +15,7 @@ import type { TestResult } from '../conformance/runner/test-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
-import { runCasesInVirtualTime } from './rules.ts';
+import { runCasesInVirtualTime } from './conformance.ts';
 import { withoutRoot } from './testdata/without-root.ts';
 
 interface Setup {

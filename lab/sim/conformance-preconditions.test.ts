@@ -4,11 +4,11 @@
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import { runCasesInVirtualTime } from './rules.ts';
+import { runCasesInVirtualTime } from './conformance.ts';
 
 const ignoresLargeEntries: Mutation = {
   parts: rewriteIncoming((message) => (isLarge(message) ? null : message)),

@@ -5,13 +5,13 @@ import type { NodeId } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { ChangeParts, Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { carriesEntries } from '../conformance/harness/calls.ts';
 import { changeMembers } from '../conformance/harness/members.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
-import { runCasesInVirtualTime } from './rules.ts';
+import { runCasesInVirtualTime } from './conformance.ts';
 
 /** Runs a function that asserts nothing itself. Returns the violated rule, or else the outcome. */
 async function violatedRule(run: (harness: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {

@@ -1,7 +1,7 @@
 /** Each test case for a rare situation catches a mutant that misbehaves only in that situation. */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { runCasesInVirtualTime } from './rules.ts';
+import { runCasesInVirtualTime } from './conformance.ts';
 import { oneVoteRequestAtATime, situations } from './testdata/situations.ts';
 
 test.each(Object.entries(situations))('%s', async (name, mutation) => {

@@ -2,11 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { pinsOf } from '../run/nemesis/pins.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
 import { timelineData } from '../results/report/timeline-data.ts';
-import { ManualDriver } from '../run/hand-conductor.ts';
+import { ManualDriver } from '../run/manual-driver.ts';
 import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';

@@ -15,7 +15,7 @@ import {
   type Transmission,
   type TimeWindow,
 } from '../results/diagram/moment.ts';
-import { RoleSpans } from '../results/diagram/standings.ts';
+import { RoleSpans } from '../results/diagram/role-spans.ts';
 import { describeEntry, describeMessage } from './describe-message.ts';
 import type { WorldEvent } from './world/world-event.ts';
 

@@ -1,6 +1,6 @@
 /** Generates the plan and the conditions of a simulated run from its seed. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { generateConditions, realConditions, type Conditions } from './world/conditions.ts';
 

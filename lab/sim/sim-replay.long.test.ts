@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { SimCluster } from './world/sim-cluster.ts';
 import { generateSimRun } from './sim-plan.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { run } from '../run/run.ts';
 
 const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };

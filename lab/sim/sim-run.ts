@@ -13,7 +13,7 @@ import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { SimCluster } from './world/sim-cluster.ts';
-import { SimMessageCapture } from './overheard.ts';
+import { SimMessageCapture } from './sim-message-capture.ts';
 import { RunDigest } from './run-digest.ts';
 import { generateSimRun, type SimRunOptions } from './sim-plan.ts';
 

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { generatePlan } from '../formats/plan/draw-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { runInto } from '../results/run-store/stored-run.ts';
 import { judge } from '../check/verdict.ts';
 import { realConditions } from './world/conditions.ts';

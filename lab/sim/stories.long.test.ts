@@ -11,7 +11,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
 import { storyLines } from '../results/story/story-lines.ts';
-import { buildStory } from '../results/story/tell-story.ts';
+import { buildStory } from '../results/story/build-story.ts';
 import { recorded } from '../results/story/testdata/recorded.ts';
 import { simDefaults, type SimRunOptions } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';

@@ -6,7 +6,7 @@ import { decodeCommand, encodeCommand } from '../registers/command.ts';
 import type { AppliedCommand } from '../registers/registers.ts';
 import { Registers } from '../registers/registers.ts';
 import type { Mutations } from './mutant.ts';
-import { withCore } from './wrong-core.ts';
+import { withCore } from './interceptors.ts';
 
 /** Returns the entry with the idempotency key removed from its command. */
 export function withoutSession(entry: Entry): Entry {

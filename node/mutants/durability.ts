@@ -6,7 +6,7 @@ import type { RecoveredState } from '../core/state.ts';
 import type { RoleName } from '../core/status.ts';
 import type { StorageOptions } from '../storage/storage.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { rewriteEffects } from './wrong-core.ts';
+import { rewriteEffects } from './interceptors.ts';
 
 /** Sends these kinds of messages immediately instead of waiting for the write. */
 const sendsEarly = (...kinds: readonly Message['kind'][]): ChangeParts =>

@@ -1,7 +1,7 @@
 /** Election mutants: they elect a node that must not win, or fail to elect one that could. */
 import { isVoter } from '../core/configuration.ts';
 import type { Mutations } from './mutant.ts';
-import { rewriteIncoming } from './wrong-core.ts';
+import { rewriteIncoming } from './interceptors.ts';
 
 export const elections: Mutations = {
   'votes-for-any-log': { rules: { isUpToDate: () => true } },

@@ -7,7 +7,7 @@ import type { Effects, Input, RequestId } from '../core/effects.ts';
 import type { NodeId } from '../core/ids.ts';
 import { Raft } from '../core/raft.ts';
 import type { Mutations } from './mutant.ts';
-import { rewriteHardState, rewriteOutgoing, withCore } from './wrong-core.ts';
+import { rewriteHardState, rewriteOutgoing, withCore } from './interceptors.ts';
 
 /** Switches directly to the target, without a joint configuration, however many voters change. */
 function atOnce(current: Configuration, target: Membership): Configuration {

@@ -1,6 +1,6 @@
 /** Mutants that serve reads too early (thesis §6.4). */
 import type { Mutations } from './mutant.ts';
-import { rewriteIncoming } from './wrong-core.ts';
+import { rewriteIncoming } from './interceptors.ts';
 
 export const reads: Mutations = {
   'stale-reads': { rules: { readsNeedRound: () => false } },

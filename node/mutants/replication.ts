@@ -1,6 +1,6 @@
 /** Replication mutants: they keep or commit entries that do not match the leader’s (Raft §5.3, §5.4.2). */
 import type { Mutations } from './mutant.ts';
-import { rewriteIncoming, rewriteOutgoing } from './wrong-core.ts';
+import { rewriteIncoming, rewriteOutgoing } from './interceptors.ts';
 
 export const replication: Mutations = {
   'appends-anything': { rules: { agrees: (held) => held !== undefined } },

@@ -7,7 +7,7 @@ import { Raft } from '../core/raft.ts';
 import { ByteWriter } from '../encoding/bytes.ts';
 import { Registers } from '../registers/registers.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { rewriteOutgoing, withCore } from './wrong-core.ts';
+import { rewriteOutgoing, withCore } from './interceptors.ts';
 
 /** Ignores chunk offsets, and treats every chunk as the next one. */
 class ChunksInAnyOrder extends Raft {

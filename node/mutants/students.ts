@@ -13,7 +13,13 @@ import { withoutSession } from './clients.ts';
 import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { heldBy, inEachHalf, majorityOf } from './quorums.ts';
-import { overrideRules, rewriteIncoming, rewriteHardState, rewriteOutgoing, withCore } from './wrong-core.ts';
+import {
+  overrideRules,
+  rewriteIncoming,
+  rewriteHardState,
+  rewriteOutgoing,
+  withCore,
+} from './interceptors.ts';
 
 /** Counts votes from earlier elections as if they were granted in the current term. */
 class KeepsVotes extends Raft {

@@ -1,7 +1,7 @@
 /** Mutants that treat a message from another term as one from the current term (Raft §5.1). */
 import type { TermMessage } from '../core/messages.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
-import { rewriteIncoming } from './wrong-core.ts';
+import { rewriteIncoming } from './interceptors.ts';
 
 const acceptsStale = (kind: TermMessage['kind']): ChangeParts =>
   rewriteIncoming((message, { status }) =>

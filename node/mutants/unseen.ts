@@ -15,7 +15,7 @@ import { Registers } from '../registers/registers.ts';
 import { recoversWith } from './durability.ts';
 import type { Mutations } from './mutant.ts';
 import { inEachHalf, majorityOf } from './quorums.ts';
-import { rewriteEffects, overrideRules, rewriteIncoming, withCore } from './wrong-core.ts';
+import { rewriteEffects, overrideRules, rewriteIncoming, withCore } from './interceptors.ts';
 
 /** After it is deposed, resends its last appends with the new term. */
 class SendsLate extends Raft {

@@ -1,16 +1,16 @@
 /** Derives the facts of a run from its plan and history. All properties and reports share the result. */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
-import { delaysOf, type Delays } from '../../formats/history/hold-ups.ts';
+import { delaysOf, type Delays } from '../../formats/history/delays.ts';
 import type { HistoryTail } from '../../formats/history/read-history.ts';
 import { pairOperations, type Operation } from '../../formats/history/operations.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
-import type { NodeLogs } from '../../formats/history/own-lines.ts';
+import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { InvariantName } from '../invariants/violation.ts';
-import { faultFreeIntervals, stableIntervals, type StableInterval } from './calm.ts';
+import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
   committedChanges,
   requestedChangesOf,

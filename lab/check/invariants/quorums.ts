@@ -1,6 +1,6 @@
 /** Quorum arithmetic for the invariants. It shares no code with the nodes under test. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { listed } from '../words.ts';
+import { listed } from '../format.ts';
 
 /** The voters that form quorums. A joint configuration needs a majority of both the old and the new voters. */
 export interface VoterConfig {

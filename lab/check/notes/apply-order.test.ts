@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hasFreeFormLines } from '../../formats/history/own-lines.ts';
+import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { applyOrder } from './apply-order.ts';
 
 test('a warning of the course bridge becomes a note that names the node and the entry', () => {

@@ -6,7 +6,7 @@
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { nsPerMs } from '../words.ts';
+import { nsPerMs } from '../format.ts';
 
 /** Throughput is low if it is below this fraction of the plan's request rate. */
 const shareMin = 1 / 3;

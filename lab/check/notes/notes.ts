@@ -1,11 +1,11 @@
 /** Collects notes on the weaknesses of a run, even of one that passed. Notes never change the verdict. */
-import { lagWithin } from '../../formats/history/hold-ups.ts';
+import { lagWithin } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
-import { stallsIn } from '../standstills.ts';
-import { listed, nsPerMs, seconds } from '../words.ts';
+import { stallsIn } from '../stalled-nodes.ts';
+import { listed, nsPerMs, seconds } from '../format.ts';
 import { applyOrder } from './apply-order.ts';
 import { lowThroughput } from './low-throughput.ts';
-import { powerEstimate } from './worth.ts';
+import { powerEstimate } from './power-estimate.ts';
 
 export function notesOn(facts: Facts): string[] {
   return [applyOrder, stalledNode, lowThroughput, spuriousElections, powerEstimate]

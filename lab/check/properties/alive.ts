@@ -4,7 +4,7 @@ import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { parseExitOutput } from './exit-output.ts';
 import { late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { nsPerMs, seconds } from '../words.ts';
+import { nsPerMs, seconds } from '../format.ts';
 
 /** The contract's time limit for a started node to respond to `GET /status` with 200. */
 const readyWithinMs = 10_000;

@@ -20,7 +20,7 @@ import {
   type Finding,
 } from '../property.ts';
 import { voterSetUnknown } from './skips.ts';
-import { counted, listed, nsPerMs, seconds } from '../words.ts';
+import { counted, listed, nsPerMs, seconds } from '../format.ts';
 
 const graceMsMin = 5_000;
 const electionsInGrace = 10;

@@ -3,7 +3,7 @@
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { waitReportIntervalMs } from '../../formats/history/hold-ups.ts';
+import { waitReportIntervalMs } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { wasOverloaded } from '../../support/overload.ts';

@@ -4,7 +4,7 @@
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { graceNs } from '../facts/calm.ts';
+import { graceNs } from '../facts/fault-free.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type Finding,
 } from '../property.ts';
 import { withoutFeature } from './skips.ts';
-import { listed, seconds } from '../words.ts';
+import { listed, seconds } from '../format.ts';
 
 /**
  * The log may grow to this multiple of the plan's snapshot threshold, since compaction can lag under load.

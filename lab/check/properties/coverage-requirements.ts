@@ -6,7 +6,7 @@ import type { Skip } from '../../support/check-outcome.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
 import { affectsDisks } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
-import { lagWithin } from '../../formats/history/hold-ups.ts';
+import { lagWithin } from '../../formats/history/delays.ts';
 import type { SkippedCheck } from '../property.ts';
 import { withoutFeature, withoutStatusFields } from './skips.ts';
 

@@ -25,7 +25,7 @@ import { injectedSteps, type StepTimes } from '../facts/steps.ts';
 import { describeRequirement, skipOfRequirement, skippedDiskRequirements } from './coverage-requirements.ts';
 import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
-import { listed } from '../words.ts';
+import { listed } from '../format.ts';
 
 export interface CoverageCount {
   readonly name: string;

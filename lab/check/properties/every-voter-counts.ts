@@ -11,7 +11,7 @@ import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { inconclusive, late, notApplicable, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { listed, nsPerMs, seconds } from '../words.ts';
+import { listed, nsPerMs, seconds } from '../format.ts';
 
 /** An interval of the final reads during which the same nodes were isolated. */
 interface Round extends Span {

@@ -3,7 +3,7 @@ import { conclude } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, property, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { seconds } from '../words.ts';
+import { seconds } from '../format.ts';
 
 export const labFailure = property('lab', 'lab', (facts) => ({
   findings: failuresIn(facts),

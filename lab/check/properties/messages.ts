@@ -21,7 +21,7 @@ import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
 import { withoutFeature } from './skips.ts';
 import { formatDetails } from '../violation-formats.ts';
-import { seconds } from '../words.ts';
+import { seconds } from '../format.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
   const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;

@@ -18,11 +18,11 @@ import type { ChangeEvent, Membership, NodeId } from '../../formats/history/hist
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
-import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/reach.ts';
+import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
 import { operationTimes } from '../operation-times.ts';
 import { allOf, notApplicable, property, violation, type Check, type Evidence } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
-import { listed, seconds } from '../words.ts';
+import { listed, seconds } from '../format.ts';
 
 export const quorum = property('quorum', 'safety', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);

@@ -8,7 +8,7 @@ import { impairsNodes } from '../../formats/plan/plan.ts';
 import { describeResult, lastLineOf } from '../describe-operation.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, late, requiredProperty, type PropertyOutcome } from '../property.ts';
-import { counted, listed, nsPerMs, seconds } from '../words.ts';
+import { counted, listed, nsPerMs, seconds } from '../format.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');

@@ -3,7 +3,7 @@ import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import { allOf, property, violation, type Finding } from '../property.ts';
-import { nsPerMs, seconds } from '../words.ts';
+import { nsPerMs, seconds } from '../format.ts';
 
 /** Limits how much of a malformed body is shown in the evidence. */
 const bodyCharactersMax = 300;

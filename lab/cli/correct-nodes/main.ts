@@ -14,7 +14,7 @@ import { testNode } from '../../conformance/runner/test-node.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from '../read-results.ts';
-import { logLine } from '../say.ts';
+import { logLine } from '../log-line.ts';
 
 interface Round {
   readonly node: string;

@@ -5,7 +5,7 @@
  * `contract.ts`.
  */
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
-import type { Times } from '../../formats/plan/draw-plan.ts';
+import type { Times } from '../../formats/plan/generate/generate-plan.ts';
 import type { KnownProtocol } from '../protocols/known-protocols.ts';
 import type { EndpointRequest } from './endpoint.ts';
 import type { ProblemType } from './problem-types.ts';

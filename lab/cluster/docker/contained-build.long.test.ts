@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../build-watch.ts';
-import { giveToSandboxUser, isRoot } from '../process/own-user.ts';
+import { giveToSandboxUser, isRoot } from '../process/sandbox-user.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { containedBuild } from './contained-build.ts';
 import { openEngine, runLabel } from './engine.ts';

@@ -7,7 +7,7 @@ import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import { diskUseOf } from '../process/disk-bytes.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import { engineStatus, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { LabContainer } from './lab-container.ts';

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import type { CreateCluster } from '../cluster.ts';
 import { runningNodes, usesRpc } from '../supervisor/launch.ts';
 import { noDisks } from '../disks/loop-disk.ts';

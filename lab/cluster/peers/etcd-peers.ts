@@ -17,7 +17,7 @@ import {
   type PeerEvents,
   type PeersCluster,
   type FakePeer,
-} from '../played-peers.ts';
+} from './peer-simulator.ts';
 
 /** The delay before requesting the stream again from a member that is down. */
 const retryIntervalMs = 20;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { reservePorts } from '../process/ports.ts';
-import type { PeerEvents } from '../played-peers.ts';
+import type { PeerEvents } from './peer-simulator.ts';
 import type { KnownProtocol } from '../protocols/known-protocols.ts';
 import { openPeers } from './open-peers.ts';
 

@@ -2,7 +2,7 @@
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { protocolFor, type KnownProtocol } from '../protocols/known-protocols.ts';
-import type { PeerAddresses, PeerEvents, PeersCluster, PeerSimulator } from '../played-peers.ts';
+import type { PeerAddresses, PeerEvents, PeersCluster, PeerSimulator } from './peer-simulator.ts';
 import { openTcpPeers } from './tcp-peers.ts';
 
 export async function openPeers(

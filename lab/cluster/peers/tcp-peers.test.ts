@@ -2,7 +2,7 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from '@jest/globals';
-import type { PeerEvents } from '../played-peers.ts';
+import type { PeerEvents } from './peer-simulator.ts';
 import { openTcpPeers } from './tcp-peers.ts';
 
 const opened: (() => void)[] = [];

@@ -4,10 +4,10 @@ import * as tls from 'node:tls';
 import { messageOf } from '../../support/lab-error.ts';
 import { parseAddress } from '../proxy/address.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { openEach, type PeerAddresses, type PeerEvents, type FakePeer } from '../played-peers.ts';
+import { openEach, type PeerAddresses, type PeerEvents, type FakePeer } from './peer-simulator.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { rpcLines } from '../protocols/rpc-lines.ts';
-import type { PeerProtocol, ConnectionCodec } from '../protocols/wire.ts';
+import type { PeerProtocol, ConnectionCodec } from '../protocols/peer-protocol.ts';
 
 /** Resolves when all fake peers are listening. */
 export function openTcpPeers(

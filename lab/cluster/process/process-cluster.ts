@@ -13,7 +13,7 @@ import { mountDisks, LoopDisk, noDisks, localShell, type NodeDisks } from '../di
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { killMarked } from './kill-all.ts';
-import { environmentFor, isRoot, sandboxUserOf, runAs } from './own-user.ts';
+import { environmentFor, isRoot, sandboxUserOf, runAs } from './sandbox-user.ts';
 import { reservePorts } from './ports.ts';
 import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';

@@ -9,7 +9,7 @@ import type { Watchdog } from '../watchdog/watchdog.ts';
 import { diskUseOf } from './disk-bytes.ts';
 import { isForeign, notControlled } from './kill-all.ts';
 import { listenersOn } from './listeners.ts';
-import type { SandboxUser } from './own-user.ts';
+import type { SandboxUser } from './sandbox-user.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from './proc.ts';
 import type { ProcessTree } from './process-tree.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';

@@ -8,7 +8,7 @@ import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
-import { boundedCommand, isRoot, type SandboxUser } from './own-user.ts';
+import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
 import { processGroupOf } from './process-group.ts';
 import { newTag, ProcessTree, tagCommand, type TreeRoot } from './process-tree.ts';
 

@@ -3,7 +3,7 @@ import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
-import { isRoot } from './own-user.ts';
+import { isRoot } from './sandbox-user.ts';
 
 /**
  * Creates the folder for copies of submissions. Other accounts cannot read it, because a build could leave a

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { hashicorpRaft, type HashicorpRaft } from './hashicorp-raft/hashicorp-raft.ts';
 import { rpcLines } from './rpc-lines.ts';
-import type { PeerProtocol } from './wire.ts';
+import type { PeerProtocol } from './peer-protocol.ts';
 
 /** The peer protocols that the lab supports. `rpc` is the protocol of `docs/rpc.md`. */
 export type KnownProtocol = 'rpc' | 'etcd' | HashicorpRaft['library'] | HashicorpRaft;

@@ -1,7 +1,7 @@
 /** The peer protocol of `docs/rpc.md`: one JSON object per line. */
 import { readRpcLine, type RpcLine } from '../../formats/history/rpc.ts';
 import { brace, lineBytesMax, LineSplitter } from './line-splitter.ts';
-import type { Ends, PeerProtocol, ConnectionCodec } from './wire.ts';
+import type { Ends, PeerProtocol, ConnectionCodec } from './peer-protocol.ts';
 
 const space = ' '.charCodeAt(0);
 

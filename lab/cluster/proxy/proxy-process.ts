@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import { captureSettingsOf, type KnownProtocol } from '../protocols/known-protocols.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { killMarked } from '../process/kill-all.ts';
-import { killUser } from '../process/own-user.ts';
+import { killUser } from '../process/sandbox-user.ts';
 import { killGroup } from '../process/process-group.ts';
 import { ProcessTree, type TreeRoot } from '../process/process-tree.ts';
 import { readStat } from '../process/proc.ts';

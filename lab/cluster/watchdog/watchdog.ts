@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
 
 /** Generous, because starting a process can be very slow on a busy machine. */

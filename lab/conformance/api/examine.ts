@@ -15,7 +15,7 @@ import { runCheck, skippedFinding } from './run-check.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. */
 const exitsMax = 10;

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
-import { NodeLauncher } from '../runner/lone-nodes.ts';
+import { NodeLauncher } from '../runner/node-launcher.ts';
 import { renderFuzzResult } from '../report/render-results.ts';
 import { fuzz, type FuzzResult } from './fuzz.ts';
 

@@ -3,7 +3,7 @@
  * followers.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { PeerSimulator } from '../../cluster/played-peers.ts';
+import type { PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';

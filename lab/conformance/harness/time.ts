@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { nsPerMs } from '../../check/words.ts';
+import { nsPerMs } from '../../check/format.ts';
 import { HarnessStopped, Inconclusive } from './outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { measureLoad, type StallDetector } from '../../support/load-meter.ts';

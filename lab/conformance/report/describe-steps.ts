@@ -1,6 +1,6 @@
 /** Describes the steps of a scenario in English, for readers who know Raft but not the step format. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { listed } from '../../check/words.ts';
+import { listed } from '../../check/format.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 

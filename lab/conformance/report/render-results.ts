@@ -14,7 +14,7 @@ import {
 } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import type { NodeNotTestable } from '../runner/learn-from.ts';
+import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { describeReports } from './bug-reports.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';

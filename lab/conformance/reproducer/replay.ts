@@ -2,7 +2,7 @@
 import { usage } from '../../support/lab-error.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { NodeLauncher, type SingleNode } from '../runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';

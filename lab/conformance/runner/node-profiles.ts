@@ -16,7 +16,7 @@ import { isNoResponse, Inconclusive } from '../harness/outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from '../harness/profile.ts';
 import { defaultHarnessSettings, type HarnessSettings } from '../harness/settings.ts';
 import type { ClusterPool } from './cluster-pool.ts';
-import { NodeNotTestable } from './learn-from.ts';
+import { NodeNotTestable } from './node-not-testable.ts';
 
 export interface ProbedProfile extends NodeProfile {
   /** Set if the node runs but commits nothing. Only test cases marked `withoutWrites` can run then. */

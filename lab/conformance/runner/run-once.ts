@@ -1,6 +1,6 @@
 /** Runs a test case once, in a fresh harness, and turns whatever it throws into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { Untranslatable } from '../../cluster/protocols/wire.ts';
+import { Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { NodeLauncher, type SingleNode } from './lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from './node-launcher.ts';
 import { runSuite } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';

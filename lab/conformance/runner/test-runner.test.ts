@@ -1,6 +1,6 @@
 /** How the runner repeats, confirms and aborts test cases. The node is simulated. */
 import { expect, test } from '@jest/globals';
-import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/rules.ts';
+import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { crashViolation } from '../harness/harness.ts';
 import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';

@@ -4,7 +4,7 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { NodeLauncher, type SingleNode } from '../runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, type Candidate } from './candidates.ts';

@@ -1,6 +1,6 @@
 /** Shrinks failed runs of mutants to reproducers, all in virtual time. */
 import { expect, test } from '@jest/globals';
-import { simulatedSingleNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { simulate } from '../../sim/sim-run.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { TestRunner } from '../runner/test-runner.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { simulatedSingleNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { fuzz } from '../fuzz/fuzz.ts';

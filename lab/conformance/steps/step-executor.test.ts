@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { simulatedSingleNode } from '../../sim/rules.ts';
+import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
 import { generateSteps } from '../fuzz/generate-steps.ts';
 import type { CheckName } from '../harness/outcome.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { hasFreeFormLines, printedAt } from './own-lines.ts';
+import { hasFreeFormLines, printedAt } from './free-form-lines.ts';
 import { waitsIn } from './stacks.ts';
 import { largeLogs } from './testdata/large-logs.ts';
 import { readTrace } from './trace.ts';

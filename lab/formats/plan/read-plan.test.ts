@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { generatePlan } from './draw-plan.ts';
+import { generatePlan } from './generate/generate-plan.ts';
 import { PlanError, readPlan } from './read-plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 

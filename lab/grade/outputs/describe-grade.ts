@@ -1,7 +1,7 @@
 /** Describes grades and item statuses as plain text. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
-import type { ItemEvidence } from '../score/item-standing.ts';
+import type { ItemEvidence } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
 

@@ -5,7 +5,7 @@ import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
 import { describeProperty } from '../../check/verdict.ts';
 import { linearizableWrites, linearizableWritesDescription } from '../score/linearizable-writes.ts';
 import type { JobFinding } from '../work/job.ts';
-import type { ItemEvidence } from '../score/item-standing.ts';
+import type { ItemEvidence } from '../score/item-status.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';

@@ -12,7 +12,7 @@ import { DelayedError, WaitingError, Worker, type Processor } from 'bullmq';
 import { Redis } from 'ioredis';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { isRoot } from '../../cluster/process/own-user.ts';
+import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { ownTemporaryFolder } from '../../cluster/process/work-folder.ts';
 import { taskNeedsDiskFaults } from '../disk-fault-items.ts';
 import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submission/copy-cache.ts';

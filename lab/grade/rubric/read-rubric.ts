@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { contractSections } from '../../conformance/api/doctor.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { documentMebibytesMax, FileError, LocatedDocument } from '../../formats/plan/located-document.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';

@@ -4,7 +4,7 @@
 import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
-import { itemStatus, type ItemStatus } from './item-standing.ts';
+import { itemStatus, type ItemStatus } from './item-status.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =

@@ -5,7 +5,7 @@
 import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { wasOverloaded } from '../../support/overload.ts';
-import { loadDuring } from '../../formats/history/hold-ups.ts';
+import { loadDuring } from '../../formats/history/delays.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
 import type { UnjudgedProperty, PropertyResult } from '../../check/property.ts';
 import { overall, type ExitCode, type Judgement } from '../../check/verdict.ts';

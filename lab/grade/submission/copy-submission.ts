@@ -1,6 +1,6 @@
 import { chmod, cp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { giveToSandboxUser, isRoot } from '../../cluster/process/own-user.ts';
+import { giveToSandboxUser, isRoot } from '../../cluster/process/sandbox-user.ts';
 import { repairPrograms } from '../../cluster/process/repair-programs.ts';
 import { makeWorkFolder } from '../../cluster/process/work-folder.ts';
 import { isLeftOut } from './file-names.ts';

@@ -6,7 +6,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
-import { boundedCommand, environmentFor, killUser, sandboxUserOf } from '../../cluster/process/own-user.ts';
+import {
+  boundedCommand,
+  environmentFor,
+  killUser,
+  sandboxUserOf,
+} from '../../cluster/process/sandbox-user.ts';
 import { killGroup, processGroupOf } from '../../cluster/process/process-group.ts';
 import { killMarked } from '../../cluster/process/kill-all.ts';
 import { whyNotRunnable } from '../../cluster/process/why-not-runnable.ts';

@@ -1,7 +1,7 @@
 /** Test fixtures: a rubric with three parts, and submissions with chosen job outcomes. */
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';

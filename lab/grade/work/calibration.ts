@@ -3,7 +3,7 @@
  */
 import * as z from 'zod';
 import { calibratedFactor } from '../../support/overload.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { GradingCluster, TaskFolders, Task } from './task.ts';

@@ -7,7 +7,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { runInto } from '../../results/run-store/stored-run.ts';
 import { judge } from '../../check/verdict.ts';
-import { runConformanceJob } from './ask-rules.ts';
+import { runConformanceJob } from './run-conformance.ts';
 import { ensureHome } from './build-environment.ts';
 import { examineContract } from './examine-contract.ts';
 import type { JobOutcome } from './job.ts';

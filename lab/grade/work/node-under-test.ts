@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
-import { courseProgram } from '../../course/lay-course.ts';
-import type { SingleNode } from '../../conformance/runner/lone-nodes.ts';
+import { courseProgram } from '../../course/write-bridge.ts';
+import type { SingleNode } from '../../conformance/runner/node-launcher.ts';
 import type { SubmissionRecord, Manifest } from '../submission/submission.ts';
 import type { Widening } from './calibration.ts';
 import type { GradingCluster } from './task.ts';

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { FaultyCluster, type Fault } from '../../conformance/api/testdata/faulty-cluster.ts';
-import { itemStatus } from '../score/item-standing.ts';
+import { itemStatus } from '../score/item-status.ts';
 import { examined, progress } from '../testdata/small-class.ts';
-import { runConformanceJob } from './ask-rules.ts';
+import { runConformanceJob } from './run-conformance.ts';
 import { examineContract } from './examine-contract.ts';
 import type { NodeUnderTest } from './node-under-test.ts';
 import { despiteOverload, type Load } from './overload.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../../support/make-folder.ts';
 import { buildLimits, type BuildEnd } from '../../cluster/build-watch.ts';
 import { whyGoFailed } from '../../course/go-environment.ts';
-import { writeBridgeInto } from '../../course/lay-course.ts';
+import { writeBridgeInto } from '../../course/write-bridge.ts';
 import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
 import { programOnPath } from '../submission/work-folder.ts';

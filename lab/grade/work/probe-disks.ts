@@ -5,7 +5,7 @@
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { NodeLauncher, type SingleNode } from '../../conformance/runner/lone-nodes.ts';
+import { NodeLauncher, type SingleNode } from '../../conformance/runner/node-launcher.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { GradingCluster } from './task.ts';
 

@@ -1,6 +1,6 @@
 /** Renders `report.html`: the failure story or the verdict, the timeline, the evidence and the statistics. */
 import type { Story } from '../story/story.ts';
-import { buildStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/build-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { escaped } from '../../support/escape.ts';
 import { ruleViolationNote, headline } from './headline.ts';

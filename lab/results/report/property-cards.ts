@@ -8,7 +8,7 @@ import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import { describeProperty, type Judgement } from '../../check/verdict.ts';
-import { listed, seconds } from '../../check/words.ts';
+import { listed, seconds } from '../../check/format.ts';
 import { groupSkips } from './skips.ts';
 
 const words: Readonly<Record<PropertyResult['verdict'], string>> = {

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { escaped } from '../../support/escape.ts';
-import { buildStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/build-story.ts';
 import { notationHelp } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { PropertyResult } from '../../check/property.ts';

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import type { StoryStep, Story } from '../story/story.ts';
-import { buildStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/build-story.ts';
 import { recorded } from '../story/testdata/recorded.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from './testdata/browser.ts';
 import { smallRunInfo } from './testdata/small-run.ts';

@@ -3,7 +3,7 @@ import { styleText } from 'node:util';
 import wrapAnsi from 'wrap-ansi';
 import type { Story } from '../story/story.ts';
 import { storyLines } from '../story/story-lines.ts';
-import { buildStory } from '../story/tell-story.ts';
+import { buildStory } from '../story/build-story.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';

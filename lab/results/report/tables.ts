@@ -1,7 +1,7 @@
 /** The tables below the timeline in `report.html`. */
 import type { Plan } from '../../formats/plan/plan.ts';
 import { meaningOfRequirement } from '../../check/properties/coverage-requirements.ts';
-import { seconds } from '../../check/words.ts';
+import { seconds } from '../../check/format.ts';
 import { escaped } from '../../support/escape.ts';
 import type { Results } from './results.ts';
 import type { TimelineData } from './timeline-data.ts';

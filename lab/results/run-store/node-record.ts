@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import { adapterNames } from '../../cluster/adapters/systems.ts';
+import { adapterNames } from '../../cluster/adapters/load-adapter.ts';
 import { argvOf, type ChosenCluster, type NodeChoice } from '../../cluster/choose-cluster.ts';
 import { ifPresent } from './if-present.ts';
 

@@ -12,7 +12,7 @@ import { factsOf, type Run } from '../../check/facts/facts.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
-import { hasFreeFormLines } from '../../formats/history/own-lines.ts';
+import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { readTrace, type TraceEvent } from '../../formats/history/trace.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';

@@ -1,6 +1,6 @@
 /** The current cluster state and statistics of a run, updated incrementally from its history events. */
 import { LatestRequests } from '../diagram/requests.ts';
-import { RoleSpans } from '../diagram/standings.ts';
+import { RoleSpans } from '../diagram/role-spans.ts';
 import {
   initialNode,
   type LinkCut,

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { ButtonAction } from './actions.ts';
-import type { ServerMessage, ActionReply, ServerTask } from './companion.ts';
+import type { ServerMessage, ActionReply, ServerTask } from './server-process.ts';
 import { startServer } from './server.ts';
 
 /** The nice value. The run under test must get the CPU first. */

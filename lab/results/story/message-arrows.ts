@@ -1,6 +1,6 @@
 /** Reconstructs the messages that preceded each step of a story from the nodes' traces. */
 import type { Transmission, TimeWindow } from '../diagram/moment.ts';
-import { RoleSpans } from '../diagram/standings.ts';
+import { RoleSpans } from '../diagram/role-spans.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { TraceEvent, Traces } from '../../formats/history/trace.ts';

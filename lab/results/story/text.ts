@@ -1,5 +1,5 @@
 /** Bilingual text in English and Chinese. */
-import { seconds } from '../../check/words.ts';
+import { seconds } from '../../check/format.ts';
 
 export interface Text {
   readonly en: string;

@@ -6,8 +6,8 @@
  * client history or a node status, the schedule is shrunk to the steps that are needed.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { faultTemplates } from '../../formats/plan/cards.ts';
-import { generatePlan, shiftedBy, scheduleOf } from '../../formats/plan/draw-plan.ts';
+import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
+import { generatePlan, shiftedBy, scheduleOf } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
 import { generateSimRun } from '../sim-plan.ts';
 import type { FirstFinding } from '../sim-run.ts';

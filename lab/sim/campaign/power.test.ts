@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import { measuredPower } from '../../check/notes/worth.ts';
+import { measuredPower } from '../../check/notes/power-estimate.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';

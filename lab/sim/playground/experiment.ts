@@ -9,7 +9,7 @@ import { isClientEvent } from '../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { mutantImplementations } from '../mutant-implementations.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { Clients } from '../../run/clients.ts';
 import { Operator } from '../../run/operator.ts';

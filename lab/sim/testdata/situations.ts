@@ -8,7 +8,7 @@ import type { Outgoing } from '@raft-lab/node/core/messages.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutant, Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './bug-reports/open-raft.ts';
 
 const leaseMs = 250;

@@ -1,6 +1,6 @@
 /** Invariants of persistent state (Raft, figure 2). Terms and votes lost in a restart are in `elections.ts`. */
 import type { NodeId } from '../../../formats/history/history.ts';
-import { listed } from '../../words.ts';
+import { listed } from '../../format.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } from './log-loss.ts';

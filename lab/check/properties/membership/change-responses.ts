@@ -9,7 +9,7 @@ import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { listed, seconds } from '../../words.ts';
+import { listed, seconds } from '../../format.ts';
 
 /** Finds successful changes whose response does not contain the requested configuration. */
 export function wrongConfigurations(facts: Facts): Check {

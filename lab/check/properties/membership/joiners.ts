@@ -1,12 +1,12 @@
 /** Checks that a new node catches up before it becomes a voter, and applies committed entries afterwards. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
-import { graceNs } from '../../facts/calm.ts';
+import { graceNs } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { injectedSteps } from '../../facts/steps.ts';
 import { late, violation, type Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { seconds } from '../../words.ts';
+import { seconds } from '../../format.ts';
 
 /**
  * Finds changes that succeeded although the new voter had been unreachable all along. A new node must first

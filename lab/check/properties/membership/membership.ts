@@ -5,7 +5,7 @@
 import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
 import { withoutChange, withoutChanges } from '../skips.ts';
-import { counted, seconds } from '../../words.ts';
+import { counted, seconds } from '../../format.ts';
 import { idleJoiners, votersNeverReached } from './joiners.ts';
 import { nonMemberViolations, watchedNs } from './non-members.ts';
 import { stuckChanges } from './stuck-changes.ts';

@@ -1,13 +1,13 @@
 /** Checks that a non-member (a removed node, or one not yet added) neither disrupts nor leads the cluster. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
-import type { StableInterval } from '../../facts/calm.ts';
+import type { StableInterval } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
-import { delaysWithin } from '../../../formats/history/hold-ups.ts';
+import { delaysWithin } from '../../../formats/history/delays.ts';
 import { late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { nsPerMs, seconds } from '../../words.ts';
+import { nsPerMs, seconds } from '../../format.ts';
 
 /** The time allowed for the effects of an earlier fault or membership change to wear off. */
 const settleNs = 1_000 * nsPerMs;

@@ -1,13 +1,13 @@
 /** Checks that a membership change eventually succeeds if it is retried while no fault is active. */
 import { conclude } from '../../../support/check-outcome.ts';
-import { graceNs } from '../../facts/calm.ts';
+import { graceNs } from '../../facts/fault-free.ts';
 import type { RequestedChange } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Span } from '../../facts/periods.ts';
 import { hasWritten } from '../../../formats/history/operations.ts';
 import { late, type Check, type Evidence } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { counted, listed, nsPerMs, seconds } from '../../words.ts';
+import { counted, listed, nsPerMs, seconds } from '../../format.ts';
 
 /** The contract's time limit for a new voter to catch up. */
 const catchUpMs = 30_000;

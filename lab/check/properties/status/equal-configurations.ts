@@ -9,7 +9,7 @@ import type { Span } from '../../facts/periods.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { listed, seconds } from '../../words.ts';
+import { listed, seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Check {

@@ -7,7 +7,7 @@ import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutStatusFields } from '../skips.ts';
-import { seconds } from '../../words.ts';
+import { seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentHashes(facts: Facts): Check {

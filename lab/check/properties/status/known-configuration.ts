@@ -6,7 +6,7 @@ import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
 import { violation, type Check } from '../../property.ts';
 import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
-import { seconds } from '../../words.ts';
+import { seconds } from '../../format.ts';
 
 /** Finds, for each node, the first status whose configuration is older than one that the node has applied. */
 export function forgottenConfigurations(facts: Facts): Check {

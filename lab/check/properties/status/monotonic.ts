@@ -8,7 +8,7 @@ import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Evidence } from '../../property.ts';
 import { runToTheEnd } from '../skips.ts';
-import { seconds } from '../../words.ts';
+import { seconds } from '../../format.ts';
 
 const monotonicPerIncarnation = ['term', 'commitIndex', 'appliedIndex', 'snapshotIndex'] as const;
 const monotonicAcrossRestarts = ['term', 'snapshotIndex'] as const;

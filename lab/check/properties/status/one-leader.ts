@@ -4,7 +4,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { successivePolls, type Poll } from '../../facts/polls.ts';
 import { violation, type Check } from '../../property.ts';
-import { listed, seconds } from '../../words.ts';
+import { listed, seconds } from '../../format.ts';
 
 /**
  * A claim to leadership: two consecutive statuses of one incarnation with role `leader` and the same term. A

@@ -5,7 +5,7 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { inconclusive, late, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
-import { nsPerMs, seconds } from '../../words.ts';
+import { nsPerMs, seconds } from '../../format.ts';
 
 export function behindCommit(facts: Facts): Check {
   const { plan, polls, pollsByNode, phases, finalVoters, tries } = facts;

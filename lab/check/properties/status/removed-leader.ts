@@ -8,7 +8,7 @@ import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
-import { nsPerMs, seconds } from '../../words.ts';
+import { nsPerMs, seconds } from '../../format.ts';
 
 /** The minimum time that a removed leader gets to announce the commit and transfer leadership. */
 const leaveWithinMs = 1_000;

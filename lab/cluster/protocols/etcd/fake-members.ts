@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { AppendEntries, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
-import { Untranslatable } from '../wire.ts';
+import { Untranslatable } from '../peer-protocol.ts';
 import { changeKind, changes, EtcdConfigurations } from './configurations.ts';
 import { writeConfChange } from './raftpb.ts';
 

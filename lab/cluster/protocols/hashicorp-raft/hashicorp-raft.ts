@@ -2,7 +2,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
-import type { ParsedResponse, ParsedCall, Ends, PeerProtocol, ConnectionCodec } from '../wire.ts';
+import type { ParsedResponse, ParsedCall, Ends, PeerProtocol, ConnectionCodec } from '../peer-protocol.ts';
 import { Messages } from './messages.ts';
 import { UnfinishedMessage, Unpacker } from './msgpack.ts';
 

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import { messageOf } from '../../../support/lab-error.ts';
 import { protocolFor } from '../../protocols/known-protocols.ts';
-import type { PeerProtocol } from '../../protocols/wire.ts';
+import type { PeerProtocol } from '../../protocols/peer-protocol.ts';
 import { requestResponseReaders, etcdReaders } from './message-readers.ts';
 import type { NodeLink } from './call-recorder.ts';
 import { MessageFault, type messageFaultSchema } from './message-fault.ts';

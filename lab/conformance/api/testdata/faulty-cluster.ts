@@ -3,7 +3,7 @@
  * violation.
  */
 import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster/cluster.ts';
-import type { PeerEvents, PeerSimulator } from '../../../cluster/played-peers.ts';
+import type { PeerEvents, PeerSimulator } from '../../../cluster/peers/peer-simulator.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { mutantNamed } from '../../../support/mutants.ts';

@@ -3,7 +3,7 @@ import { render } from 'lit-html';
 import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
-import { runCasesInVirtualTime } from '../../rules.ts';
+import { runCasesInVirtualTime } from '../../conformance.ts';
 import { parseLink, linkTo } from '../link.ts';
 import { Player } from './player.mjs';
 import { view } from './view.mjs';

@@ -4,7 +4,7 @@ import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex } from '@raft-lab/node/core/ids.ts';
 import type { Progress } from '@raft-lab/node/core/progress.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
 class DiesOfMiddleChunks extends OpenRaft {

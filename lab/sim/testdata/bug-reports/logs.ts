@@ -13,7 +13,7 @@ import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
 /** Base class for mutants that truncate their log incorrectly. */

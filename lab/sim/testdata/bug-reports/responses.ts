@@ -4,7 +4,7 @@ import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { keyOf } from './key-of.ts';
 
 /** Carries its vote over into later terms, until a leader is elected. */

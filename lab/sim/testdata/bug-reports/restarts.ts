@@ -7,7 +7,7 @@ import { countVotes } from '@raft-lab/node/core/election.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { Candidate, RaftOptions, RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
 class CampaignsWithoutSaving extends OpenRaft {

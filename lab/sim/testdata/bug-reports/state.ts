@@ -7,7 +7,7 @@ import type { Outgoing } from '@raft-lab/node/core/messages.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore, withMessages } from '@raft-lab/node/mutants/wrong-core.ts';
+import { withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { OpenRaft } from './open-raft.ts';
 

@@ -8,7 +8,7 @@ import type { AppliedCommand } from '@raft-lab/node/registers/registers.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { overrideRules, rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { overrideRules, rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
 /** Steps down on any append from another leader, even one with a stale term. */

@@ -1,7 +1,7 @@
 /** Mutants based on public bug reports about leadership transfer. */
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
 class WritesWhileHandingOver extends OpenRaft {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type FaultKind, faultKinds } from './plan.ts';
+import { type FaultKind, faultKinds } from '../plan.ts';
 import { shortPlanRemark } from './short-plan.ts';
 
 const seeds = Array.from({ length: 10 }, (_, seed) => seed);

@@ -1,6 +1,6 @@
 /** Fault templates, the building blocks of generated plans, and shorthands for writing them. */
 import type { Random } from '@raft-lab/workloads';
-import type { Fault, FaultKind, Step } from './plan.ts';
+import type { Fault, FaultKind, Step } from '../plan.ts';
 
 /** A step of a template. `afterMs` is relative to the start of the template. */
 export interface TemplateStep extends Omit<Step, 'id'> {

@@ -1,9 +1,9 @@
 /** The fake peers of one node under test. They send RPCs to the node and respond to its RPCs. */
 import { once } from 'node:events';
 import type { Server } from 'node:net';
-import { parseAddress } from './proxy/address.ts';
-import type { NodeId } from '../formats/history/history.ts';
-import type { RpcResponse, Call } from '../formats/history/rpc.ts';
+import { parseAddress } from '../proxy/address.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 
 export interface PeerEvents {
   /**

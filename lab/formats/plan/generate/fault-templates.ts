@@ -11,8 +11,8 @@ import {
   type Cut,
   type TemplateStep,
   type Range,
-} from './card.ts';
-import type { Fault, FaultKind } from './plan.ts';
+} from './fault-template.ts';
+import type { Fault, FaultKind } from '../plan.ts';
 import {
   changeWithoutNewMajority,
   deposedDuringChange,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { exceededLimit, loadDuring, type Delays } from './hold-ups.ts';
+import { exceededLimit, loadDuring, type Delays } from './delays.ts';
 
 const span = (fromMs: number, toMs: number) => ({ fromNs: fromMs * 1e6, toNs: toMs * 1e6 });
 

@@ -5,7 +5,7 @@
 import { describeSkip } from '../../support/check-outcome.ts';
 import { describeInconclusive } from '../../conformance/harness/outcome.ts';
 import type { PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
-import { NodeNotTestable } from '../../conformance/runner/learn-from.ts';
+import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';

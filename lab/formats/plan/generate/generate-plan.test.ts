@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { generatePlan, possibleKinds, type PlanOptions, type Times } from './draw-plan.ts';
-import { generatedKinds as kinds, planSchema, type FaultKind } from './plan.ts';
-import { contradictions } from './read-plan.ts';
+import { generatePlan, possibleKinds, type PlanOptions, type Times } from './generate-plan.ts';
+import { generatedKinds as kinds, planSchema, type FaultKind } from '../plan.ts';
+import { contradictions } from '../read-plan.ts';
 
 const base: PlanOptions = { seed: 1, nodes: 5, durationMs: 60_000, kinds, rate: 400 };
 

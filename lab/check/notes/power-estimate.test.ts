@@ -1,10 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { features } from '../../formats/history/features.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
-import { expectedShown, isPowerEstimate, measuredPower, powerEstimate, worthwhileRuns } from './worth.ts';
+import {
+  expectedShown,
+  isPowerEstimate,
+  measuredPower,
+  powerEstimate,
+  worthwhileRuns,
+} from './power-estimate.ts';
 import { expectWording, mentioning } from '../testdata/evidence.ts';
 
 test('computes the probability that a sample of runs detects a bug', () => {

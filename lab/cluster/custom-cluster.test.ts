@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Endpoint } from './adapters/endpoint.ts';
-import { withFallbacks, type CustomCluster } from './own-cluster.ts';
+import { withFallbacks, type CustomCluster } from './custom-cluster.ts';
 
 /** A cluster written for the first release. It has `door` and none of the later methods. */
 class FirstReleaseCluster {

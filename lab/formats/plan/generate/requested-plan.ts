@@ -1,8 +1,8 @@
 /** Generates the plan for the options of `raft-lab test`, with notes on where it differs from the request. */
-import { usage } from '../../support/lab-error.ts';
-import { votersMax } from './card.ts';
-import { generatePlan, possibleKinds, type PlanOptions } from './draw-plan.ts';
-import type { Plan } from './plan.ts';
+import { usage } from '../../../support/lab-error.ts';
+import { votersMax } from './fault-template.ts';
+import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
+import type { Plan } from '../plan.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
 interface Request {

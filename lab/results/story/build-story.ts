@@ -5,11 +5,11 @@
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
-import { printedAt } from '../../formats/history/own-lines.ts';
+import { printedAt } from '../../formats/history/free-form-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
-import { stallsIn } from '../../check/standstills.ts';
+import { stallsIn } from '../../check/stalled-nodes.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './rule-texts/describe-rule.ts';

@@ -1,6 +1,6 @@
 /** Measures which mutants the conformance suite catches, in virtual time, and writes docs/rules-power.md. */
 import type { NamedMutant } from '../../support/mutants.ts';
-import { faultTemplates } from '../../formats/plan/cards.ts';
+import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
@@ -10,7 +10,7 @@ import {
   describeRule,
   type RaftRuleName,
 } from '../../check/invariants/catalogue.ts';
-import { runCasesInVirtualTime } from '../rules.ts';
+import { runCasesInVirtualTime } from '../conformance.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';

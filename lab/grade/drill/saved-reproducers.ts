@@ -8,7 +8,7 @@ import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
 import { readReproducer, writeReproducer, type Reproducer } from '../../conformance/reproducer/reproducer.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Item, Part } from '../rubric/rubric.ts';
-import type { ItemStatus } from '../score/item-standing.ts';
+import type { ItemStatus } from '../score/item-status.ts';
 
 export interface SavedReproducer {
   readonly file: string;

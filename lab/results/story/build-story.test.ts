@@ -5,7 +5,7 @@ import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { storyText } from './story-lines.ts';
-import { buildStory } from './tell-story.ts';
+import { buildStory } from './build-story.ts';
 
 const cut = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' } as const;
 

@@ -1,5 +1,5 @@
-import { generatePlan, type PlanOptions } from './draw-plan.ts';
-import type { Plan } from './plan.ts';
+import { generatePlan, type PlanOptions } from './generate-plan.ts';
+import type { Plan } from '../plan.ts';
 
 interface ManualPlanOptions extends Pick<PlanOptions, 'times'> {
   readonly seed: number;

@@ -4,7 +4,7 @@ import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { NodeNotTestable } from '../conformance/runner/learn-from.ts';
+import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
@@ -24,7 +24,7 @@ import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
-import { logLine } from './say.ts';
+import { logLine } from './log-line.ts';
 
 interface ReproducerOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';

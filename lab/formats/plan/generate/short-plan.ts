@@ -1,6 +1,6 @@
 /** Checks whether a run is long enough for the requested fault kinds, and finds a duration that is. */
-import { generatePlan, possibleKinds, slowdownOf, type PlanOptions } from './draw-plan.ts';
-import { durationMsMax, type FaultKind } from './plan.ts';
+import { generatePlan, possibleKinds, slowdownOf, type PlanOptions } from './generate-plan.ts';
+import { durationMsMax, type FaultKind } from '../plan.ts';
 
 /** A suggested duration must work for this many seeds, since the next run may use a different seed. */
 const seedsTried = 20;

@@ -1,4 +1,4 @@
-import type { ManualDriver } from '../../run/hand-conductor.ts';
+import type { ManualDriver } from '../../run/manual-driver.ts';
 import { RunOver } from '../../run/run-over.ts';
 import { usage } from '../../support/lab-error.ts';
 import { faultInjectedBy, isRemovedBy, isMomentary, type ButtonAction } from './actions.ts';

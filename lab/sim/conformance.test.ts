@@ -7,17 +7,17 @@ import type { Position } from '@raft-lab/node/core/entry.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { withCore } from '@raft-lab/node/mutants/wrong-core.ts';
+import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
-import { rewriteOutgoing } from '@raft-lab/node/mutants/wrong-core.ts';
+import { rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
-import { runCasesInVirtualTime } from './rules.ts';
+import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 
 test('the reference node passes every test case', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
-import { deleteSavedReproducer, saveFailedCase, savedReproducersOf } from './mistakes.ts';
+import { deleteSavedReproducer, saveFailedCase, savedReproducersOf } from './saved-reproducers.ts';
 
 test('a failed test case is saved only for the node that failed it', async () => {
   const store = await mkdtemp(join(tmpdir(), 'raft-lab-reproducers-'));

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { PlanOptions, Times } from './draw-plan.ts';
-import { generatedKinds, type Plan } from './plan.ts';
-import { requireValidPlan } from './read-plan.ts';
+import type { PlanOptions, Times } from './generate-plan.ts';
+import { generatedKinds, type Plan } from '../plan.ts';
+import { requireValidPlan } from '../read-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };

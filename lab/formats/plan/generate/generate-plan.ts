@@ -1,11 +1,11 @@
 import { seededRandom } from '@raft-lab/workloads';
-import { votersMax, type FaultTemplate, type TemplateStep } from './card.ts';
-import { faultTemplates } from './cards.ts';
-import { scheduleTemplates, type ScheduledTemplate } from './deal-cards.ts';
-import { changesOf } from './needs-of-fault.ts';
-import type { CoverageNeed, Fault, FaultKind, Plan, Step } from './plan.ts';
+import { votersMax, type FaultTemplate, type TemplateStep } from './fault-template.ts';
+import { faultTemplates } from './fault-templates.ts';
+import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
+import { changesOf } from '../needs-of-fault.ts';
+import type { CoverageNeed, Fault, FaultKind, Plan, Step } from '../plan.ts';
 
-export { shiftedBy } from './deal-cards.ts';
+export { shiftedBy } from './schedule-templates.ts';
 
 /** The options of a generated plan. Everything else is derived from the seed. */
 export interface PlanOptions {

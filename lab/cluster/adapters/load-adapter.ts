@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf, usage } from '../../support/lab-error.ts';
-import type { PlanOptions } from '../../formats/plan/draw-plan.ts';
+import type { PlanOptions } from '../../formats/plan/generate/generate-plan.ts';
 import type { FaultKind } from '../../formats/plan/plan.ts';
 import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import { SimMessageCapture } from './overheard.ts';
+import { SimMessageCapture } from './sim-message-capture.ts';
 import { simulate } from './sim-run.ts';
 
 test('each heartbeat is paired with its own response', async () => {

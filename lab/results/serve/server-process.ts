@@ -5,7 +5,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/module-beside.ts';
+import { siblingModule } from '../../support/sibling-module.ts';
 import type { ButtonAction } from './actions.ts';
 
 /** Generous, because starting a process can be slow on an overloaded machine. */

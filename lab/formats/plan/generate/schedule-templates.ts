@@ -1,8 +1,8 @@
 /** Chooses the fault templates of a generated plan, and assigns their start times. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import type { FaultTemplate, TemplateStep } from './card.ts';
-import { faultTemplates, lastChange, longCuts } from './cards.ts';
-import { stallMsMax, type FaultKind } from './plan.ts';
+import type { FaultTemplate, TemplateStep } from './fault-template.ts';
+import { faultTemplates, lastChange, longCuts } from './fault-templates.ts';
+import { stallMsMax, type FaultKind } from '../plan.ts';
 
 /** Clients run for this long before the first fault. */
 const quietMs = 1_000;

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { describeAsRoot } from '../testdata/as-root.ts';
 import { EchoClient } from '../testdata/echo-client.ts';
 import { eventually } from '../testdata/eventually.ts';
-import { boundedCommand, giveToSandboxUser, killUser, sandboxUserOf } from './own-user.ts';
+import { boundedCommand, giveToSandboxUser, killUser, sandboxUserOf } from './sandbox-user.ts';
 import { createProcessCluster } from './process-cluster.ts';
 import { livingProcesses, realUserOf } from './proc.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -12,8 +12,8 @@ import {
   type Cut,
   type TemplateStep,
   type Range,
-} from './card.ts';
-import type { Fault } from './plan.ts';
+} from './fault-template.ts';
+import type { Fault } from '../plan.ts';
 
 const combination = ({
   name,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { printedAt } from './own-lines.ts';
+import { printedAt } from './free-form-lines.ts';
 
 const [campaigns, leads, sends, waits, stillLeads] = [
   '[1] campaigns in term 2',

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Adapter } from './adapter.ts';
 import { etcd } from './etcd.ts';
-import { adapterFor, unsupportedFaultsOf, requirePeerProtocol, planOptionsForAdapter } from './systems.ts';
+import {
+  adapterFor,
+  unsupportedFaultsOf,
+  requirePeerProtocol,
+  planOptionsForAdapter,
+} from './load-adapter.ts';
 
 let folder: string;
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'raft-lab-adapter-'))));

@@ -1,7 +1,7 @@
 /** Estimates how many of the known bugs a run would detect, if runs with its kind of plan were measured. */
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
-import { generatePlan } from '../../formats/plan/draw-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
