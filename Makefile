@@ -131,6 +131,7 @@ check: $(INSTALLED) ## check types, lint, formatting, import rules and unused co
 	prettier --check --log-level warn .
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs
+	node tools/vocabulary.mjs
 	tools/lint.sh
 
 .PHONY: fmt

@@ -4,6 +4,18 @@ import tseslint from 'typescript-eslint';
 const impureModules = ['node:*', 'fs', 'net', 'http', 'crypto', 'child_process'];
 const impureGlobals = ['setTimeout', 'setInterval', 'setImmediate', 'performance', 'fetch', 'process'];
 
+const restrictedSyntax = [
+  { selector: 'TSEnumDeclaration', message: 'Use a union of literals.' },
+  { selector: 'ExportDefaultDeclaration', message: 'Export a name.' },
+];
+
+/** Four words in a row, in the argument of a matcher. */
+const sentence = '/[a-z]+,? [a-z]+,? [a-z]+,? [a-z]+/i';
+const sentenceInMatcher = {
+  selector: `CallExpression[callee.property.name=/^to(Be|Equal|StrictEqual|Match|Contain|Throw|Have)/] :matches(Literal[raw=${sentence}], TemplateElement[value.raw=${sentence}]):not(.callee *)`,
+  message: 'Assert a rule, node, code or value. Golden files cover the wording.',
+};
+
 export default tseslint.config(
   { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/'] },
   ...tseslint.configs.strictTypeChecked,
@@ -32,11 +44,7 @@ export default tseslint.config(
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_', caughtErrorsIgnorePattern: '^_' },
       ],
-      'no-restricted-syntax': [
-        'error',
-        { selector: 'TSEnumDeclaration', message: 'Use a union of literals.' },
-        { selector: 'ExportDefaultDeclaration', message: 'Export a name.' },
-      ],
+      'no-restricted-syntax': ['error', ...restrictedSyntax],
     },
   },
   {
@@ -65,6 +73,7 @@ export default tseslint.config(
         'error',
         { allowForKnownSafeCalls: ['test', 'it', 'describe'] },
       ],
+      'no-restricted-syntax': ['error', ...restrictedSyntax, sentenceInMatcher],
     },
   },
   {

@@ -6,9 +6,9 @@ set -eu
 start_limit_seconds=60
 
 log() { echo "engine.sh: $*" >&2; }
-answers() { docker info >/dev/null 2>&1; }
+is_running() { docker info >/dev/null 2>&1; }
 
-if answers; then
+if is_running; then
   log "a container engine is already running"
   exit 0
 fi
@@ -42,7 +42,7 @@ daemon=$!
 
 waited=0
 while [ "$waited" -lt "$start_limit_seconds" ]; do
-  if answers; then
+  if is_running; then
     log "the container engine is running"
     exit 0
   fi

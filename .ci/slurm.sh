@@ -8,7 +8,7 @@ config=/etc/slurm/slurm.conf
 state=/var/lib/raft-lab-slurm
 
 log() { echo "slurm.sh: $*" >&2; }
-answers() { sinfo --noheader --states=idle,mixed,allocated 2>/dev/null | grep -q .; }
+is_running() { sinfo --noheader --states=idle,mixed,allocated 2>/dev/null | grep -q .; }
 
 if [ "${1:-}" = stop ]; then
   for daemon in slurmd slurmctld munged; do
@@ -22,7 +22,7 @@ if [ "${1:-}" = stop ]; then
   ! grep -qs "^# Written by slurm.sh" "$config" || rm "$config"
   exit 0
 fi
-if answers; then
+if is_running; then
   log "Slurm is already running"
   exit 0
 fi
@@ -82,7 +82,7 @@ slurmd
 
 waited=0
 while [ "$waited" -lt "$start_limit_seconds" ]; do
-  if answers; then
+  if is_running; then
     log "Slurm is running"
     exit 0
   fi

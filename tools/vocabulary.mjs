@@ -1,6 +1,6 @@
 /**
  * Rejects retired words in file names, identifiers, comments, messages and docs (`make check`). The glossary is in
- * CONTRIBUTING.md. Released names (`docs/released/offered.txt`) keep their spelling and are accepted.
+ * CONTRIBUTING.md. Released names (`docs/released/*.txt`) keep their spelling and are accepted.
  *
  *     node tools/vocabulary.mjs [FILE or FOLDER ...]
  */
@@ -45,9 +45,9 @@ const retiredInNames = [
   ['in words', 'describe, format'],
 ];
 
-/** Captured output, stored data of released versions, and the files that list the retired words. */
+/** Captured output, files of released versions, and this file. */
 const exempt =
-  /^(docs\/released\/(testdata\/|offered\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
+  /^(docs\/released\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
 
 const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
 const everywhere = compile(retired);
@@ -55,13 +55,14 @@ const inNames = [...everywhere, ...compile(retiredInNames)];
 
 const token = /[A-Za-z][A-Za-z0-9]*(?:[-_][A-Za-z0-9]+)*/g;
 const released = new Set(
-  [
-    new URL('../docs/released/offered.txt', import.meta.url),
-    ...(process.env.ALLOW_FILES?.split(' ') ?? []),
-  ].flatMap((file) => readFileSync(file, 'utf8').match(token) ?? []),
+  ['offered.txt', 'other-names.txt'].flatMap((file) =>
+    readFileSync(new URL(`../docs/released/${file}`, import.meta.url), 'utf8')
+      .replaceAll(/^#.*/gm, '')
+      .match(token),
+  ),
 );
 
-/** `reproducerOfRun` becomes "small test of run". */
+/** Splits a name into words: `readLogFile` becomes "read log file". */
 function wordsOf(name) {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_]/g, ' ').toLowerCase();
 }

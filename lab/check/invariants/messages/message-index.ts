@@ -47,7 +47,7 @@ export interface IndexedMessage {
 /** Options for indexing the state of individual nodes, which only the checks of `check-message.ts` need. */
 interface Tracking {
   readonly isTracked: (node: NodeId) => boolean;
-  /** The initial value of `NodeState.votings`. */
+  /** The initial value of `NodeState.voterConfigs`. */
   readonly voterConfigs: readonly VoterConfig[];
   /** The number of entries that every log starts with. They count as committed. */
   readonly initialEntries: number;
