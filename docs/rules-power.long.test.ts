@@ -17,7 +17,7 @@ describe('rules-power.md', () => {
   test('lists every mutant once, and gives a reason for each undetected one', () => {
     const named = cells.map(([, mutant]) => mutant).toSorted();
     expect(named).toEqual(mutants.map(({ name }) => name).toSorted());
-    expect(missed.filter((row) => row.includes('not known'))).toEqual([]);
+    expect(missed.filter((row) => row.some((cell) => cell.startsWith('unknown')))).toEqual([]);
   });
 
   test.each(found.map(([, mutant = '', , , , testCase = '']) => ({ mutant, testCase })))(

@@ -53,7 +53,7 @@ const seen = readdirSync('/proc').flatMap((pid) => [read('/proc/' + pid + '/envi
 const found = seen.filter((text) => text.includes(['test', 'password'].join('-'))).length;
 const { hostname, port } = new URL('${url}');
 const socket = connect(Number(port), hostname, () => socket.write('SET stolen 1\\r\\n'));
-socket.once('data', (reply) => { console.log('saw the password ' + found + ' times; Redis said ' + reply); process.exit(1); });
+socket.once('data', (reply) => { console.log('saw the password ' + found + ' times; Redis replied ' + reply); process.exit(1); });
 socket.once('error', (error) => { console.log(error.message); process.exit(1); });
 `;
 
