@@ -106,11 +106,16 @@ export const votersKey = (voters: readonly NodeId[]): string => voters.toSorted(
 const keyOf = ({ index, term }: Position): string => `${index}/${term}`;
 
 export function hasSameCommand({ command: a = null }: LogEntry, { command: b = null }: LogEntry): boolean {
-  return a === b || canonicalJson(a) === canonicalJson(b);
+  return isSameJson(a, b);
 }
 
 function hasSameContent(a: LogEntry, b: LogEntry): boolean {
-  return hasSameCommand(a, b) && canonicalJson(a.configuration) === canonicalJson(b.configuration);
+  return hasSameCommand(a, b) && isSameJson(a.configuration, b.configuration);
+}
+
+/** Tries the cheap comparisons first, because every entry that a leader sends again is compared with its first copy. */
+function isSameJson(a: unknown, b: unknown): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b) || canonicalJson(a) === canonicalJson(b);
 }
 
 /** Sorts the keys of objects, because a node may serialize the fields of a command in any order. */
