@@ -11,11 +11,11 @@ export function sourcesOf(pattern: string): readonly { readonly file: string; re
     .map((file) => ({ file, text: readFileSync(new URL(file, lab), 'utf8') }));
 }
 
-/** Returns one pair for each function in `rules/` and each rule that it names. */
+/** Returns one pair for each top-level declaration in `rules/` and each rule that it names. */
 export function deciders(): readonly { readonly name: string; readonly rule: RaftRuleName }[] {
   return sourcesOf('check/invariants/rules/*.ts').flatMap(({ text }) =>
-    text.split(/^(?:export )?function /m).flatMap((source) => {
-      const name = source.slice(0, source.indexOf('('));
+    text.split(/^(?:export )?(?:function|const|class) /m).flatMap((source) => {
+      const name = source.slice(0, source.search(/\W/));
       return raftRuleNames.filter((rule) => source.includes(`'${rule}'`)).map((rule) => ({ name, rule }));
     }),
   );
