@@ -148,9 +148,9 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
   const title = deed && line && wording.traceEventTitle(deed.node, line);
   // For a restart, describe the state that the node recovered, which is more informative than the restart
   // itself.
-  const describe =
+  const stepText =
     line?.raft === 'start' ? { title: title ?? sentence, sentence } : wording.violation(title, sentence);
-  const own: StoryEvent = { atNs, describe: () => describe, mark: 'violation' };
+  const own: StoryEvent = { atNs, describe: () => stepText, mark: 'violation' };
   return vote === undefined
     ? [own]
     : [
@@ -168,9 +168,9 @@ function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation |
   // The simulator stops a node when it violates an invariant. That exit is not a separate step.
   if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
-  const describe =
+  const stepText =
     event.f === 'exit' ? wording.nodeChange('ended', [node]) : wording.status(node, event.value.status);
-  return [{ atNs, describe: () => describe, mark: 'symptom' }];
+  return [{ atNs, describe: () => stepText, mark: 'symptom' }];
 }
 
 /** Returns an operation's completion time, or its invocation time if it never completed. */
