@@ -24,6 +24,19 @@ test('reports only event loop delays above 100 ms, and none after disposal', () 
   expect(stalls).toEqual([101, 400]);
 });
 
+test('counts a stall before its own timer has fired, and counts it once', () => {
+  jest.useFakeTimers({ doNotFake: ['performance'] });
+  const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+  const detector = new StallDetector();
+  now.mockReturnValue(320);
+  expect(detector.stalledMs).toBe(300);
+  jest.advanceTimersByTime(20);
+  expect(detector.stalledMs).toBe(300);
+  detector[Symbol.dispose]();
+  now.mockReturnValue(9_000);
+  expect(detector.stalledMs).toBe(300);
+});
+
 test('measures the load since the start of the interval', () => {
   const totals = { nowNs: 5e9, cpuWaitMs: 70, stalledMs: 200 };
   const source = { clock: { nowNs: () => totals.nowNs }, processorWaitMs: () => totals.cpuWaitMs };

@@ -5,25 +5,38 @@ const tickMs = 20;
 
 /** Detects stalls of the lab's event loop, in real time, until it is disposed. Do not use it with a virtual clock. */
 export class StallDetector implements Disposable {
-  /** The total length of all stalls so far. */
-  stalledMs = 0;
+  #recordedMs = 0;
+  #nextTickMs = performance.now() + tickMs;
   readonly #timer: ReturnType<typeof setInterval>;
 
   /** @param onStall is called after each stall, with its length */
   constructor(onStall?: (ms: number) => void) {
-    let expectedMs = performance.now() + tickMs;
     this.#timer = setInterval(() => {
-      const nowMs = performance.now();
-      const ms = Math.round(nowMs - expectedMs);
-      expectedMs = nowMs + tickMs;
-      if (ms <= stallMsMin) return;
-      this.stalledMs += ms;
+      const ms = this.#unrecordedMs();
+      this.#nextTickMs = performance.now() + tickMs;
+      if (ms === 0) return;
+      this.#recordedMs += ms;
       onStall?.(ms);
     }, tickMs);
   }
 
+  /**
+   * The total length of all stalls so far. It includes a stall that has just ended, because the caller's timer may
+   * fire before the detector's.
+   */
+  get stalledMs(): number {
+    return this.#recordedMs + this.#unrecordedMs();
+  }
+
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
+    this.#nextTickMs = Infinity;
+  }
+
+  /** Returns how long the next tick is overdue, or 0 if the delay is too short to be a stall. */
+  #unrecordedMs(): number {
+    const ms = Math.round(performance.now() - this.#nextTickMs);
+    return ms > stallMsMin ? ms : 0;
   }
 }
 
