@@ -1,8 +1,9 @@
 /** How the runner repeats, confirms and aborts test cases. The node is simulated. */
 import { expect, test } from '@jest/globals';
+import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { crashViolation } from '../harness/harness.ts';
-import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
+import { HarnessStopped, Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { TestRunner } from './test-runner.ts';
 
@@ -99,4 +100,18 @@ test('a run that is aborted during probing is inconclusive, and does not affect 
   interrupt.abort();
   expect(await aborted).toMatchObject({ outcome: 'inconclusive' });
   expect(await runner.run(scripted(['pass']))).toMatchObject({ outcome: 'passed' });
+});
+
+test('probing opens no further cluster after the runner is disposed', async () => {
+  let opened = 0;
+  const wrapCluster = (cluster: Cluster): Cluster => {
+    opened += 1;
+    cluster.start = (node) => Promise.reject(new NodeStartError(node, 'not-ready', 'never ready', ''));
+    return cluster;
+  };
+  const runner = new TestRunner({ open: simulatedSingleNode({ seed: 1, wrapCluster }) });
+  // The first attempt fails, which would normally start the fallback without a snapshot.
+  const probing = runner.profiles.standard(true).catch((error: unknown) => error);
+  await runner[Symbol.asyncDispose]();
+  expect({ error: await probing, opened }).toEqual({ error: expect.any(HarnessStopped), opened: 1 });
 });

@@ -1,7 +1,7 @@
 /** The one runner for handwritten test cases, stored steps and generated steps. */
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
-import { withoutFeatures, type CheckName } from '../harness/outcome.ts';
+import { HarnessStopped, withoutFeatures, type CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
@@ -81,7 +81,7 @@ export class TestRunner implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     // Stops any probing that an aborted run has left behind.
-    this.#disposed.abort();
+    this.#disposed.abort(new HarnessStopped('the test runner is disposed'));
     await this.#clusters[Symbol.asyncDispose]();
   }
 }
