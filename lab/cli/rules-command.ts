@@ -7,6 +7,7 @@ import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { withTimeLimit } from '../support/with-time-limit.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import { resultsPage } from '../conformance/report/html.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
@@ -157,7 +158,7 @@ async function fuzzFor(
   options: Omit<FuzzOptions, 'atATime' | 'signal'>,
 ): Promise<FuzzResult> {
   logLine(`Fuzzing for ${ms / 1_000} s, starting at seed ${options.firstSeed}. Press Ctrl-C to stop.`);
-  const signal = AbortSignal.any([options.interrupted, AbortSignal.timeout(ms)]);
+  const signal = withTimeLimit(options.interrupted, ms);
   try {
     await using nodes = await NodeLauncher.prepare(node);
     return await fuzz(nodes, { ...options, atATime: nodesAtATime(node), signal });

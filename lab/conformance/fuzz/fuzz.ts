@@ -4,6 +4,7 @@
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
+import { withTimeLimit } from '../../support/with-time-limit.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import { describeSteps } from '../report/describe-steps.ts';
@@ -64,7 +65,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const first = { scenario: failing, result: failing.result };
   const shrunk = await shrink(first, {
     ...replayWith(runner, withCauses(failing.result.rule), supply, atATime),
-    stop: AbortSignal.any([interrupted, AbortSignal.timeout(shrinkMs)]),
+    stop: withTimeLimit(interrupted, shrinkMs),
   });
   // A failure that does not reproduce reliably is still a failure, so it is reported unshrunk.
   const { scenario, result } = shrunk ?? first;

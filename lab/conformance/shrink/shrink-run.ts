@@ -1,6 +1,7 @@
 /** Searches for a reproducer with a real node. */
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import { withTimeLimit } from '../../support/with-time-limit.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
@@ -51,7 +52,7 @@ export async function shrinkCandidates(
   await using runner = new TestRunner(nodes);
   const search = await findReproducer(groups, {
     ...replayWith(runner, violations, commonSupply(groups.flat()), nodesAtATime(node)),
-    stop: AbortSignal.any([signal, AbortSignal.timeout(timeLimitMs)]),
+    stop: withTimeLimit(signal, timeLimitMs),
   });
   if ('scenario' in search) {
     const { scenario, result, candidate } = search;
