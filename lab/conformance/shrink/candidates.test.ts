@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { CapturedExchange } from './steps-of-messages.ts';
 import { candidatesOf, stepCandidatesOf } from './candidates.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
+import { createReproducer, reproducerSchema } from '../reproducer/reproducer.ts';
 import type { FailedRun } from './failed-run.ts';
 
 const voters = ['n1', 'n2', 'n3'];
@@ -72,6 +73,17 @@ test('a long run has a bounded number of candidates', () => {
     voteFor(Math.sin(at * at) > 0 ? 'n2' : 'n3', 'n1', 1 + at),
   );
   expect(stepCandidatesOf(runOf(votes)).length).toBeLessThanOrEqual(75);
+});
+
+test('a run with more voters than the harness has nodes gives valid reproducers', () => {
+  const run = runOf([voteFor('n2', 'n1', 1)]);
+  const plan = { ...run.facts.plan, voters: Array.from({ length: 7 }, (_, at) => `n${at + 1}`) };
+  const candidates = stepCandidatesOf({ ...run, facts: { ...run.facts, plan } });
+  expect(candidates.length).toBeGreaterThan(0);
+  for (const candidate of candidates)
+    expect(
+      reproducerSchema.safeParse(createReproducer({ ...candidate, mistake: 'answers', seen: '' })).error,
+    ).toBeUndefined();
 });
 
 function runOf(exchanges: readonly CapturedExchange[]): FailedRun {

@@ -1,6 +1,7 @@
 /** Lists the scenarios that may reproduce a failed run, in the order in which they are tried. */
 import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
+import { harnessNodes } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { scenarioOfCase, votersMin } from '../reproducer/reproducer.ts';
 import { missingFeature, type Scenario, type Step } from '../steps/steps.ts';
@@ -76,7 +77,7 @@ export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
   const full = nodes.map((node) => stepsOfRun(node, run).filter(isSupported));
   const seen = new Set<string>();
   function* candidatesIn({ length, isSparse, removedVoters }: Round): Generator<Candidate> {
-    const voterCount = voters.length - (removedVoters ?? 0);
+    const voterCount = Math.min(voters.length, harnessNodes.length) - (removedVoters ?? 0);
     if (voterCount < votersMin) return;
     const stepsByNode = isSparse ? sparse : full;
     const longest = Math.max(...stepsByNode.map((steps) => steps.length));
