@@ -72,8 +72,9 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const { steps } = scenario;
   const { rule, expected, seen, transcript } = result;
   const failure = { seed, rule: raftRuleOf(rule), expected, seen, transcript };
+  const doubt = shrunk === undefined && ({ isUnconfirmed: true } as const);
   return {
-    summary: { ...summary, failure: { ...failure, steps: describeSteps(steps) } },
+    summary: { ...summary, failure: { ...failure, steps: describeSteps(steps), ...doubt } },
     reproducer: createReproducer({ mistake: rule, seen, voters, snapshotEntries, steps, node: record }),
   };
 }

@@ -38,9 +38,15 @@ export function describeFuzzFailure({
   expected,
   seen,
   transcript,
+  isUnconfirmed,
 }: FuzzFailure): FailureDescription {
   const title =
     rule === undefined ? 'The node crashed, or sent an invalid response or message.' : describeRule(rule);
   const rows = Object.entries({ steps: steps.join(' '), expected, seen });
+  if (isUnconfirmed)
+    rows.push([
+      'warning',
+      'These steps did not fail in every replay, so a replay that passes does not prove a fix.',
+    ]);
   return { name: fuzzCaseName, title, rows, transcript };
 }

@@ -107,6 +107,7 @@ test('the wording of the terminal output', () => {
     renderSuiteResult(results, 'raft-lab rules'),
     renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }, '<command>'),
     renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),
+    renderFuzzResult({ ...fuzz, failure: { ...fuzzFailure, isUnconfirmed: true } }, '<command>'),
     ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
   ];
   expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));

@@ -24,6 +24,8 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
   readonly rule: RaftRuleName | undefined;
   /** A description of each step that remains after shrinking. */
   readonly steps: readonly string[];
+  /** Set if the steps did not fail in every confirming replay. They are then not shrunk. */
+  readonly isUnconfirmed?: true;
 }
 
 /**
