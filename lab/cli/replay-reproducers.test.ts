@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as jestTest } from '@jest/globals';
 import { renderSteps } from '../conformance/report/render-reproducer.ts';
-import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { createReproducer, readReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
 
@@ -86,6 +86,27 @@ test('rejects an unwritable output path before any node starts', async () => {
       stderr: expect.stringMatching(new RegExp(`${args.at(-1)?.split('/')[0]}.*${args.at(-2)}`)),
     });
 });
+
+test(
+  'shrink confirms a failed test case against the node that `rules` recorded',
+  async () => {
+    const cwd = await folder();
+    const only = ['--only', 'one-vote', '--cluster', 'process'];
+    expect(await raftLab(['rules', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
+    const file = join(cwd, 'store/rules/rules.json');
+    expect(await raftLab(['shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
+    const { node } = await readReproducer(join(cwd, 'my-bug.json'));
+    expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
+
+    // The recorded node no longer has the bug, as after a fix.
+    await writeFile(file, (await readFile(file, 'utf8')).replace('votes-twice', 'stale-reads'));
+    expect(await raftLab(['shrink', 'store/rules', '--out', 'fixed.json'], cwd)).toMatchObject({
+      exitCode: 3,
+    });
+    await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
+  },
+  timeoutMs,
+);
 
 test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();

@@ -93,6 +93,7 @@ async function rules(options: RulesOptions): Promise<number> {
   const rerunCommand = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
+  const record = nodeRecord(choice, chosen, options.env);
   const results: TestResult[] = [];
   let isTestable = true;
   try {
@@ -116,14 +117,14 @@ async function rules(options: RulesOptions): Promise<number> {
       ? undefined
       : await fuzzFor(node, options.fuzz, {
           firstSeed: options.seed ?? randomSeed(),
-          record: nodeRecord(choice, chosen, options.env),
+          record,
           interrupted: interrupt.signal,
         });
   const fuzzSummary = fuzzed?.summary;
   const { cmd, course, image, mutant } = options;
   const files = {
     'rules.html': resultsPage(results, cmd ?? course ?? image ?? mutant ?? 'the reference node', fuzzSummary),
-    'rules.json': suiteToJson(results, fuzzSummary),
+    'rules.json': suiteToJson(results, fuzzSummary, record),
     'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary),
   };
   for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);

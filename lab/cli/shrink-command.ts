@@ -20,7 +20,7 @@ import {
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { nodeRecord, readNodeRecord } from '../results/run-store/node-record.ts';
+import { nodeRecord, nodeRecordSchema, readNodeRecord } from '../results/run-store/node-record.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
 import { replayCommand, labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -85,6 +85,8 @@ const suiteSchema = z.object({
       seen: z.string().default(''),
     }),
   ),
+  /** Absent in the files of earlier versions. */
+  node: nodeRecordSchema.optional(),
 });
 
 /** Turns a failed test case in the results of `raft-lab rules` into a reproducer. */
@@ -97,7 +99,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out');
   const { cmd, course, image, mutant } = options;
-  if ((cmd ?? course ?? image ?? mutant) === undefined) {
+  const record = suite.data.node;
+  if ((cmd ?? course ?? image ?? mutant ?? record) === undefined) {
     logLine(
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );
@@ -109,7 +112,7 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   // One group per test case, so that the first one that fails reliably is chosen.
   const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
-  return searchWith(chosenNode(folder, undefined, options), options, (node, limits) =>
+  return searchWith(chosenNode(folder, record, options), options, (node, limits) =>
     shrinkCandidates(groups, violations, node, limits),
   );
 }

@@ -17,6 +17,7 @@ import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { describeReports } from './bug-reports.ts';
+import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 
 const linesShown = 14;
@@ -166,7 +167,8 @@ export function caseToJson(testCase: TestCase): object {
   return { name, rule, source, says, reports, isAdvice };
 }
 
-export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary): string {
+/** @param node recorded so that `raft-lab shrink` can start the node again */
+export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary, node?: NodeRecord): string {
   const records = results
     .map(toStoredCaseResult)
     .map(({ question: testCase, ...rest }) => ({ ...caseToJson(testCase), ...rest }));
@@ -174,6 +176,7 @@ export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary):
     exitCode: exitCodeOf(results, fuzz),
     answers: records,
     conversations: fuzz && toStoredFuzzSummary(fuzz),
+    node,
   };
   return `${JSON.stringify(stored, undefined, 2)}\n`;
 }
