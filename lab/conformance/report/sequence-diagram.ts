@@ -11,11 +11,11 @@ const arrowDelayMs = 0.6;
 
 /** Returns an SVG diagram. For a failed test case, it marks the violation at the end. */
 export function renderSequenceDiagram(
-  conversation: readonly TranscriptEntry[],
+  transcript: readonly TranscriptEntry[],
   outcome: TestResult['outcome'],
 ): string {
-  const endMs = (conversation.at(-1)?.atMs ?? 0) + arrowDelayMs;
-  const messages = conversation.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
+  const endMs = (transcript.at(-1)?.atMs ?? 0) + arrowDelayMs;
+  const messages = transcript.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
   const fromNs = ((messages[0]?.atMs ?? endMs) - arrowDelayMs) * nsPerMs;
   const toNs = endMs * nsPerMs;
   const nodes = [...new Set(['client', 'n1', ...messages.flatMap(({ from, to }) => [from, to])])].filter(
