@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { buildLimits, BuildWatch, isBuildTimeout, type BuildLimits } from './build-watch.ts';
 
-/** Returns the problem of a build that prints two bytes and never finishes. */
+/** Returns the failure message for a build that prints two bytes and never finishes, under these limits. */
 async function problemWith(limits: Partial<BuildLimits>): Promise<string> {
   const emptyDisk = () => Promise.resolve({ bytes: 0, files: 0 });
   using watch = new BuildWatch({ ...buildLimits, ...limits }, new AbortController().signal, emptyDisk);

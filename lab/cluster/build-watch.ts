@@ -1,11 +1,14 @@
-/** Enforces the time, output and disk limits of a submission's build, in a container or as a process. */
+/**
+ * Enforces the time, output and disk limits while a student's submission is built, in a container or as a
+ * process.
+ */
 import type { DiskUse } from './process/disk-bytes.ts';
 
 export interface BuildLimits {
   readonly timeMs: number;
   /**
-   * In a container, the total for all processes. Otherwise the limit for each process's data segment, because
-   * some runtimes map terabytes of address space.
+   * The memory limit. In a container, it applies to all processes together. Outside a container, it applies
+   * to each process's data segment, not to its address space, because some runtimes map terabytes.
    */
   readonly memoryBytes: number;
   readonly processes: number;
@@ -36,7 +39,7 @@ export interface BuildEnd {
 
 const timeoutPrefix = 'it did not finish within';
 
-/** Whether a problem that `BuildWatch` reported is its time limit. */
+/** Whether this failure message from `BuildWatch` means that the build exceeded its time limit. */
 export const isBuildTimeout = (problem: string): boolean => problem.startsWith(timeoutPrefix);
 
 const outputKeptCharacters = 16_384;
@@ -88,8 +91,9 @@ export class BuildWatch implements Disposable {
   }
 
   /**
-   * Resolves with the result of `ended`, or with the message for a limit that was exceeded first. The caller
-   * must then kill the build.
+   * Waits for the build, and returns its failure message, or undefined if it succeeded. If a limit is
+   * exceeded before `ended` resolves, returns the message for that limit at once; the caller must then kill
+   * the build.
    */
   async until(ended: Promise<string | undefined>): Promise<string | undefined> {
     const { signal } = this.#over;

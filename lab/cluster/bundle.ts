@@ -3,8 +3,8 @@ import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 /**
- * Bundles each program and its imports into one file, if a source is newer than the bundles. Node loads a
- * bundle in half the time, and an image needs no other files.
+ * Bundles each program and its imports into one file, unless the bundles are newer than all sources. Node
+ * loads a bundle in half the time, and a container image needs no other source files.
  * @param programs maps each output path, relative to `folder` and without `.cjs`, to its entry point
  * @param sources the package's folder, which must be next to `package-lock.json`
  */
@@ -37,8 +37,8 @@ async function changedMs(file: string): Promise<number> {
 async function make(programs: Readonly<Record<string, string>>, folder: string): Promise<void> {
   // esbuild is slow to load, so import it only when needed.
   const { build } = await import('esbuild');
-  // Build in a temporary folder and rename each file, because other processes may be bundling or starting
-  // these programs concurrently.
+  // Build in a temporary folder and then rename each file into place, so that a concurrent process never runs
+  // a half-written bundle.
   const unfinished = `${folder}-${randomUUID()}`;
   await build({
     entryPoints: { ...programs },

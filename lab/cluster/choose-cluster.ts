@@ -1,4 +1,7 @@
-/** Chooses between processes and containers, based on the user's options and on what the machine supports. */
+/**
+ * Decides whether the nodes run as processes or in containers, based on the user's options and on what the
+ * machine supports.
+ */
 import { parse } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { ClusterKind, CreateCluster, NodeSource } from './cluster.ts';
@@ -18,18 +21,25 @@ export interface NodeChoice {
   readonly cmd?: Command | undefined;
   /** The command's working directory. Defaults to that of the lab. */
   readonly directory?: string | undefined;
-  /** An image that contains the node or, with `cmd`, the programs that the command needs. */
+  /**
+   * A container image. Without `cmd`, it contains the node. With `cmd`, it is the image in which `cmd` runs.
+   */
   readonly image?: string | undefined;
   readonly mutant?: string | undefined;
-  /** The folder of a Raft implementation for MIT's course. `lab/course/choose-node.ts` builds it. */
+  /**
+   * The folder of a student's Raft implementation for MIT's course. `lab/course/choose-node.ts` builds it.
+   */
   readonly course?: string | undefined;
-  /** With `course`: a file that maps the fields of the implementation's messages to their meanings. */
+  /** Used only with `course`: a file that states the meaning of each field in the student's RPC messages. */
   readonly hint?: string | undefined;
-  /** The adapter, if the node does not implement the contract: a built-in name, a file, or the object. */
+  /**
+   * The adapter for a node that does not implement `docs/contract.md`: the name of a built-in adapter, the
+   * path of a file, or an adapter object.
+   */
   readonly adapter?: string | Adapter | undefined;
   /**
-   * Whether the node is untrusted code, as in grading. If so, an engine that does not isolate nodes is
-   * rejected.
+   * Whether the node is untrusted code, such as a student's submission. If so, a container engine that does
+   * not isolate nodes is rejected.
    */
   readonly isUntrusted?: boolean;
 }
@@ -40,7 +50,7 @@ export interface ChosenCluster {
   readonly source: NodeSource;
   /** A short name for the node under test, usable in a directory name. */
   readonly name: string;
-  /** Why this cluster was chosen, if the user did not choose it. */
+  /** Why the lab fell back to processes, if the user left the choice of cluster to the lab. */
   readonly reason: string | undefined;
 }
 
@@ -50,8 +60,8 @@ export async function chooseCluster(
   progress: (line: string) => void,
 ): Promise<ChosenCluster> {
   const { adapter: system, course } = choice;
-  // A course folder must be built into a command first. Otherwise the reference node would be tested by
-  // accident.
+  // The caller must already have built `course` and replaced it with a command. Otherwise the lab would
+  // ignore the student's code and test its own reference node.
   if (course !== undefined) throw new TypeError(`${course} was not built`);
   if (system === undefined) return chooseAmong(choice, progress);
   if ((choice.cmd ?? choice.image) === undefined)
@@ -109,8 +119,8 @@ async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: stri
 }
 
 /**
- * Makes the reference node use the protocol of `docs/rpc.md`. The lab cannot parse the node's default
- * protocol.
+ * Returns the cluster with message capture turned on. That also switches the reference node to the peer
+ * protocol of `docs/rpc.md`, because the lab cannot parse the node's default protocol.
  */
 function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
   const create: CreateCluster = (options) => cluster.create({ ...options, strikesMessages: true });
@@ -151,8 +161,8 @@ async function inContainers(
     await requireImage(engine, image, progress);
     return { ...base, source: { kind: 'image', image, ...program }, name: 'cmd' };
   }
-  // Prepare the node's image first: an installed lab cannot build it, and should fail before pulling other
-  // images.
+  // Prepare the node's image first. It can be built only in a source checkout, so an installed package should
+  // fail here, before it pulls other images.
   const reference = await prepareNodeImage(engine, progress);
   await prepareProxyImage(engine, progress);
   return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);

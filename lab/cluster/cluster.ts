@@ -28,10 +28,10 @@ export type NodeSource =
     };
 
 export interface ClusterOptions {
-  /** A label for everything the run creates, unique on the host. */
+  /** The ID of the test run, unique on this machine. Everything that the run creates is labelled with it. */
   readonly runId: string;
   readonly source: NodeSource;
-  /** The adapter for a system with its own API. Without one, the nodes must implement the contract. */
+  /** The adapter for a system with its own API. Without one, the nodes must implement `docs/contract.md`. */
   readonly adapter?: Adapter | undefined;
   /** Every node that may ever join (`RAFT_PEERS`), including nodes that are never started. */
   readonly nodes: readonly NodeId[];
@@ -40,35 +40,41 @@ export interface ClusterOptions {
   /** An existing directory for each node's output, `<id>.log`. */
   readonly logDirectory: string;
   /**
-   * Returns the history's current time in nanoseconds, for the timestamps in the logs. Defaults to the time
-   * since the cluster was created.
+   * Returns the current time in nanoseconds on the clock of the operation history. Node logs use it for their
+   * timestamps. Defaults to the time since the cluster was created.
    */
   readonly timeNs?: () => number;
   /**
-   * The value of `process.hrtime.bigint()` at which the history's time is 0. The proxy stamps captured messages
-   * relative to it, so that they can be ordered against responses. Without it, it is estimated from `timeNs`.
+   * The value of `process.hrtime.bigint()` at time 0 of the operation history. The proxy timestamps captured
+   * messages relative to this origin, so that they can be ordered against client responses. If omitted, the
+   * origin is estimated from `timeNs`.
    */
   readonly originNs?: bigint | undefined;
-  /** Additional environment of every node (`--env`). */
+  /** Additional environment variables for every node (`--env`). */
   readonly env: Readonly<Record<string, string>>;
   readonly heartbeatMs: number;
   readonly electionMs: readonly [min: number, max: number];
   readonly snapshotEntries: number;
-  /** How long a node may take until `GET /status` returns 200. The contract allows 10,000 ms. */
+  /**
+   * How long a starting node may take to respond to `GET /status` with 200. `docs/contract.md` allows 10 s.
+   */
   readonly readyTimeoutMs: number;
-  /** Process cluster only: the first of the ports to use, instead of a free range found by the lab. */
+  /**
+   * The first port of the range to use, for process clusters only. By default, the lab finds a free range.
+   */
   readonly firstPort?: number;
-  /** A node that stores more than this on its disk is killed. Defaults to the contract's limit. */
+  /** A node that stores more than this on its disk is killed. Defaults to the limit in `docs/contract.md`. */
   readonly diskBytesMax?: number;
   /**
-   * The only real node, if all others are fake peers (`playPeers`). It uses the RPCs of `docs/rpc.md`
-   * (`RAFT_RPC`), and no network faults are injected into its links.
+   * If set, only this node really runs, and the lab simulates its peers (`playPeers`). The node uses the RPCs
+   * of `docs/rpc.md` (`RAFT_RPC`), and no network faults are injected into its links.
    */
   readonly alone?: NodeId;
   /** Whether to give the nodes disks that support power cuts, if the machine can mount such disks. */
   readonly powerCuts?: boolean;
   /**
-   * Whether to capture messages and allow faults on single messages. The nodes must then use `docs/rpc.md`.
+   * Whether to capture the messages between nodes, which allows faults that target a single message. The
+   * nodes must then use the peer protocol of `docs/rpc.md`.
    */
   readonly strikesMessages?: boolean;
 }
@@ -81,7 +87,7 @@ export interface Clock {
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** A node exited unexpectedly, or was killed for exceeding a resource limit. */
+/** Describes a node that exited unexpectedly, or that was killed for exceeding a resource limit. */
 export interface NodeExit {
   readonly node: NodeId;
   readonly code: number | null;
@@ -93,8 +99,8 @@ export interface NodeExit {
 }
 
 /**
- * The path of a request to a node. `clients` uses the client link, which is subject to faults. `observer`
- * uses a link that faults never affect.
+ * The link over which the lab sends a request to a node. The `clients` link is subject to injected faults.
+ * The `observer` link is never affected by them.
  */
 export type AccessPath = 'clients' | 'observer';
 
@@ -102,9 +108,9 @@ export type AccessPath = 'clients' | 'observer';
 export interface ProxyInfo {
   readonly name: 'toxiproxy' | 'built-in';
   readonly version?: string | undefined;
-  /** The container image that it runs in. */
+  /** The proxy's container image, if it runs in a container. */
   readonly image?: string | undefined;
-  /** Why containers use the built-in proxy instead of Toxiproxy, as a clause. */
+  /** Why the lab's built-in proxy is used instead of Toxiproxy. Set only for container clusters. */
   readonly reason?: string | undefined;
 }
 
@@ -115,17 +121,25 @@ export interface Cluster extends AsyncDisposable {
   readonly links: Links;
   /** Undefined if the links have no proxy, as in the simulator. */
   readonly proxy?: ProxyInfo | undefined;
-  /** Why this cluster cannot capture messages although the nodes use a protocol that the lab can parse. */
+  /**
+   * Set if this cluster cannot capture messages even though the lab can parse the nodes' protocol. Gives the
+   * reason.
+   */
   readonly captureSkipped?: Skip | undefined;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
   readonly token: string;
-  /** Whether the lab decides when to promote a learner, as the operator of such a system would. */
+  /**
+   * Whether the lab decides when to promote a learner, because the system leaves that decision to its
+   * operator.
+   */
   readonly promotesLearners?: boolean;
-  /** Why the disks do not support power cuts and other disk faults, as a clause. Undefined if they do. */
+  /**
+   * The reason why the disks do not support power cuts and other disk faults. Undefined if they support them.
+   */
   readonly steadyPower: string | undefined;
 
   /**
-   * Starts a node with the files on its disk, and resolves when `GET /status` returns 200. Rejects with a
+   * Starts a node, keeping any files on its disk, and resolves when `GET /status` returns 200. Rejects with a
    * `NodeStartError` if the node exits or is not ready within `readyTimeoutMs`.
    */
   start(node: NodeId): Promise<void>;
@@ -139,19 +153,20 @@ export interface Cluster extends AsyncDisposable {
    */
   quit?(node: NodeId): Promise<void>;
   /**
-   * Simulates a power cut: kills the node and discards its unflushed writes. If `steadyPower` is set, no data
-   * is lost.
+   * Simulates a power cut: kills the node and discards its unflushed writes. If the disks do not support
+   * faults (`steadyPower` is set), it only kills the node.
    */
   cutPower(node: NodeId): Promise<void>;
   /**
-   * Blocks the node's writes until `resumeDisk` or until the node is stopped, for at most `stallMsMax`. Does
-   * nothing if `steadyPower` is set.
+   * Blocks the node's disk writes until `resumeDisk` is called, the node is stopped, or `stallMsMax` has
+   * passed. Does nothing if the disks do not support faults (`steadyPower` is set).
    */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
   /**
-   * Makes every write of a running node fail. The node may exit in response, which is not a bug. After a
-   * restart, its disk works again and contains the flushed data. Does nothing if `steadyPower` is set.
+   * Makes every disk write of a running node fail. If the node then exits, that is not a bug. After a
+   * restart, its disk works again and contains the flushed data. Does nothing if the disks do not support
+   * faults (`steadyPower` is set).
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */
@@ -165,29 +180,30 @@ export interface Cluster extends AsyncDisposable {
   /** Calls `listener` once for each exit of a node that the lab did not cause. */
   onExit(listener: (exit: NodeExit) => void): void;
   /**
-   * Calls `listener` when a joining node's disk is wiped. Only for systems that add a node before it starts.
+   * Calls `listener` when the lab wipes the disk of a node that is about to join the cluster. This happens
+   * only with systems such as etcd, in which a node is added before it starts.
    */
   onEmptied?(listener: (node: NodeId) => void): void;
   /** Resolves if the infrastructure fails, for example if the container engine is stopped. */
   readonly failure?: Promise<LabError>;
   /** The last lines that a node printed, since it was last started. */
   output(node: NodeId): Promise<string>;
-  /** Returns a node's whole log: its timestamped output, with a marker line before each incarnation. */
+  /** Returns all of a node's output with timestamps. A marker line precedes each start of the node. */
   log(node: NodeId): Promise<string>;
   /**
-   * Only for simulated clusters, which may change their membership outside the plan. After `links.reset()`,
-   * resolves when the planned configuration is restored or can no longer be. Until then the voters are
-   * unknown.
+   * Waits until the cluster is back in the configuration that the test plan expects, or can no longer return
+   * to it. Call it after `links.reset()`; until it resolves, the voters are unknown. Only simulated clusters
+   * have this method, because only they make membership changes that are not in the plan.
    */
   atRest?(): Promise<void>;
   /**
-   * The total time for which some process on the nodes' machine has waited for a CPU. Simulated clusters omit
-   * it.
+   * Returns the total time during which at least one process on the nodes' machine was waiting for a CPU.
+   * Simulated clusters do not have this method.
    */
   processorWaitMs?(): number;
   /**
    * Replaces all peers of `node` with fake peers, as described in `docs/rpc.md`. The real peers must not be
-   * running. A custom cluster may omit this, but then cannot run the conformance tests.
+   * running. A custom cluster may omit this function, but then cannot run the conformance tests.
    */
   readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;
   /** The bytes that each node has sent to its peers since the cluster was created. */

@@ -2,7 +2,10 @@ import { expect, test } from '@jest/globals';
 import type { Endpoint } from './adapters/endpoint.ts';
 import { withFallbacks, type CustomCluster } from './custom-cluster.ts';
 
-/** A cluster written for the first release. It has `door` and none of the later methods. */
+/**
+ * A custom cluster written for the lab's first release. It has the deprecated method `door`, and none of the
+ * methods that were added later.
+ */
 class FirstReleaseCluster {
   readonly #did: string[] = [];
   door(node: string, via: string): Endpoint {

@@ -1,6 +1,6 @@
 /**
- * Custom clusters that library users implement. A cluster written for the first release may omit the methods
- * added since.
+ * Custom clusters, which users of the library implement. A cluster written for the lab's first release may
+ * omit the methods that were added later.
  */
 import type { Cluster, ClusterOptions, AccessPath } from './cluster.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
@@ -10,7 +10,7 @@ type AddedMembers = 'endpoint' | 'steadyPower' | 'cutPower' | 'stallDisk' | 'res
 type DeprecatedEndpointMethod = (node: string, via: AccessPath) => Endpoint;
 
 export interface CustomCluster extends Omit<Cluster, AddedMembers>, Partial<Pick<Cluster, AddedMembers>> {
-  /** @deprecated Use `endpoint`. A cluster must have one of the two. */
+  /** @deprecated Use `endpoint`. A cluster must implement either `endpoint` or `door`. */
   door?: DeprecatedEndpointMethod;
 }
 

@@ -7,8 +7,8 @@ import { AdapterEndpoint } from './adapter-endpoint.ts';
 const ok = { status: 200, headers: {}, body: '{"from":"the node"}' };
 
 /**
- * Returns an endpoint for an in-memory system. `calls` overrides adapter methods, and `send` fakes the node's
- * HTTP.
+ * Returns an endpoint for a fake key-value store in memory. `calls` overrides methods of its adapter, and
+ * `send` supplies the node's HTTP responses.
  */
 function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok), joins?: JoinCoordinator) {
   const values = new Map<string, string>();
@@ -69,7 +69,8 @@ test('reports the old term of a node that rejoins with an empty disk until it ha
   expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
   expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
   expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
-  // Once the node has caught up, a decreasing term is its own bug and is reported.
+  // Once the node has caught up, a decrease of its term is a bug in the node, so the endpoint does not hide
+  // it.
   expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
 });
 

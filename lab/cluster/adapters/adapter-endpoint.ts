@@ -1,4 +1,6 @@
-/** Implements the contract's HTTP API for a node with a different API, by calling the node's adapter. */
+/**
+ * Implements the HTTP API of `docs/contract.md` for a node that has a different API, by calling its adapter.
+ */
 import type { Feature } from '../../formats/history/features.ts';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
@@ -19,7 +21,7 @@ export interface AdaptedNode {
   readonly peer: Endpoint;
   /** Undefined if the adapter does not support membership changes. */
   readonly joins: JoinCoordinator | undefined;
-  /** Whether this is the only real node, and all its peers are fake. */
+  /** Whether this is the only real node. The lab then simulates all its peers. */
   readonly hasFakePeers?: boolean;
 }
 
@@ -31,7 +33,7 @@ export class AdapterEndpoint implements Endpoint {
   #timesJoined = 0;
   /**
    * A lower bound on the reported term. A node that rejoins with an empty disk needs a moment to learn the
-   * current term.
+   * current term. Until then its old term is reported, so that the term does not appear to decrease.
    */
   #termAtLeast = 0;
 
@@ -55,7 +57,8 @@ export class AdapterEndpoint implements Endpoint {
       return jsonResponse(200, await Promise.race([response, late.promise]));
     } catch (error) {
       if (error instanceof EndpointError) throw error;
-      // After any error other than a refusal, the request may have taken effect.
+      // Only a `Refusal` guarantees that the request had no effect. Any other error leaves the outcome
+      // unknown.
       if (!(error instanceof Refusal)) return problem(500, 'about:blank', messageOf(error));
       return problem(statusOfProblem[error.type], error.type, error.message, error.leader);
     } finally {
@@ -109,12 +112,13 @@ export class AdapterEndpoint implements Endpoint {
       ...(hasFakePeers === true || isReadable(this.#adapter.wire) ? can('rpc', 'wire') : []),
     ];
     const isOutside = joins?.isOutside(id) === true;
-    // Read the count before the request, because the response may come from before the node's disk was wiped.
+    // Read the join count before requesting the status. Otherwise a status from before the node's disk was
+    // wiped could be attributed to the rejoined node.
     const timesJoined = joins?.timesJoined(id) ?? 0;
     const idle: AdapterStatus = { role: 'idle', leader: null };
     const pendingStatus = isOutside ? Promise.resolve(idle) : this.#adapter.status(node);
-    // A node whose fake peers are silent may be unable to list its members. Test cases request the list
-    // separately.
+    // With fake peers, omit the member list: the node may be unable to produce it while those peers are
+    // silent. Test cases that need the list request it separately.
     const membership = hasFakePeers === true ? undefined : joins?.membership(node, pendingStatus);
     const [own, configuration] = await Promise.all([pendingStatus, membership]);
     if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
@@ -122,16 +126,20 @@ export class AdapterEndpoint implements Endpoint {
     const diskTerm = this.#durableTerm.after(own);
     this.#term = Math.max(diskTerm, this.#termAtLeast);
     if (own.term !== undefined && diskTerm >= this.#termAtLeast) this.#termAtLeast = 0;
-    // Omit the leader if the reported term is older than the in-memory term, to which that leader belongs.
+    // `own.leader` is the leader of the node's in-memory term. If a different term is reported, omit the
+    // leader, so that it is not attributed to the wrong term.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
-    // Without the snapshot index, the lab cannot check that a snapshot was taken.
+    // In a cluster of real nodes, list the snapshot feature only if the status has a snapshot index. Without
+    // that index, the lab cannot check that a snapshot was taken.
     if (hasFakePeers === true || own.snapshotIndex !== undefined)
       features.push(...can('snapshot', 'snapshot'));
     return { id, features, ...own, leader, term: this.#term, ...configuration };
   }
 }
 
-/** Returns the handle for one request. The adapter may make several HTTP calls with it. */
+/**
+ * Returns the `NodeHandle` for one request of the lab. The adapter may make several HTTP calls through it.
+ */
 function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: number): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
   let hasSent = false;
@@ -158,7 +166,8 @@ function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: numbe
         hasSent = true;
         return { ...response, json: parseJson(response.body) };
       } catch (error) {
-        // An earlier call of the same request may have taken effect.
+        // Do not report `not-sent` if an earlier HTTP call for this request was sent, because that call may
+        // have taken effect.
         if (error instanceof EndpointError && error.code === 'not-sent' && hasSent)
           throw new EndpointError('closed', error.message);
         throw error;

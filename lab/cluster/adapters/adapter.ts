@@ -1,7 +1,7 @@
 /**
  * The interface between the lab and a system under test: how to start a node and how to send it requests. The
- * lab always uses the HTTP API of `docs/contract.md`. For a system with a different API, an adapter
- * translates the requests. Nodes that implement the contract need no adapter, and are launched by
+ * lab always uses the HTTP API of the node contract, `docs/contract.md`. For a system with a different API,
+ * an adapter translates the requests. Nodes that implement the contract need no adapter, and are launched by
  * `contract.ts`.
  */
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
@@ -18,13 +18,19 @@ export interface LaunchSettings {
   readonly listenClient: string;
   /** The data directory. It is empty at first, and is the only storage that survives a restart. */
   readonly data: string;
-  /** The address at which this node reaches each peer. Every node gets different addresses, one per link. */
+  /**
+   * The address at which this node reaches each peer. These addresses differ from node to node, because each
+   * directed link has its own proxy.
+   */
   readonly peers: ReadonlyMap<NodeId, string>;
-  /** Each node's advertised address, such as `n2:7002`. Every node resolves the host name to its own link. */
+  /**
+   * Each node's advertised address, such as `n2:7002`. On each node, the host name `n2` resolves to the proxy
+   * for that node's link to n2.
+   */
   readonly names: ReadonlyMap<NodeId, string>;
   /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
   readonly members: readonly NodeId[];
-  /** Whether the node joins a running cluster that has already added it. */
+  /** Whether the node is joining a running cluster. If so, it has already been added as a member. */
   readonly joins: boolean;
   /** A random secret that identifies this cluster. */
   readonly token: string;
@@ -59,8 +65,9 @@ export interface NodeHandle {
   /** The cluster's secret. */
   readonly token: string;
   /**
-   * Sends one HTTP request without retries. A `body` that is not a string is sent as JSON. If no response
-   * arrives, this rejects with an error that the lab interprets, so do not catch it.
+   * Sends one HTTP request without retries. A `body` that is not a string is sent as JSON. Rejects if no
+   * response arrives. Do not catch that error: the lab uses it to decide whether the request may have taken
+   * effect.
    */
   http(
     method: EndpointRequest['method'],
@@ -69,8 +76,8 @@ export interface NodeHandle {
     options?: HttpOptions,
   ): Promise<HttpResponse>;
   /**
-   * Fails the request and guarantees that it has not taken effect and never will. If that is not certain,
-   * throw any other error.
+   * Fails the request, with the guarantee that it has not taken effect and never will. If the request may
+   * have taken effect, throw an ordinary error instead.
    * @param leader the node to send the request to instead, if known
    */
   refuse(type: ProblemType, why: string, leader?: NodeId): never;
@@ -78,7 +85,7 @@ export interface NodeHandle {
 
 export interface HttpOptions {
   readonly headers?: Readonly<Record<string, string>>;
-  /** `client` by default. */
+  /** Which of the node's ports receives the request. Defaults to `client`. */
   readonly port?: 'client' | 'peer';
   /** A timeout for this HTTP call, if it should be shorter than `leftMs`. */
   readonly withinMs?: number;
@@ -90,8 +97,8 @@ export interface Members {
   /** Adds a learner. The lab starts the new node afterwards. */
   add(node: NodeHandle, newNode: NodeId, address: string): Promise<void>;
   /**
-   * Promotes a learner to voter. The lab calls this once a leader has contacted the learner, and retries
-   * while it is refused.
+   * Promotes a learner to voter. The lab calls this method after a leader has contacted the learner, and
+   * retries as long as the method calls `node.refuse`.
    */
   promote(node: NodeHandle, learner: NodeId): Promise<void>;
   /** Removes a member. The removed node may exit. */
@@ -109,8 +116,8 @@ export interface Adapter {
   /** The heartbeat interval and election timeout. Defaults to those of the lab. */
   readonly times?: Times;
   /**
-   * Set this if the system is documented to acknowledge writes before flushing them. The lab then injects
-   * power cuts and disk failures only if the user selects these faults explicitly.
+   * Set this if the system's documentation says that it acknowledges writes before flushing them to disk. The
+   * lab then injects power cuts and disk failures only if the user selects these faults explicitly.
    */
   readonly acknowledgesUnflushed?: boolean;
   launch(settings: LaunchSettings): Launch;
@@ -118,8 +125,8 @@ export interface Adapter {
   read(node: NodeHandle, key: string): Promise<string | null>;
   write(node: NodeHandle, key: string, value: string): Promise<void>;
   /**
-   * Writes `to` and returns `true` if the value is `from`. Otherwise returns `{ found }`, or `false` if the
-   * current value is unknown.
+   * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns the current value as `{
+   * found }`, or `false` if the system does not report that value.
    */
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */
@@ -129,6 +136,9 @@ export interface Adapter {
   readonly members?: Members;
   /** Compacts the log now. */
   snapshot?(node: NodeHandle): Promise<void>;
-  /** The peer protocol, if the lab supports it. `raft-lab rules` needs it to run the conformance tests. */
+  /**
+   * The protocol that the nodes use among themselves, if the lab supports it. `raft-lab rules` needs this
+   * field to run the conformance tests.
+   */
   readonly wire?: KnownProtocol;
 }

@@ -1,5 +1,5 @@
 /**
- * Validates a user's adapter, so that errors are reported before a run and do not end up in its stored plan.
+ * Validates a user's adapter before a run starts, so that invalid settings never reach the run's plan file.
  */
 import { inspect } from 'node:util';
 import * as z from 'zod';
@@ -8,7 +8,10 @@ import { protocolNames } from '../protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 
 const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
-/** Fault durations scale with the election timeout, and a plan cannot contain a time longer than a day. */
+/**
+ * The maximum for an adapter's timeouts. Fault durations are multiples of the election timeout, and no time
+ * in a test plan may exceed one day.
+ */
 const timeMsMax = 600_000;
 
 const method = z.custom((value) => typeof value === 'function', 'a function');

@@ -6,7 +6,7 @@ const follower = (term: number, appliedIndex: number): AdapterStatus => ({
   ...{ role: 'follower', leader: 'n2', term, appliedIndex },
 });
 
-/** Returns the term that is reported after each status. */
+/** Feeds the statuses to one `DurableTerm` in order, and returns the term that it reports after each. */
 function reportedTerms(...responses: readonly AdapterStatus[]): number[] {
   const durableTerm = new DurableTerm();
   return responses.map((response) => durableTerm.after(response));

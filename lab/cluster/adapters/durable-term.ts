@@ -1,12 +1,12 @@
 /**
- * Estimates the term that a node has on disk. Many systems report their in-memory term, which a crash may
- * lose. That is not a violation as long as no other node has seen the term.
+ * Estimates the term that a node has on disk. Many systems report their in-memory term, which may be lower
+ * after a crash. Such a decrease does not violate Raft as long as no other node has seen the lost term.
  */
 import type { AdapterStatus } from './adapter.ts';
 
 /**
- * The applied index must advance this many times before a new term counts as durable. The first advance may
- * come from entries that were written before the term.
+ * The applied index must advance this many times before a new term counts as durable. Once is not enough,
+ * because the first advance may come from entries that were written to disk before the new term was.
  */
 const appliedTimes = 2;
 
@@ -15,7 +15,7 @@ export class DurableTerm {
   /** The newest term, which may not be durable yet, and how often the applied index has advanced in it. */
   #new = { term: 0, appliedIndex: 0, times: 0 };
 
-  /** Returns the term that is known to be durable after this status. */
+  /** Takes the node's latest status, and returns the term that the node is known to have on disk. */
   after({ role, term = this.#durableTerm, appliedIndex }: AdapterStatus): number {
     if (term <= this.#durableTerm || role === 'leader' || appliedIndex === undefined)
       this.#durableTerm = term;

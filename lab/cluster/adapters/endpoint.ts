@@ -1,14 +1,15 @@
 /**
- * A node's HTTP API as clients and observers see it. Each request ends in a response or an `EndpointError`.
+ * A node's HTTP API, as used by the lab's clients and status polls. Each request ends in a response or an
+ * `EndpointError`.
  */
 
 export interface EndpointRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE' | 'PATCH' | 'HEAD';
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent unchanged. The caller must set `content-type: application/json`. */
+  /** The request body, which is sent unchanged. The caller must set `content-type: application/json`. */
   readonly body?: string;
-  /** If the complete response has not arrived by then, the request fails with `timeout`. */
+  /** The request fails with `timeout` if the complete response has not arrived within this time. */
   readonly timeoutMs: number;
 }
 

@@ -18,7 +18,7 @@ test('reports the status of a learner, although a learner refuses to list the me
   });
 });
 
-/** Returns a member that responds to every request with this gateway error. */
+/** Returns a fake etcd member whose HTTP gateway responds to every request with the error `json`. */
 const failing = (json: object): NodeHandle =>
   ({
     http: () => Promise.resolve({ status: 429, json }),

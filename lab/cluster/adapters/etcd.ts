@@ -32,18 +32,21 @@ const roles = {
 } as const;
 
 /**
- * Errors which guarantee that the request is in no log. "database space exceeded" is not one of them: etcd
- * returns it after applying the write that exceeded the quota (`quotaApplierV3` in
+ * etcd errors which guarantee that the request was not appended to any log. "database space exceeded" is not
+ * one of them: etcd returns it after applying the write that exceeded the quota (`quotaApplierV3` in
  * `server/etcdserver/apply.go`).
  */
 const refusals = /too many requests|request is too large/;
 const changeRefusals = /can only promote|unhealthy cluster|re-configuration failed|too many learner/;
-/** Timeout for a status request. Until etcd has had a leader, requests to its client port block. */
+/**
+ * The timeout for a status request. It is short because etcd blocks requests to its client port until it has
+ * had a first leader.
+ */
 const statusMs = 300;
 
 export const etcd: Adapter = {
   wire: 'etcd',
-  // As etcd's documentation recommends for nodes with a low round-trip time.
+  // Short timeouts, as etcd's documentation recommends for nodes with a low round-trip time.
   times: { heartbeatMs: 50, electionMs: [300, 600] },
 
   launch({ id, names, members, joins, listenPeer, listenClient, data, token, ...times }) {
@@ -92,13 +95,13 @@ export const etcd: Adapter = {
 
   async status(node) {
     const { json } = await node.http('GET', '/debug/vars', undefined, { withinMs: statusMs }).catch(() => {
-      // If only the peer port responds, the member is running but has no leader.
+      // The client port did not respond. If the peer port does, the member is running but has no leader yet.
       return node.http('GET', '/version', undefined, { port: 'peer' }).then(() => ({ json: undefined }));
     });
     const raft = (json as { 'raft.status'?: RaftStatus } | undefined)?.['raft.status'];
     if (raft === undefined) return { role: 'follower', leader: null };
     const { term, commit: commitIndex, applied: appliedIndex, lead, raftState } = raft;
-    // A learner refuses to list the members. Its status is still valid.
+    // A learner refuses to list the members. Ignore that error, because the rest of its status is valid.
     const memberList = lead === '0' ? [] : await members(node).catch(() => []);
     const leader = memberList.find(({ ID }) => BigInt(ID) === BigInt(`0x${lead}`));
     return {
@@ -136,7 +139,7 @@ export const etcd: Adapter = {
 async function request<Body = unknown>(node: NodeHandle, call: string, body: object): Promise<Body> {
   const { status, json } = await node.http('POST', `/v3/${call}`, body);
   if (status === 200) return json as Body;
-  // Read `message`, because only gateways up to 3.5 also send the text as `error`.
+  // Read the error text from `message`. The field `error` exists only up to etcd 3.5.
   const { message = '' } = (json ?? {}) as { readonly message?: string };
   if (refusals.test(message)) node.refuse('out-of-space', message);
   if (changeRefusals.test(message)) node.refuse('change-in-progress', message);
@@ -147,7 +150,9 @@ async function members(node: NodeHandle): Promise<readonly Member[]> {
   return (await request<{ members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
 }
 
-/** Takes the name from the peer URL, because a member's `name` is empty until it has started. */
+/**
+ * Returns the member's node name, taken from its peer URL. etcd leaves `name` empty until the member starts.
+ */
 function nameOf({ peerURLs: [url = ''] }: Member): NodeId {
   return new URL(url).hostname;
 }

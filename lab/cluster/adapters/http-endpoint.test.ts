@@ -11,7 +11,7 @@ let requests: string[];
 let connections: Socket[];
 let server: Server;
 let endpoint: HttpEndpoint;
-/** The server's behaviour once it has a request. */
+/** Called by the server for each request that it receives. `number` counts the requests from 1. */
 let respond: (socket: Socket, number: number) => void;
 
 const ok = (body: string, headers = '') =>
@@ -86,14 +86,15 @@ describe('a response', () => {
 });
 
 describe('a request is sent once', () => {
-  // HTTP clients often retry these requests automatically, because their method or a header marks them
+  // HTTP clients often retry these requests automatically, because their method or a header marks them as
   // idempotent.
   test.each([
     get(),
     get({ method: 'PUT', body: '{}' }),
     get({ method: 'POST', headers: { 'idempotency-key': 'c1/1' }, body: '{}' }),
   ])('$method, even if the connection closes without a response', async (request) => {
-    // The first response makes this a keep-alive connection, on which automatic retries are most common.
+    // Respond to the first request, so that the second reuses a keep-alive connection. That is the case in
+    // which HTTP clients most often retry.
     respond = (socket, number) => (number === 1 ? socket.write(ok('{}')) : socket.destroy());
     await endpoint.send(request);
     expect(await failure(request)).toMatchObject({ name: 'EndpointError', code: 'closed' });
@@ -116,7 +117,8 @@ describe('a request is sent once', () => {
 });
 
 describe('a request fails', () => {
-  // Each test connects first, because on a busy machine connecting may take longer than the timeout.
+  // Each timeout test first sends a request to open the connection. On a busy machine, connecting could
+  // otherwise take longer than the timeout.
   test('with `timeout` if no response arrives', async () => {
     await endpoint.send(get());
     respond = () => undefined;
@@ -164,7 +166,10 @@ describe('a request fails', () => {
   });
 });
 
-/** Returns a listener whose process is stopped and whose backlog is full. */
+/**
+ * Returns a listener on which connection attempts hang: its process is paused with SIGSTOP, and its backlog
+ * is full.
+ */
 async function fullListener(): Promise<AsyncDisposable & { port: number; bytesSeen: () => Promise<number> }> {
   const child = spawn(process.execPath, [
     '-e',

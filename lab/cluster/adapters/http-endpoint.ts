@@ -9,12 +9,12 @@ import {
 
 /** The maximum number of connections to one node. Further requests wait for a free connection. */
 const connectionsMax = 256;
-/** A longer response fails the request. No valid response of the contract is this large. */
+/** The size limit for a response body. A larger body fails the request; no correct node sends one. */
 const responseBytesMax = 1024 * 1024;
 
 /**
- * HTTP/1.1 over a pool of keep-alive connections. undici's pool sends a request at most once as long as
- * pipelining is off. Its retry interceptor is not used.
+ * HTTP/1.1 over a pool of keep-alive connections. Each request is sent at most once: undici's pool does not
+ * resend while pipelining is off, and undici's retry interceptor is not used.
  */
 export class HttpEndpoint implements Endpoint, AsyncDisposable {
   readonly #pool: Pool;
@@ -27,14 +27,14 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
       connections: connectionsMax,
       pipelining: 1,
       allowH2: false,
-      // undici's timeouts are off, because each request has one timeout that lasts until its last byte.
+      // Turn off undici's timeouts. `Call` applies a single timeout to the whole request and response.
       connectTimeout: 0,
       headersTimeout: 0,
       bodyTimeout: 0,
     });
   }
 
-  /** Rejects if no complete response arrives, always with an `EndpointError`. */
+  /** Rejects with an `EndpointError` if no complete response arrives. */
   send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
@@ -52,13 +52,13 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 }
 
-/** One request in flight. Only its first outcome counts. */
+/** One request in flight. The first of response, error and timeout settles it; later events are ignored. */
 class Call implements Dispatcher.DispatchHandler {
   readonly response = Promise.withResolvers<EndpointResponse>();
   readonly #label: string;
   readonly #timer: NodeJS.Timeout;
   readonly #chunks: Buffer[] = [];
-  /** Undefined as long as no byte of the request can have been sent. */
+  /** Set just before the request's first byte is written. While it is undefined, nothing has been sent. */
   #controller: Dispatcher.DispatchController | undefined;
   #status = 0;
   #headers: Record<string, string> = {};

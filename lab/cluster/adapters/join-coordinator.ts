@@ -1,8 +1,8 @@
 /**
  * Membership changes for systems such as etcd, in which a node must be added before it starts and exits when
- * it is removed. The lab's contract has the opposite order: start the node, then add it. So this module
- * defers the start of a node until it has been added. A removed node stays down, and rejoins with an empty
- * disk.
+ * it is removed. The lab uses the opposite order: it starts the node, then adds it. So this module defers the
+ * start of a node until the node has been added. A removed node stays down until it is added again, and then
+ * starts with an empty disk.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
@@ -12,7 +12,7 @@ import type { NodeHandle, Members, AdapterStatus, LaunchSettings } from './adapt
 import type { Endpoint } from './endpoint.ts';
 import { Refusal } from './refusal.ts';
 
-/** The cluster's control over processes and disks. */
+/** The cluster operations on node processes and disks that `JoinCoordinator` needs. */
 export interface ProcessControl {
   /** Each node's advertised address. */
   readonly names: ReadonlyMap<NodeId, string>;
@@ -33,22 +33,26 @@ export class JoinCoordinator {
   readonly #members: Members;
   readonly #control: ProcessControl;
   /**
-   * Every requested configuration, in order. The lab uses the position in this list as the configuration
-   * index.
+   * Every configuration that the lab has requested, oldest first. The "configuration index" in this class is
+   * an index into this array, not a log index.
    */
   readonly #configurations: Membership[];
   /** The highest configuration index that each node has reached. */
   readonly #configIndexes = new Map<NodeId, number>();
   /**
-   * For each configuration index, the lowest applied index at which a node had that configuration. A node
-   * that has applied this much has reached the configuration.
+   * For each configuration index, the lowest applied index at which some node is known to have had that
+   * configuration. Any node that has applied at least that many entries has reached the configuration.
    */
   readonly #appliedAt: number[] = [];
-  /** Each node's configuration index at its last poll. Cleared when the node goes down. */
+  /**
+   * Each node's configuration index at its last status poll. The entry is deleted when the node goes down.
+   */
   readonly #lastPolledIndexes = new Map<NodeId, number>();
   /** How many times each node has joined the running cluster. */
   readonly #joinCounts = new Map<NodeId, number>();
-  /** The nodes that the lab has started, including those whose start is deferred. */
+  /**
+   * The nodes that the lab wants to be running, including nodes whose start is deferred until they are added.
+   */
   readonly #wanted = new Set<NodeId>();
   /** The nodes that were added but have not been started since. */
   readonly #unstarted = new Set<NodeId>();
@@ -82,7 +86,7 @@ export class JoinCoordinator {
   }
 
   /**
-   * Whether the node is not a member. A new node counts as a member only once another member lists it,
+   * Whether the node is outside the cluster. A newly added node stays outside until another member lists it,
    * because the request to add it may have been lost.
    */
   isOutside(node: NodeId): boolean {
@@ -110,8 +114,8 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns the membership fields of the node's status, or the last known ones if the node cannot list its
-   * members.
+   * Returns the membership fields for the node's status. If the node cannot list its members, returns its
+   * last known configuration.
    */
   async membership(node: NodeHandle, own: Promise<AdapterStatus>): Promise<Partial<Status>> {
     if (this.isOutside(node.id)) return { voters: [], learners: [], configIndex: 0 };
@@ -122,8 +126,8 @@ export class JoinCoordinator {
   }
 
   /**
-   * Runs one change at a time. A client that timed out may retry while its first request is still in
-   * progress.
+   * Changes the configuration to `to`. Refuses while another change is in progress, which happens if a client
+   * times out and retries before its first request has finished.
    */
   async change(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     if (this.#isChanging)
@@ -160,7 +164,8 @@ export class JoinCoordinator {
       if (this.#unstarted.has(id) && this.#wanted.has(id)) await this.#startNewNode(id);
       if (to.voters.includes(id) && !now.voters.includes(id)) await this.#promote(node, id);
     }
-    // Return the requested configuration, because this node may apply the change later than the others.
+    // Return the requested configuration, not this node's member list: the node may not have applied the
+    // change yet.
     return { ...this.#latest, index: this.#configurations.length - 1, joint: null };
   }
 
@@ -173,9 +178,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Starts a new node, and retries if it exits: it may have contacted a member that does not know it yet. A
-   * node that was removed in the meantime is not started, because it would exit on not finding itself in the
-   * member list.
+   * Starts a new node, and retries if it exits, because it may have contacted a member that does not know it
+   * yet. Gives up if the node was removed in the meantime: it would not find itself in the member list, and
+   * would exit.
    */
   async #startNewNode(newNode: NodeId): Promise<void> {
     this.#unstarted.delete(newNode);
@@ -195,8 +200,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Some libraries promote any learner that the operator names. The lab acts as the operator, so it must wait
-   * for the learner. Otherwise it would blame the system for its own premature promotion.
+   * Promotes a learner after a leader has contacted it. Some libraries promote a learner on request even if
+   * it is not ready, and leave the waiting to the operator, which here is the lab. Without the wait, the lab
+   * would blame the system for the effects of a premature promotion.
    */
   async #promote(node: NodeHandle, learner: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
@@ -219,8 +225,8 @@ export class JoinCoordinator {
   }
 
   /**
-   * Records `next` before sending the request, because it may take effect at any time. A refusal reverts the
-   * record.
+   * Runs `act`, which requests the configuration `next`. `next` is recorded first, because the request may
+   * take effect at any time. If the request is refused, the previous configuration becomes the latest again.
    */
   async #step(next: Membership, act: () => Promise<void>): Promise<void> {
     const before = this.#latest;
@@ -234,8 +240,8 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns the configuration index that a node with this applied index has reached at least. Also updates
-   * `#appliedAt`: at its previous poll, the node had applied no more than it has now.
+   * Returns a lower bound on the configuration index of a node with this applied index. Also updates
+   * `#appliedAt`: the node reached the configuration of its previous status poll at or before `appliedIndex`.
    */
   #reachedWith(node: NodeId, appliedIndex: number): number {
     const before = this.#lastPolledIndexes.get(node);
@@ -245,9 +251,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns the index of the configuration that the node reports. Nodes pass through the configurations in
-   * order. The same members can occur twice, if a node was added and removed again; `least` then decides
-   * between them.
+   * Returns the index of the configuration that has these `members`. Nodes pass through the configurations in
+   * order. If a node was added and removed again, two configurations have the same members; the first one at
+   * or after index `least` is then preferred.
    */
   #configIndexOf(node: NodeId, members: Membership, least: number): number {
     const from = this.#configIndexes.get(node) ?? 0;
@@ -267,8 +273,8 @@ export class JoinCoordinator {
 }
 
 /**
- * Whether a leader has contacted the node. An etcd learner reports no leader, so an applied index above 0
- * counts too.
+ * Whether a leader has contacted the node: its status names a leader or has an applied index above 0. The
+ * second condition is for etcd learners, whose status names no leader.
  */
 export async function hasLeaderContact(newNode: Endpoint, timeoutMs: number): Promise<boolean> {
   const response = await newNode.send({ method: 'GET', path: '/status', timeoutMs }).catch(() => undefined);

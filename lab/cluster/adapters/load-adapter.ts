@@ -16,8 +16,8 @@ const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
 export const adapterNames = Object.keys(builtInAdapters);
 
 /**
- * Returns the plan options that an adapter requires: its timeouts, and membership changes of one node at a
- * time.
+ * Returns the options for generating a test plan for a system with an adapter: the adapter's timeouts, and
+ * membership changes of only one node at a time.
  */
 export async function planOptionsForAdapter(
   source: string | Adapter | undefined,
@@ -28,7 +28,8 @@ export async function planOptionsForAdapter(
 }
 
 /**
- * Returns the default faults that the system, according to its documentation, does not guarantee to survive.
+ * Returns the fault kinds to leave out by default, because the system's documentation does not guarantee that
+ * its data survives them.
  */
 export async function unsupportedFaultsOf(source: string | undefined): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);
@@ -47,8 +48,8 @@ export async function requirePeerProtocol(source: string): Promise<void> {
 }
 
 /**
- * Returns an adapter, given its name, a file that exports it as `adapter`, or the object itself. A user's
- * adapter is validated.
+ * Returns the adapter for `source`, which is the name of a built-in adapter, the path of a file that exports
+ * `adapter`, or an adapter object. A user's adapter is validated.
  * @throws LabError `usage`
  */
 export async function adapterFor(source: string | Adapter): Promise<Adapter> {

@@ -8,15 +8,15 @@ export const diskBytesMax = 1_024 * mebibyte;
 
 const checkIntervalMs = 1_000;
 /**
- * After each check, the monitor sleeps this many times as long as the check took. Measuring many files is
- * slow.
+ * After each check, the monitor sleeps at least this many times as long as the check took. Measuring many
+ * files is slow, so this caps the share of time that the monitor spends measuring.
  */
 const idleFactor = 9;
 
 export interface LimitedNode {
   /** Returns the node's current disk usage, or undefined if it is unknown. */
   diskBytes(): Promise<number | undefined>;
-  /** Kills the node, if it is running, for exceeding this limit. The cluster reports this as an exit. */
+  /** Kills the node if it is running. The cluster reports this as an exit, with `limit` as the reason. */
   killForLimit(limit: string): Promise<void>;
 }
 
@@ -30,7 +30,7 @@ export function watchDisks(nodes: readonly LimitedNode[], bytesMax = diskBytesMa
   const watch = async (): Promise<void> => {
     while (!over.signal.aborted) {
       const beganMs = performance.now();
-      // A failed check is not the node's fault. The next round tries again.
+      // Ignore errors, because a failed measurement is not the node's fault. The next round tries again.
       await Promise.allSettled(nodes.map(check));
       const restMs = Math.max(checkIntervalMs, idleFactor * (performance.now() - beganMs));
       await sleep(restMs, undefined, { signal: over.signal, ref: false }).catch(() => undefined);

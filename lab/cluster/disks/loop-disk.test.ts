@@ -10,8 +10,8 @@ import { LoopDisk, localShell } from './loop-disk.ts';
 import { hasLoopDevices } from '../testdata/loop-devices.ts';
 
 /**
- * Enough repetitions to catch the race: without freezing the disk first, one failure in seven lost a flushed
- * line.
+ * How many disk failures the test injects. This is enough to catch the race with an `fsync` in flight: if the
+ * file system is not frozen first, about one failure in seven loses a flushed line.
  */
 const failures = 25;
 

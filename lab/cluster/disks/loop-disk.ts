@@ -2,12 +2,12 @@
  * A disk that supports power cuts. Killing a node does not show whether it calls `fsync`, because its writes
  * survive in the kernel's page cache. This disk is an ext4 file system in an image file, mounted over a
  * directory through a loop device. The image contains the flushed data, while unflushed data is only in the
- * page cache. So a copy of the image is the disk after a power cut.
+ * page cache. So a copy of the image is what the disk would contain after a power cut.
  *
  * Flushed data always survives. Recent unflushed data is lost, unless a `sync` flushed all file systems of
- * the machine. Two things survive that a node must not rely on. First, ext4 commits all new file names and
- * sizes whenever any file is flushed, so a file may exist but be empty. Second, the kernel starts writing
- * data back after half a minute.
+ * the machine. Some unflushed data survives in two other cases, on which a node must not rely. First, ext4
+ * commits all new file names and sizes whenever any file is flushed, so a file may exist but be empty.
+ * Second, the kernel starts writing data back after half a minute.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -17,9 +17,9 @@ import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
 import { diskBytesMax } from './disk-limit.ts';
 
 /**
- * Runs a script with `sh` as root, on the machine that has the directory. Rejects with the script's error
- * output.
- * @param parameters `$1` and so on
+ * Runs a script with `sh` as root, on the machine that stores the nodes' data directories. If the script
+ * fails, rejects with its error output.
+ * @param parameters the script's arguments, `$1` and so on
  */
 export type RootShell = (script: string, ...parameters: readonly string[]) => Promise<unknown>;
 
@@ -31,22 +31,23 @@ export const localShell: RootShell = (script, ...parameters) =>
   run('/bin/sh', ['-c', script, 'sh', ...parameters], { timeout: shellTimeoutMs, killSignal: 'SIGKILL' });
 
 /**
- * Twice the disk limit, so that a node is killed for exceeding the limit before its disk is full. The image
- * is sparse.
+ * The size of the disk image, which is a sparse file. It is twice a node's disk limit, so that the node is
+ * killed for exceeding the limit before its disk is full.
  */
 const imageMebibytes = (2 * diskBytesMax) / 2 ** 20;
 
 /**
- * `commit`: ext4 does not commit metadata every 5 s. `noauto_da_alloc`: a file that is renamed over another
- * is not flushed implicitly. `nobarrier`: the image file need not reach the physical disk, because the copy
- * reads it from the cache; waiting for that would slow down every `fsync`.
+ * `commit=86400` stops ext4 from committing metadata every 5 s.
+ * `noauto_da_alloc` stops ext4 from implicitly flushing a file that is renamed over another.
+ * `nobarrier` makes `fsync` faster by not waiting for the image file to reach the physical disk. That is
+ * safe, because a simulated power cut copies the image from the page cache.
  */
 const mountOptions =
   'errors=remount-ro,loop,noatime,nodev,nosuid,commit=86400,noauto_da_alloc,noinit_itable,nobarrier';
 
 /**
- * Mounts an image. It creates the loop device's file if necessary, because that may be missing inside a
- * container.
+ * A shell function that mounts a disk image. If mounting fails, it creates the loop device's file in `/dev`,
+ * which may be missing inside a container, and tries again.
  */
 const mountFunction = `
 mount_image() {
@@ -69,8 +70,9 @@ mke2fs -q -F -t ext4 -m 0 -J size=8 -E lazy_itable_init=1,lazy_journal_init=1,no
 mount_image "$image" "$directory"`;
 
 /**
- * Replaces the disk with a copy of its image. The kernel may still be writing, for the node's last `fsync` or
- * for a `sync`. The copy is consistent if no write was in flight before it and none completed during it.
+ * Simulates a power cut by replacing the disk with a copy of its image. The kernel may still be writing to
+ * the image, for the node's last `fsync` or for a `sync`. So the script repeats the copy until it is
+ * consistent: no write was in flight when the copy began, and none completed while it was made.
  */
 const powerCutScript = `${preamble}${mountFunction}
 directory=$1 image=$2 copy=$3
@@ -91,9 +93,9 @@ mount_image "$copy" "$directory"
 rm -f "$directory/lost+found/full" "$directory/lost+found/rest"`;
 
 /**
- * Freezes the file system. It thaws automatically after `stallMsMax`, because a process that is blocked on it
- * cannot be killed. A file next to the image identifies the current stall, so that the timer of an earlier
- * stall does not end it.
+ * Freezes the file system, which blocks all writes. A timer thaws it after `stallMsMax`, because a process
+ * that is blocked on a frozen file system cannot be killed. A file next to the image holds the number of the
+ * current stall, so that the timer of an earlier stall does not end this one.
  */
 const stallScript = `${preamble}
 directory=$1 stalled=$2 stall=$3
@@ -118,8 +120,9 @@ fallocate -l "$room" "$directory/lost+found/full" || true
 cat /dev/zero 2>/dev/null >"$directory/lost+found/rest" || true`;
 
 /**
- * Makes the disk read-only by triggering an ext4 error through sysfs. The disk is frozen meanwhile. Otherwise
- * the kernel may report success for an `fsync` in flight and still lose its data.
+ * Makes the disk read-only by triggering an ext4 error through sysfs. The file system is frozen while the
+ * error is triggered. Otherwise the kernel could report success for an `fsync` in flight and still lose its
+ * data.
  */
 const readOnlyScript = `${preamble}
 directory=$1
@@ -152,7 +155,10 @@ export class LoopDisk {
     this.#imagePrefix = imagePrefix;
   }
 
-  /** Mounts a new disk that starts with the directory's files and their owners. */
+  /**
+   * Mounts a new disk over the directory. The disk starts with a copy of the directory's files, with the same
+   * owners.
+   */
   async mount(): Promise<void> {
     await this.#shell(mountScript, this.#directory, this.#nextImage());
   }
@@ -163,7 +169,9 @@ export class LoopDisk {
     await this.#shell(powerCutScript, this.#directory, image, this.#nextImage());
   }
 
-  /** Blocks writers until `resume`, for at most `stallMsMax`. This flushes all earlier writes. */
+  /**
+   * Flushes all earlier writes, then blocks new writes until `resume` is called or `stallMsMax` has passed.
+   */
   async stall(): Promise<void> {
     this.#isStalled = true;
     this.#stalls += 1;
@@ -200,7 +208,8 @@ export class LoopDisk {
   }
 
   /**
-   * Returns a new image path. `mount` may confuse a reused path with an image that it has already mounted.
+   * Returns a new image path. Paths are never reused, because `mount` could confuse the new image with an
+   * earlier one that it mounted from the same path.
    */
   #nextImage(): string {
     this.#images += 1;
@@ -211,7 +220,7 @@ export class LoopDisk {
 export interface NodeDisks {
   /** Empty if the machine cannot mount loop disks. */
   readonly disks: ReadonlyMap<NodeId, LoopDisk>;
-  /** Why `disks` is empty, as a clause. */
+  /** The reason why `disks` is empty, or undefined if the disks were mounted. */
   readonly steadyPower: string | undefined;
 }
 
@@ -229,7 +238,7 @@ export async function mountDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<
   return noDisks(`this machine cannot mount loop disks (${lastLineOf(failed.reason)})`);
 }
 
-/** The last line that the script printed, without its full stop. */
+/** Returns the last line of a failed script's error output, without a trailing period. */
 function lastLineOf(error: unknown): string {
   const lines = messageOf(error).trim().split('\n');
   return (lines.at(-1) ?? '').trim().replace(/\.$/, '');

@@ -1,4 +1,7 @@
-/** Faults must have the same effect when every link also passes through the capture proxy. */
+/**
+ * Runs the cluster conformance tests with message capture turned on. Network faults must have the same effect
+ * although every link then passes through an additional proxy.
+ */
 import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';
 import { findLabelled } from './remove-labelled.ts';

@@ -34,7 +34,10 @@ containerCases('a build in a container', (echoImage) => {
     expect(await containersOf(directory)).toEqual([]);
   });
 
-  /** Puts the folder's name into the command, so that the test can find the container. */
+  /**
+   * Prefixes the shell command with the test's directory name, so that the test can find the build's
+   * container.
+   */
   const marked = (line: string): string => `: ${directory}\n${line}`;
   const build = (line: string, limits: Partial<BuildLimits> = {}, signal = new AbortController().signal) =>
     containedBuild({

@@ -1,6 +1,6 @@
 /**
- * Runs a submission's build in a container. It has no network, can write only to the submission's folder and
- * a small `/tmp`, and leaves nothing behind, even when the lab is killed.
+ * Builds a student's submission in a container. The container has no network, and can write only to the
+ * submission's folder and a small `/tmp`. It is removed afterwards, even if the lab is killed.
  */
 import { randomBytes } from 'node:crypto';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
@@ -31,7 +31,7 @@ export interface ContainedBuild {
   /** The shell command, which is run by the image's `sh`. */
   readonly line: string;
   readonly directory: string;
-  /** Defaults to the lab's base image. */
+  /** The container image in which the build runs. Defaults to the lab's base image. */
   readonly image: string | undefined;
   readonly limits: BuildLimits;
   readonly signal: AbortSignal;

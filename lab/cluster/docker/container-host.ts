@@ -13,7 +13,7 @@ import type { LabNetwork } from './networks.ts';
 import { bindOf, makeDataDirectory, volumesOf } from './node-volume.ts';
 import type { VolumeSizes } from './volume-sizes.ts';
 
-/** Nodes are given IP addresses and need no DNS. These settings make every lookup fail quickly. */
+/** Nodes are given IP addresses and need no DNS. These settings make every DNS lookup fail quickly. */
 const noDns = { Dns: ['127.0.0.1'], DnsOptions: ['timeout:1', 'attempts:1'] };
 
 export interface ContainerHostOptions extends HostedNode {
@@ -31,7 +31,10 @@ export interface ContainerHostOptions extends HostedNode {
   readonly volumeSizes: VolumeSizes;
 }
 
-/** Runs a node in a container on a volume. Testcontainers starts it; dockerode restarts it after a kill. */
+/**
+ * Runs a node in a container, with its data on a volume. Testcontainers starts the container the first time,
+ * and dockerode restarts it after a kill.
+ */
 export function containerHost(options: ContainerHostOptions): NodeHost {
   const { engine, labels, volume, volumeSizes, disk, log } = options;
   let container: Docker.Container | undefined;
@@ -70,7 +73,10 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
   };
 }
 
-/** Configures a node's container. It needs no wait strategy, because the supervisor polls `GET /status`. */
+/**
+ * Configures a node's container. It needs no Testcontainers wait strategy, because the lab itself polls `GET
+ * /status` until the node is ready.
+ */
 function nodeContainer(options: ContainerHostOptions): LabContainer {
   const { engine, image, log, name, labels, network, volume, cpus, folder, hosts = [] } = options;
   const { arguments: more, environment } = options.launch();
@@ -100,8 +106,8 @@ function whyNotStarted(
   const program = folder === undefined ? undefined : command[0];
   if (program !== undefined && engineStatus(error) === 400)
     return usage(`cannot run ${JSON.stringify(program)} in the image ${image}: ${reason}`);
-  // The engine rejects a command that is missing from the image. That is the fault of the image, not of the
-  // lab.
+  // The container engine responds with 400 or 404 if the command does not exist in the image. That is the
+  // fault of the node's image, not of the lab.
   if (engineStatus(error) === 400 || engineStatus(error) === 404)
     return new NodeStartError(id, 'exited', `${id} could not be started: ${reason}`, log.tail());
   return new LabError('engine', `The container of ${id} could not be started: ${reason}`, { cause: error });

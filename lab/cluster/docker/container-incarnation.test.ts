@@ -3,7 +3,8 @@ import { incarnationOf } from './container-incarnation.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 
 /**
- * Returns the exit that is reported for a container that the lab did not stop, given the engine's event log.
+ * Simulates a container that exits although the lab did not stop it, and returns the exit that is reported.
+ * `events` is the container engine's event log.
  */
 async function endWith(events: string) {
   const responses: Readonly<Record<string, unknown>> = {
@@ -21,6 +22,7 @@ test('distinguishes a node that exits from a node that the engine kills while sh
   expect(await endWith('')).toMatchObject({ code: 0, failure: undefined });
   const stopped = await endWith('{"Action":"kill"}\n');
   expect(stopped.failure).toMatchObject({ code: 'engine' });
-  // An engine that does not respond would be reported with the connection error as the cause.
+  // No `cause` shows that the kill event was detected. An unreachable container engine gives the same error
+  // code, but with the connection error as its `cause`.
   expect(stopped.failure?.cause).toBeUndefined();
 });

@@ -10,7 +10,8 @@ import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';
 
 /**
- * The status codes of `unpause` for a container that is missing or not paused. They vary by engine version.
+ * The HTTP status codes with which `unpause` fails if the container is missing or not paused. They vary with
+ * the version of the container engine.
  */
 const notPaused = [404, 409, 500] as const;
 
@@ -31,12 +32,13 @@ export function incarnationOf(
     async kill() {
       isEndedByLab = true;
       await tolerate(container.kill({ signal: 'SIGKILL' }), 404, 409);
-      // A frozen process dies only when it is unpaused. It runs no further instruction.
+      // A paused container dies only after it is unpaused. With SIGKILL pending, it runs no further
+      // instruction.
       await tolerate(container.unpause(), ...notPaused);
     },
     async stop() {
       isEndedByLab = true;
-      // Unpause first. A frozen process would not handle SIGTERM before the grace period ends.
+      // Unpause first. A paused container would not handle SIGTERM before the grace period ends.
       await tolerate(container.unpause(), ...notPaused);
       await tolerate(container.stop({ t: stopLimitMs / 1_000 }), 304, 404);
     },
@@ -46,8 +48,9 @@ export function incarnationOf(
 }
 
 /**
- * Returns an error if something other than the lab killed the container. An engine that shuts down or
- * restarts first stops all containers, as `docker stop` does, and keeps responding in the meantime.
+ * Returns an error if the container was killed from outside the lab. This checks the container engine's event
+ * log for a kill, because an engine that is shutting down first stops all containers and keeps responding
+ * meanwhile. The node would otherwise appear to have exited by itself.
  */
 async function failureBehind(engine: Docker, container: Docker.Container): Promise<LabError | undefined> {
   try {

@@ -12,14 +12,20 @@ import { dial, engineStatus } from './engine.ts';
  * exit.
  */
 const lastOutputLimitMs = 1_000;
-/** Limits the retries of `wait`. An engine that restarts is back within about ten seconds, or not at all. */
+/**
+ * How often the `wait` request is tried. A container engine that restarts is back within about ten seconds,
+ * so further attempts would not help.
+ */
 const waitsMax = 40;
 const waitAgainMs = 250;
-/** The exit code to assume if the container was removed during the wait. Removal sends SIGKILL. */
+/**
+ * The exit code to assume if the container was removed while the lab waited for its exit. Removal sends
+ * SIGKILL.
+ */
 const killedCode = 128 + constants.signals.SIGKILL;
 
 export interface ContainerEnd extends NodeEnd {
-  /** As the engine reports it: 128 + n for signal n. */
+  /** The exit code as the container engine reports it: 128 + n if the process was killed by signal n. */
   readonly code: number;
   readonly isOutOfMemory: boolean;
 }
@@ -29,10 +35,10 @@ export interface OutputSink {
 }
 
 /**
- * Sends the output of a container's next start to `log`. Testcontainers' log consumer reads the engine's log files,
- * which are turned off (`limits.ts`).
- * @returns a function to call after that start. It resolves when the container has exited and its output has arrived,
- *   and never rejects.
+ * Attaches to a container before it starts, and sends its output to `log`. Testcontainers' log consumer
+ * cannot be used: it reads the container engine's log files, which `limits.ts` turns off.
+ * @returns a function to call after the container has started. Its promise resolves when the container has
+ * exited and all output has arrived, and never rejects.
  */
 export async function captureOutput(
   engine: Docker,
@@ -54,7 +60,8 @@ export async function captureOutput(
 }
 
 async function endOf(container: Docker.Container, recorded: Promise<void>): Promise<ContainerEnd> {
-  // After a broken connection, wait again. The engine responds at once if the container has exited meanwhile.
+  // If the connection to the container engine breaks, repeat the `wait` request. It returns at once if the
+  // container has exited meanwhile.
   const mayRepeat = (error: unknown, waits: number) => engineStatus(error) === undefined && waits < waitsMax;
   const code = await retry(() => exitCodeOf(container), mayRepeat, waitAgainMs).catch(() => killedCode);
   await Promise.race([recorded, sleep(lastOutputLimitMs, undefined, { ref: false })]);
@@ -66,9 +73,9 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
 }
 
 /**
- * Waits for the container's exit code. The engine sends the headers at once and the body when the container
- * exits. If the connection breaks in between, dockerode's `container.wait()` never settles, so it is not
- * used.
+ * Waits for the container's exit code. This avoids dockerode's `container.wait()`, which can hang: the
+ * container engine sends the response headers at once and the body at the exit, and `wait()` never settles if
+ * the connection breaks in between.
  */
 async function exitCodeOf(container: Docker.Container): Promise<number> {
   const response = await dial(container, {

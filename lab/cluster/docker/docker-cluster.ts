@@ -1,7 +1,7 @@
 /**
  * The container cluster. Each node has its own network, shared only with Toxiproxy, so no traffic can bypass
- * the fault injection. The lab also reaches the nodes through Toxiproxy, on a front network whose ports are
- * published on this machine.
+ * the fault injection. The lab also reaches the nodes through Toxiproxy, over one more network, the "front
+ * network", whose ports are published on this machine.
  */
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -113,7 +113,8 @@ export const createDockerCluster: CreateCluster = async (options) => {
         });
       },
       originOf: (node, via) => server.urlOf(portOf(networks, node, via)),
-      // Counted at the network interfaces, so responses to clients are included. Empty with a remote engine.
+      // The bytes are counted at the network interfaces, so they include responses to clients. The result is
+      // empty if the container engine is remote.
       peerBytesSent: () => readTraffic(server.container, networks.ofNode),
       fakePeersOf: fakePeers && (() => fakePeers),
       async remove(supervisors) {

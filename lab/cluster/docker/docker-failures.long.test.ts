@@ -48,8 +48,8 @@ describeContainers('failures', (echoImage) => {
     expect(await findLabelled(runId)).toEqual([]);
 
   /**
-   * Returns the error from creating the cluster or starting its node. Also checks that no exit is reported
-   * and that nothing is left behind.
+   * Creates the cluster, starts its node, and returns the error that one of these steps must throw. Also
+   * checks that no node exit is reported and that no container, network or volume is left behind.
    */
   const startError = async (options: ClusterOptions): Promise<unknown> => {
     const exits: unknown[] = [];

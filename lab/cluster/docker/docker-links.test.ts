@@ -10,9 +10,11 @@ import { labMachineOf, whyUnreachable, type Route } from './lab-machine.ts';
 import type { LabNetwork } from './networks.ts';
 import { probePort } from './ports.ts';
 
-/** A loopback prefix that is unique to this test process, so that the fixed ports are free. */
+/**
+ * The first three bytes of a loopback address, unique to this test process, so that the fixed ports are free.
+ */
 const own = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
-/** Reserved for documentation. No machine has it, so listening there fails and nothing is sent. */
+/** An address reserved for documentation. No machine has it, so listening on it fails and nothing is sent. */
 const absentAddress = '192.0.2.1';
 const network = (gateway: string): LabNetwork => ({
   name: 'front',

@@ -1,6 +1,6 @@
 /**
- * The links between containers. Toxiproxy injects all network faults. Only faults on single messages also
- * need the capture proxy.
+ * The links between containers. Toxiproxy injects the network faults. Faults that target a single message
+ * also need the capture proxy: the lab's built-in proxy, which can parse messages.
  */
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -29,13 +29,13 @@ const remedy = 'Let containers connect to this machine, or run the nodes as proc
 interface LinkSetting extends Route {
   readonly options: ClusterOptions;
   readonly watchdog: Pick<Watchdog, 'guard'>;
-  /** Disposed of when the cluster is. */
+  /** Resources added to this stack are disposed of together with the cluster. */
   readonly resources: AsyncDisposableStack;
 }
 
 interface DockerLinks {
   readonly links: ToxiproxyLinks;
-  /** The addresses on this machine, behind Toxiproxy, on which the fake peers listen. */
+  /** The address on this machine at which each fake peer listens. The node reaches it through Toxiproxy. */
   readonly fakePeers?: ReadonlyMap<NodeId, string>;
   readonly captureSkipped?: Skip;
 }
@@ -81,7 +81,10 @@ function linksThrough(
   return ToxiproxyLinks.create({ toxiproxy, proxies }, ...others);
 }
 
-/** Starts the built-in proxy on the lab's machine, to record messages and send them back to Toxiproxy. */
+/**
+ * Starts the built-in proxy on the lab's machine. It captures the messages that Toxiproxy sends to it, and
+ * forwards them back to Toxiproxy.
+ */
 async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => string): Promise<ProxyServer> {
   const { options, networks, machine, server, watchdog, resources } = setting;
   const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: options.runId }));

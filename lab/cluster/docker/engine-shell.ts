@@ -1,6 +1,6 @@
 /**
- * A root shell on the machine that stores the engine's volumes. If the lab is not root on that machine, a
- * privileged helper container enters the engine's mount namespace.
+ * A root shell on the machine that stores the container engine's volumes. If the lab is not root on that
+ * machine, the shell runs in a privileged helper container, which enters the engine's mount namespace.
  */
 import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
@@ -24,16 +24,18 @@ const privileges: HostConfig = {
 };
 
 /**
- * Runs a script in the engine's mount namespace. `$0` is the container's first process, whose parent belongs
- * to the engine and sees the machine's file systems. PID 1 is not used, because it may deny access.
+ * Runs a script in the container engine's mount namespace. `$0` is the PID of the helper container's first
+ * process. The parent of that process belongs to the engine and sees the machine's file systems, so the
+ * script enters the parent's namespace. It does not use PID 1, which may deny access.
  */
 const enterScript = `
 while read -r key value; do [ "$key" != PPid: ] || engine=$value; done <"/proc/$0/status"
 exec nsenter -t "$engine" -m -- /bin/sh -c "$@"`;
 
 /**
+ * Returns a root shell that can access the volumes: a local shell if possible, otherwise a helper container.
  * @param labels the run's labels, so that the helper container is removed with the run
- * @param mountPoint a volume's directory, as the engine reports it
+ * @param mountPoint the directory of any one volume, as the container engine reports it
  */
 export async function openEngineShell(
   engine: Docker,

@@ -3,10 +3,10 @@ import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 
-/** A local engine responds within milliseconds. Two seconds leave room for a remote `DOCKER_HOST`. */
+/** A local container engine responds within milliseconds. Two seconds are also enough for a remote one. */
 const pingTimeoutMs = 2_000;
 
-/** The label on everything that a run creates in the engine. Cleanup finds resources by this label. */
+/** The label on every container, network and volume that a run creates. Cleanup finds them by this label. */
 export const runLabel = 'raft-lab.run';
 
 /** Returns a client for `DOCKER_HOST` or the default socket. It does not connect yet. */
@@ -23,8 +23,8 @@ export function openEngine(options: Docker.DockerOptions = {}): Docker {
 }
 
 /**
- * Returns a sentence that explains why no engine responds within two seconds, or undefined if one does. Never
- * rejects.
+ * Pings the container engine. Returns undefined if it responds within two seconds, and otherwise an
+ * explanation for the user. Never rejects.
  */
 export async function whyNoEngine(): Promise<string | undefined> {
   try {
@@ -39,7 +39,10 @@ const startOnLinux =
   'Start a container engine (on Debian, as root: .ci/engine.sh), or run the nodes as processes: use --cluster process, and --cmd without --image for your own node.';
 const startElsewhere = 'Start one, such as Docker Desktop or Colima.';
 
-/** Returns the engine's client. Rejects with a `LabError('engine')` that gives the cause and the fix. */
+/**
+ * Returns a client for the container engine. If none responds, rejects with a `LabError('engine')` that gives
+ * the cause and the fix.
+ */
 export async function requireEngine(): Promise<Docker> {
   const reason = await whyNoEngine();
   if (reason === undefined) return openEngine();
@@ -48,20 +51,24 @@ export async function requireEngine(): Promise<Docker> {
 
 type DialOptions = Parameters<Docker['modem']['dial']>[0];
 
-/** Sends a raw request to the engine, for calls that dockerode does not support or handles unsuitably. */
+/**
+ * Sends a raw request to the container engine's API, for calls that dockerode lacks or does not handle well.
+ */
 export function dial({ modem }: Pick<Docker, 'modem'>, call: DialOptions): Promise<unknown> {
   return promisify(modem.dial.bind(modem))(call);
 }
 
-/** Returns the HTTP status of an error response from the engine, or undefined for other errors. */
+/**
+ * Returns the HTTP status if `error` is an error response from the container engine, and otherwise undefined.
+ */
 export function engineStatus(error: unknown): number | undefined {
   const status = fieldOf(error, 'statusCode');
   return typeof status === 'number' ? status : undefined;
 }
 
 /**
- * Waits for `call` and treats `statuses` as success. 304 and 409 mean "already in that state", and 404 means
- * "already gone".
+ * Waits for a call to the container engine, and ignores errors with one of the HTTP `statuses`. 304 and 409
+ * mean "already in that state", and 404 means "already gone".
  */
 export async function tolerate(call: Promise<unknown>, ...statuses: readonly number[]): Promise<void> {
   try {
@@ -71,7 +78,10 @@ export async function tolerate(call: Promise<unknown>, ...statuses: readonly num
   }
 }
 
-/** A hint for Colima, rootless Docker and Podman machines, whose sockets are listed in Docker's contexts. */
+/**
+ * Advice for users of Colima, rootless Docker or a Podman machine. These engines use other sockets than the
+ * default one, and `docker context` lists them.
+ */
 const otherSockets =
   "If `docker ps` works, the engine uses a different socket: `export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')`.";
 
@@ -95,7 +105,10 @@ function explain(error: unknown): string {
   }
 }
 
-/** Reads a field of an error. `instanceof Error` is false under Jest for errors that Node itself creates. */
+/**
+ * Reads a field of an error without `instanceof Error`, which is false under Jest for errors that Node
+ * creates.
+ */
 function fieldOf(error: unknown, name: string): unknown {
   return typeof error === 'object' && error !== null ? Reflect.get(error, name) : undefined;
 }

@@ -1,4 +1,4 @@
-/** Network isolation: a node's container can reach Toxiproxy's listeners for that node, and nothing else. */
+/** Tests network isolation: a node's container can reach only the Toxiproxy ports for its own links. */
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { networkInterfaces, tmpdir } from 'node:os';
@@ -99,7 +99,8 @@ describeContainers('from inside a node', (echoImage) => {
     expect(report.dials[link.name]).toBe('connected');
     const reached = forbidden.filter(({ name }) => report.dials[name] === 'connected');
     expect(reached).toEqual([]);
-    // ECONNREFUSED proves that the address is reachable. Only Toxiproxy on the node's own network may be.
+    // ECONNREFUSED proves that an address is reachable. The only reachable address must be Toxiproxy's, on
+    // the node's own network.
     const refused = forbidden.filter(({ name }) => report.dials[name] === 'ECONNREFUSED');
     expect(refused).toEqual([ownAdminPort]);
     expect(report.interfaces).toEqual([own.node]);
@@ -183,7 +184,8 @@ describeContainers('from inside a node', (echoImage) => {
 });
 
 /**
- * Returns this machine's IPv4 addresses except loopback, which inside a container refers to the container.
+ * Returns this machine's IPv4 addresses. Loopback is omitted, because inside a container it refers to the
+ * container itself.
  */
 function hostAddresses(): Record<string, string> {
   const entries = Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>

@@ -6,7 +6,7 @@ const docker = { Components: [{ Name: 'Engine', Version: '29.1.0' }, { Name: 'co
 const podman = { Components: [{ Name: 'Podman Engine', Version: '5.6.0' }, { Name: 'Conmon' }] };
 const sizes = { VolumeUsage: { TotalVolumes: 0 } };
 
-/** Returns the warning for an engine, or the reason why it is rejected. */
+/** Runs `requireIsolation` against a mock container engine, and returns its warning or its error message. */
 async function verdictOn(version: object, usage: object, isUntrusted: boolean): Promise<string[]> {
   await using mock = await mockEngine((path) => (path === '/version' ? version : usage));
   const messages: string[] = [];

@@ -1,13 +1,13 @@
-/** Detects engines that accept the lab's limits but do not enforce them. */
+/** Detects container engines that accept the lab's limits but do not enforce them. */
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 import type { ShowLine } from './images/pull-image.ts';
 import { VolumeSizes } from './volume-sizes.ts';
 
 /**
- * Warns if the engine does not isolate nodes.
- * @param isUntrusted whether the node is untrusted code. If so, this also requires disk limits, and rejects
- * with `LabError('engine')` instead of warning.
+ * Warns if the container engine does not isolate nodes.
+ * @param isUntrusted whether the node is untrusted code. If so, the engine must also allow limiting disk
+ * usage, and any shortcoming causes a `LabError('engine')` instead of a warning.
  */
 export async function requireIsolation(
   engine: Docker,
@@ -22,9 +22,9 @@ export async function requireIsolation(
 }
 
 /**
- * Podman ignores the network options `inhibit_ipv4` and `enable_ip_masquerade` with only a warning
- * (`CreateNetwork` in its pkg/api/handlers/compat/networks.go), so the host keeps an address on a node's
- * network.
+ * Returns a message if the container engine is Podman. Podman ignores the network options `inhibit_ipv4` and
+ * `enable_ip_masquerade` (`CreateNetwork` in its pkg/api/handlers/compat/networks.go). So the host keeps an
+ * address on each node's network, and the node can reach it.
  */
 async function whyNotIsolated(engine: Docker): Promise<string | undefined> {
   const { Components: components } = await engine.version();

@@ -7,8 +7,8 @@ import type { MountedFolder } from './mounted-folder.ts';
 import type { LabNetwork } from './networks.ts';
 
 /**
- * A wait strategy that does not wait. A strategy that fails would remove the container, and with it the exit
- * code that the report needs.
+ * A Testcontainers wait strategy that succeeds at once. If a wait strategy fails, Testcontainers removes the
+ * container, and the lab could no longer report its exit code.
  */
 class NoWait extends StartupCheckStrategy {
   override checkStartupState(): Promise<StartupStatus> {
@@ -17,8 +17,8 @@ class NoWait extends StartupCheckStrategy {
 }
 
 /**
- * The Testcontainers container for nodes, Toxiproxy and builds (docs/adr/0007). It has the limits of
- * `limits.ts` and no network by default. The engine must already have the image.
+ * The Testcontainers container for nodes, Toxiproxy and builds (docs/adr/0007). By default it has the limits
+ * of `limits.ts` and no network. It never pulls its image, so the image must already exist locally.
  */
 export class LabContainer extends GenericContainer {
   readonly #engine: Docker;
@@ -30,7 +30,8 @@ export class LabContainer extends GenericContainer {
   /** @param output receives standard output and standard error, from the first byte on */
   constructor(engine: Docker, image: string, output: OutputSink) {
     super(image);
-    // TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX must not rename images that were built locally.
+    // Restore the image name, because Testcontainers prepends TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX to it,
+    // even for images that were built locally.
     Object.assign(this.imageName, { string: image });
     this.createOpts.Image = image;
     this.#engine = engine;
@@ -43,7 +44,10 @@ export class LabContainer extends GenericContainer {
       );
   }
 
-  /** dockerode's handle. It is set as soon as the container exists, even if `start` then fails. */
+  /**
+   * dockerode's handle on the container. It is set as soon as the container exists, even if `start` then
+   * fails.
+   */
   get created(): Docker.Container | undefined {
     return this.#created;
   }
@@ -67,13 +71,19 @@ export class LabContainer extends GenericContainer {
     return this;
   }
 
-  /** Runs `command` in a folder of this machine, as the folder's owner, instead of the image's entry point. */
+  /**
+   * Mounts a folder of this machine and runs `command` in it, as the folder's owner. The command replaces the
+   * image's entry point.
+   */
   withCommandIn({ WorkingDir, User, Mounts }: MountedFolder, command: readonly string[]): this {
     if (command.length > 0) this.withEntrypoint([...command]);
     return this.withWorkingDir(WorkingDir).withUser(User).withHostConfig({ Mounts });
   }
 
-  /** Joins each network at the address that its subnet reserves for `role`. The address survives restarts. */
+  /**
+   * Connects the container to each network, at the IP address that the subnet reserves for `role`. The
+   * addresses stay the same after a restart.
+   */
   withStaticAddresses(
     [first, ...others]: readonly [LabNetwork, ...LabNetwork[]],
     role: 'node' | 'proxy',
@@ -89,8 +99,8 @@ export class LabContainer extends GenericContainer {
   }
 
   /**
-   * Like `withExposedPorts`, but publishes on one address instead of on every interface of the engine's
-   * machine.
+   * Like `withExposedPorts`, but publishes the ports only on `hostAddress` instead of on every network
+   * interface.
    */
   withExposedPortsOn(hostAddress: string, ports: readonly number[]): this {
     const bindings = ports.map((port) => [`${port}/tcp`, [{ HostIp: hostAddress, HostPort: '' }]] as const);

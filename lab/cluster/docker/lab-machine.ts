@@ -1,4 +1,6 @@
-/** How Toxiproxy's container reaches the lab's machine, where messages are captured and peers are simulated. */
+/**
+ * How Toxiproxy's container reaches the lab's machine, on which the message capture and the fake peers run.
+ */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { messageOf } from '../../support/lab-error.ts';
@@ -7,12 +9,12 @@ import { probePort } from './ports.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';
 
 /**
- * A local connection takes a millisecond, or seconds under load. If none arrives in this time, a firewall is
- * likely.
+ * How long to wait for the test connection from Toxiproxy. It takes a millisecond, or seconds under load. If
+ * it does not arrive in this time, a firewall is probably blocking it.
  */
 const probeTimeoutMs = 5_000;
 
-/** From an engine's `/info`. */
+/** The operating system field of the container engine's `/info` response. */
 export interface EngineSystem {
   readonly OperatingSystem?: string;
 }
@@ -27,9 +29,9 @@ export interface LabMachine {
 }
 
 /**
- * With a native engine on Linux, this machine is the gateway of the front network. Docker Desktop (also on
- * Linux and WSL 2) and all engines on other systems run in a virtual machine, which reaches this machine as
- * `host.docker.internal`.
+ * Returns the addresses by which containers reach this machine. With a native container engine on Linux, this
+ * machine is the gateway of the `front` network. Docker Desktop (even on Linux and WSL 2) and all engines on
+ * other systems run in a virtual machine, which reaches this machine as `host.docker.internal`.
  */
 export function labMachineOf(
   { OperatingSystem: system = '' }: EngineSystem,
@@ -48,8 +50,8 @@ export interface Route {
 }
 
 /**
- * Connects through Toxiproxy to `port` of the lab's machine.
- * @returns why that failed, as a clause; undefined if it worked
+ * Checks that containers can reach the lab's machine, by connecting through Toxiproxy to `port` on it.
+ * @returns the reason why the connection failed, or undefined if it succeeded
  */
 export async function whyUnreachable(
   { machine: { host, name }, networks, server }: Route,
@@ -75,7 +77,7 @@ export async function whyUnreachable(
   try {
     await once(listener, 'connection', { signal: AbortSignal.timeout(timeoutMs) });
   } catch {
-    // Do not remove the probe: Toxiproxy blocks on removing a proxy whose dial hangs.
+    // Leave the probe's proxy in place: removing a proxy blocks while Toxiproxy is still trying to connect.
     return `containers cannot connect to this machine at ${name}:${port}, probably because of a firewall`;
   } finally {
     socket.destroy();

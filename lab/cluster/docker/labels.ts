@@ -1,4 +1,7 @@
-/** The labels of everything that a run creates: the run, and the session that Testcontainers' reaper watches. */
+/**
+ * The labels on a run's containers, networks and volumes: the run ID, and the Testcontainers session ID.
+ * Testcontainers' reaper (Ryuk) uses the session ID to remove leftovers.
+ */
 import type Docker from 'dockerode';
 import { getContainerRuntimeClient, getReaper, LABEL_TESTCONTAINERS_SESSION_ID } from 'testcontainers';
 import { LabError } from '../../support/lab-error.ts';
@@ -6,23 +9,26 @@ import { runLabel } from './engine.ts';
 import { hasImage } from './images/pull-image.ts';
 
 /**
- * The reaper cleans up if the watchdog fails. This is the version that Testcontainers pins; a test compares
- * the two.
+ * The image of Testcontainers' reaper, which removes leftover containers if the lab's watchdog fails. A test
+ * checks that the version equals the one that Testcontainers pins.
  */
 export const reaperImage = 'testcontainers/ryuk:0.14.0';
 
-/** Rejects with `LabError('engine')` if Testcontainers is configured for another engine than `engine`. */
+/**
+ * Returns the labels for a run. Rejects with `LabError('engine')` if Testcontainers is configured for a
+ * different container engine than `engine`.
+ */
 export async function labelsOf(engine: Docker, runId: string): Promise<Record<string, string>> {
   await requireSameEngine(engine, (await getContainerRuntimeClient()).container.dockerode);
   return { [runLabel]: runId, [LABEL_TESTCONTAINERS_SESSION_ID]: await reaperSession(engine) };
 }
 
 /**
- * Throws unless both clients use the same engine. Otherwise Testcontainers would start containers on an
- * engine that has none of the run's networks and is never cleaned up.
+ * Throws unless the lab and Testcontainers use the same container engine. Otherwise Testcontainers would
+ * start containers on an engine that lacks the run's networks, and the lab would never remove them.
  */
 export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker): Promise<void> {
-  // Do not compare `ID`, because Podman's is not stable.
+  // Identify an engine by its name and root directory. Its `ID` field is not stable with Podman.
   const describe = async (engine: Docker): Promise<string> => {
     const info = (await engine.info()) as { readonly Name: string; readonly DockerRootDir: string };
     return `${info.Name}:${info.DockerRootDir}`;
@@ -36,13 +42,14 @@ export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker):
 }
 
 /**
- * Returns the reaper's session ID. If the reaper cannot start, it is disabled, because it must never fail a
- * run.
+ * Returns the session ID of Testcontainers' reaper. If the reaper cannot start, this disables it, because the
+ * reaper is only a backup and must never fail a run.
  */
 async function reaperSession(engine: Docker): Promise<string> {
-  // Testcontainers would try to pull the image, and would wait a long time if the registry is unreachable.
+  // Disable the reaper if its image is missing. Otherwise Testcontainers would try to pull the image, and
+  // would wait a long time if the registry is unreachable.
   if (!(await hasImage(engine, reaperImage))) disableReaper();
-  // Shorten the time for which the reaper outlives a killed lab. The default is ten seconds.
+  // Make the reaper clean up five seconds after the lab is killed, instead of the default ten.
   process.env.TESTCONTAINERS_RYUK_RECONNECTION_TIMEOUT ??= '5s';
   const client = await getContainerRuntimeClient();
   try {
@@ -53,7 +60,10 @@ async function reaperSession(engine: Docker): Promise<string> {
   }
 }
 
-/** Testcontainers reads this variable on every call of `getReaper`. */
+/**
+ * Takes effect even after a failed start, because Testcontainers reads the variable on every `getReaper`
+ * call.
+ */
 function disableReaper(): void {
   process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';
 }

@@ -5,20 +5,21 @@ import { diskBytesMax } from '../disks/disk-limit.ts';
 export const memoryMebibytes = 512;
 const memoryBytes = memoryMebibytes * 1024 * 1024;
 /**
- * Counts processes and threads together. Node uses about a dozen, and a Java virtual machine about a hundred.
+ * The limit on a container's processes and threads together. Node.js uses about a dozen, and a Java virtual
+ * machine about a hundred.
  */
 const processesMax = 512;
 /**
- * With one CPU, Node's helper threads would use up the quota, and the node would be throttled for most of a
- * heartbeat interval.
+ * The CPU limit of a container. With only one CPU, the helper threads of Node.js would use up the quota, and
+ * the kernel would throttle the Raft node for most of a heartbeat interval.
  */
 const cpusMax = 2;
 const openFilesMax = 4_096;
 const temporaryBytes = 64 * 1024 * 1024;
 
 /**
- * A read-only root, no capabilities, no privilege escalation, and resource limits that protect the other
- * nodes.
+ * The settings for every container: a read-only root file system, no Linux capabilities, no privilege
+ * escalation, and resource limits that protect the other nodes.
  */
 export const hardened: HostConfig = {
   ReadonlyRootfs: true,
@@ -30,29 +31,30 @@ export const hardened: HostConfig = {
   Ulimits: [{ Name: 'nofile', Soft: openFilesMax, Hard: openFilesMax }],
   // Override the default `noexec`, because Java libraries such as RocksDB unpack native code into /tmp.
   Tmpfs: { '/tmp': `rw,exec,nosuid,nodev,size=${temporaryBytes},mode=1777` },
-  // The lab reads output from the attached stream. A second copy in the engine's log files could fill the
-  // disk.
+  // Turn off the container engine's log files, which could fill the disk. The lab reads the output from an
+  // attached stream instead.
   LogConfig: { Type: 'none', Config: {} },
   RestartPolicy: { Name: 'no' },
 };
 
 /**
- * The kernel limits the size of each file immediately. The total is polled, so exceeding it is detected a
- * little later.
+ * Limits the size of each file that a node writes, which the kernel enforces immediately. The total size of
+ * all files is only polled, so exceeding that limit is detected a little later.
  */
 export const fileLimit: HostConfig = {
   Ulimits: [...(hardened.Ulimits ?? []), { Name: 'fsize', Soft: diskBytesMax, Hard: diskBytesMax }],
 };
 
-/** The CPU fields of an engine's `/info`. */
+/** The CPU fields of the container engine's `/info` response. */
 export interface EngineCpus {
   readonly NCPU: number;
   readonly CpuCfsQuota?: boolean;
 }
 
 /**
- * Returns a node's CPU limit. An engine rejects a limit above its number of CPUs. It rejects any limit if it
- * cannot set one, as with rootless Docker on a system that does not delegate the `cpu` cgroup controller.
+ * Returns a node's CPU limit, capped at the machine's CPU count because the container engine rejects a higher
+ * one. Returns no limit if the engine cannot set one. That happens with rootless Docker on a system that does
+ * not delegate the `cpu` cgroup controller.
  */
 export function cpuLimit({ NCPU: cpus, CpuCfsQuota: canLimit = true }: EngineCpus): HostConfig {
   return canLimit ? { NanoCpus: Math.min(cpusMax, cpus) * 1e9 } : {};

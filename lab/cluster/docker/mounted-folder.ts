@@ -11,8 +11,8 @@ export interface MountedFolder {
 }
 
 /**
- * `HOME` for the folder's owner, who has no account in the image. `/tmp` is writable in all the lab's
- * containers.
+ * The value of `HOME` inside the container. The command runs as the folder's owner, who has no home directory
+ * in the image, and `/tmp` is writable in all the lab's containers.
  */
 export const homeInside = '/tmp';
 
@@ -35,8 +35,8 @@ export async function mountedFolder(
 }
 
 /**
- * Returns the container user for the folder's owner. A rootless engine maps that owner to root inside the
- * container.
+ * Returns the `uid:gid` that the folder's owner has inside a container. A rootless container engine maps that
+ * owner to root.
  */
 export function userIn(
   owner: { readonly uid: number; readonly gid: number },

@@ -1,6 +1,6 @@
 /**
- * The networks of a run: one per node, shared only with Toxiproxy, and a front network for the lab's
- * requests.
+ * The container networks of a run. Each node has one network, shared only with Toxiproxy. One more network,
+ * the "front network", carries the lab's own requests to Toxiproxy.
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
@@ -43,15 +43,18 @@ export async function createNetworks(
 }
 
 /**
- * The front network is not internal, so that ports can be published. Without masquerading, its traffic cannot
- * leave the host.
+ * The options of the front network, over which the lab reaches Toxiproxy. It is not `Internal`, so that its
+ * ports can be published. Masquerading is off, so that its traffic cannot leave the host.
  */
 const frontOptions = {
   Internal: false,
   Options: { 'com.docker.network.bridge.enable_ip_masquerade': 'false' },
 };
 
-/** `Internal` removes the default route. `inhibit_ipv4` removes the host's address on the bridge. */
+/**
+ * The options that isolate a node's network. `Internal` removes the default route, and `inhibit_ipv4` removes
+ * the host's address on the bridge.
+ */
 const nodeOptions = { Internal: true, Options: { 'com.docker.network.bridge.inhibit_ipv4': 'true' } };
 
 async function createNetwork(
@@ -88,7 +91,8 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
     .map((config) => config.Subnet ?? '')
     .filter((cidr) => cidr.includes('.'))
     .map(parseCidr);
-  // Also avoid this machine's routes. The routes of a remote engine's machine cannot be queried.
+  // Also avoid the subnets in this machine's routing table. If the container engine is remote, the routes of
+  // its machine cannot be queried.
   const routes = await readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
   return [...ofEngine, ...routes];
 }

@@ -4,8 +4,8 @@ import type Docker from 'dockerode';
 const mountPoint = '/data';
 
 /**
- * `RAFT_DATA`. It is a subdirectory because the volume's top directory belongs to root, and a node may run as
- * any user and has no capabilities.
+ * The node's data directory, `RAFT_DATA`. It is a subdirectory of the volume, because the volume's top
+ * directory belongs to root, and a node that runs as another user could not write there.
  */
 export const dataDirectory = `${mountPoint}/node`;
 
@@ -21,7 +21,10 @@ export async function makeDataDirectory(container: Docker.Container): Promise<vo
   await container.putArchive(directoryArchive('node/'), { path: mountPoint });
 }
 
-/** Creates the same directory from the engine's machine. `$1` is the volume's directory there. */
+/**
+ * A shell script that creates `dataDirectory` from outside the container. `$1` is the volume's path on the
+ * host.
+ */
 export const makeDirectoryScript = 'mkdir -p -m 0777 "$1/node"';
 
 /** The names of all volumes of a container: the node's disk, and those that its image declares. */
@@ -33,8 +36,8 @@ export async function volumesOf(container: Docker.Container): Promise<string[]> 
 const blockBytes = 512;
 
 /**
- * Returns a tar archive of one directory with mode 0777: a header with its checksum, and two empty end
- * blocks.
+ * Returns a tar archive that contains one directory with mode 0777. It consists of one header block and the
+ * two empty blocks that end every tar archive.
  */
 function directoryArchive(name: string): Buffer {
   const archive = Buffer.alloc(3 * blockBytes);

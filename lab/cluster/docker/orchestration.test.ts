@@ -1,4 +1,7 @@
-/** The division of labour in docs/adr/0007: Testcontainers starts the containers, and Toxiproxy injects the faults. */
+/**
+ * Tests that Testcontainers starts the containers and Toxiproxy injects the faults, as docs/adr/0007
+ * requires.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

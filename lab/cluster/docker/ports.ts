@@ -1,6 +1,6 @@
 /**
- * The ports of all listeners. Every network has its own addresses, so all runs and nodes can use the same
- * port numbers.
+ * The port numbers of the nodes and of Toxiproxy in a container cluster. Every network has its own IP
+ * addresses, so all runs and nodes can use the same port numbers.
  */
 import type { Flow } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -8,28 +8,28 @@ import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { AccessPath } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
-/** The port of Toxiproxy's API. It listens only on the front network. */
+/** The port of Toxiproxy's API. The API listens only on the front network, to which nodes have no access. */
 export const adminPort = 8474;
-/** `RAFT_LISTEN_PEER` and `RAFT_LISTEN_CLIENT` of every node. */
+/** The ports in every node's `RAFT_LISTEN_PEER` and `RAFT_LISTEN_CLIENT`. */
 export const peerPort = 7001;
 export const clientPort = 8080;
 
-/** On a node's network, Toxiproxy forwards this port plus i to the node with index i. */
+/** On each node's network, Toxiproxy forwards port `firstLinkPort + i` to the node with index i. */
 const firstLinkPort = 7001;
 /**
- * On the front network, Toxiproxy forwards each of these ports plus i to the node with index i. They are
- * published.
+ * The published ports through which the lab reaches the nodes. For each kind of access, Toxiproxy forwards
+ * port `firstPortTo[kind] + i` to the node with index i.
  */
 const firstPortTo: Readonly<Record<AccessPath | 'peers', number>> = {
   clients: 9001,
   observer: 9501,
   peers: 8701,
 };
-/** A port on the front network for probing whether Toxiproxy can reach the lab's machine. */
+/** The Toxiproxy port that is used to test whether Toxiproxy can connect to the lab's machine. */
 export const probePort = 8601;
 /**
- * The first of the front network's ports on which captured messages return from the lab's machine, one per
- * pair of nodes.
+ * The first of the return ports, one per directed pair of nodes. After the lab has captured a message, it
+ * sends the message back to Toxiproxy on the pair's return port.
  */
 const firstReturnPort = 10_001;
 
@@ -38,7 +38,11 @@ export function portOf({ nodes }: LabNetworks, node: NodeId, via: AccessPath | '
   return firstPortTo[via] + nodes.indexOf(node);
 }
 
-/** @param withReturnPorts whether messages are captured on a machine that reaches only published ports */
+/**
+ * Returns the Toxiproxy ports to publish on this machine.
+ * @param withReturnPorts whether to include the ports on which captured messages return to Toxiproxy. They
+ * are needed if the lab captures messages but cannot reach container addresses directly.
+ */
 export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean): number[] {
   const { nodes } = networks;
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
@@ -46,7 +50,7 @@ export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean):
   return [adminPort, probePort, ...ofNodes, ...ofPairs];
 }
 
-/** Returns a directed pair from each real node to every other node. */
+/** Returns every directed pair of nodes whose sender is a real node, not a fake peer. */
 export function pairsOf({ nodes, ofNode }: LabNetworks): Flow[] {
   return [...ofNode.keys()].flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 }
@@ -65,7 +69,8 @@ function peerAddressOf(networks: LabNetworks, node: NodeId): string {
 }
 
 /**
- * Returns a node's address for every node: a Toxiproxy port for each peer, and its own address for itself.
+ * Returns the addresses at which `node` reaches every node: a Toxiproxy port for each peer, and its own
+ * address for itself.
  */
 export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string> {
   const addressOf = (peer: NodeId): string =>
@@ -75,7 +80,7 @@ export function peersOf(networks: LabNetworks, node: NodeId): Map<NodeId, string
 
 /**
  * Returns the proxies that the nodes dial to reach their peers.
- * @param upstreamOf returns the address to which a proxy forwards; by default, that of the peer
+ * @param upstreamOf returns the address to which a proxy forwards; by default, the peer's own address
  */
 export function peerProxies(
   networks: LabNetworks,
@@ -88,7 +93,10 @@ export function peerProxies(
   }));
 }
 
-/** The proxies that lead from the lab's machine back to the nodes. Each delays or drops the requests of one pair. */
+/**
+ * Returns the proxies that carry captured messages from the lab's machine on to their destination nodes.
+ * There is one for each directed pair of nodes, and faults that delay or drop requests are injected there.
+ */
 export function returnProxies(networks: LabNetworks): DirectedProxy[] {
   return pairsOf(networks).map((pair) => ({
     ...pair,
@@ -116,7 +124,7 @@ export function peerPortProxies(networks: LabNetworks): DirectedProxy[] {
   });
 }
 
-/** Returns Toxiproxy's container address behind a published port. */
+/** Returns the address on the front network at which Toxiproxy listens for the lab's requests to `node`. */
 function frontAddressOf(networks: LabNetworks, node: NodeId, via: AccessPath | 'peers'): string {
   return `${networks.front.subnet.proxy}:${portOf(networks, node, via)}`;
 }

@@ -1,14 +1,14 @@
 /**
- * Removes everything that a run created in the engine. The cluster calls this when it is disposed of. If the
- * lab is killed, the watchdog runs this file with the run ID as its argument.
+ * Removes the containers, networks and volumes of a run. The cluster calls this when it is disposed of. If
+ * the lab is killed, the watchdog runs this file with the run ID as its argument.
  */
 import type Docker from 'dockerode';
 import { openEngine, runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
 /**
- * Cleanup runs in rounds until it finds nothing, because a request that was in flight when the lab died may
- * still create a resource.
+ * The maximum number of cleanup rounds. Cleanup repeats until it finds nothing to remove, because a request
+ * that was in flight when the lab died may still create a resource.
  */
 const roundsMax = 20;
 const roundMs = 250;
@@ -16,7 +16,7 @@ const roundMs = 250;
 /**
  * Removes the containers, networks and volumes with the run's label. Rejects if something could not be
  * removed.
- * @param quietRounds how many consecutive rounds must find nothing
+ * @param quietRounds how many consecutive rounds must find nothing to remove before cleanup ends
  */
 export async function removeLabelled(runId: string, quietRounds = 1): Promise<void> {
   const engine = openEngine();
@@ -61,7 +61,8 @@ async function find(engine: Docker, runId: string) {
 
 async function removeOnce(engine: Docker, runId: string): Promise<boolean> {
   const { containers, networks, volumes } = await find(engine, runId);
-  // If unmounting fails, removing the volume fails too and reports the error.
+  // An unmount error can be ignored here, because removing the volume below then fails and reports the
+  // problem.
   await unmountDisks(engine, volumes).catch(() => undefined);
   await Promise.all(
     containers.map(({ Id }) => tolerate(engine.getContainer(Id).remove({ force: true, v: true }), 404, 409)),

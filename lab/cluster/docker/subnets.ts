@@ -1,9 +1,9 @@
 /**
- * Finds small IPv4 subnets for a run's networks that overlap neither the engine's other networks nor the
- * host's routes.
+ * Finds small IPv4 subnets for a run's networks. They overlap neither the container engine's other networks
+ * nor the host's routes.
  */
 
-/** First and last address, as unsigned 32-bit numbers. */
+/** A range of IPv4 addresses. `first` and `last` are inclusive, and are unsigned 32-bit numbers. */
 export interface AddressRange {
   readonly first: number;
   readonly last: number;

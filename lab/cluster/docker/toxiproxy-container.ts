@@ -8,7 +8,10 @@ import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
 import { adminPort } from './ports.ts';
 
-/** The built-in proxy starts slowly on a busy machine. */
+/**
+ * This is generous because the lab's built-in proxy, the fallback for Toxiproxy, starts slowly on a busy
+ * machine.
+ */
 const startupTimeoutMs = 60_000;
 /** Both the interval and the timeout of a readiness probe. */
 const probeMs = 250;
@@ -17,7 +20,9 @@ export interface StartedToxiproxy {
   readonly container: Docker.Container;
   readonly ended: Promise<ContainerEnd>;
   readonly toxiproxy: Toxiproxy;
-  /** The lab's address for a published port, such as `http://127.0.0.1:32768`. */
+  /**
+   * Returns the URL at which the lab reaches a published container port, such as `http://127.0.0.1:32768`.
+   */
   readonly urlOf: (port: number) => string;
 }
 
@@ -29,13 +34,13 @@ export interface ToxiproxyOptions {
   readonly networks: LabNetworks;
   /** The ports to publish, including the API's. */
   readonly ports: readonly number[];
-  /** For Toxiproxy's output; it prints only errors. */
+  /** Receives Toxiproxy's output, which consists only of errors. */
   readonly log: OutputSink;
 }
 
 /**
- * Starts the one Toxiproxy of a run, on all its networks. Resolves when its API responds. Rejects with
- * `LabError('links')`.
+ * Starts the run's single Toxiproxy container, connected to all the run's networks. Resolves when its API
+ * responds. Rejects with `LabError('links')`.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<StartedToxiproxy> {
   const { engine, runId, labels, image, networks, ports, log } = options;
@@ -47,9 +52,10 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
     .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
     .withEnvironment({ LOG_LEVEL: 'fatal' })
     .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
-    // A remote engine must publish to the network between it and the lab.
+    // A remote container engine must publish the ports on all interfaces, so that the lab can reach them.
     .withExposedPortsOn(isLocal ? '127.0.0.1' : '0.0.0.0', ports)
-    // It must not route between the nodes' networks. It has no CPU limit, which would slow down all links.
+    // Turn off IP forwarding, so that the container does not route between the nodes' networks. Set no CPU
+    // limit, because it would slow down all links.
     .withHostConfig({ Sysctls: { 'net.ipv4.ip_forward': '0' } })
     // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
     .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())

@@ -1,6 +1,7 @@
 /**
- * Counts the bytes that each node has sent, at Toxiproxy's interface on the node's network. These counters
- * survive a restart of the node. The engine's statistics do not, and take a second per call.
+ * Counts the bytes that each node has sent, by reading the counters of Toxiproxy's interface on the node's
+ * network. These counters survive a restart of the node. The container engine's statistics do not, and they
+ * take a second per call.
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
@@ -9,8 +10,8 @@ import type { LabNetwork } from './networks.ts';
 import { parseCidr, parseRoutes } from './subnets.ts';
 
 /**
- * Returns the bytes that each node has sent since Toxiproxy started, including responses to clients. Empty if
- * the engine's processes are not visible in `/proc`, as with a remote engine.
+ * Returns the bytes that each node has sent since Toxiproxy started, including responses to clients. Returns
+ * an empty map if Toxiproxy's process is not visible in `/proc`, as with a remote container engine.
  */
 export async function readTraffic(
   toxiproxy: Docker.Container,
@@ -28,7 +29,10 @@ export async function readTraffic(
   }
 }
 
-/** Joins two kernel tables: the subnet of each interface, and the bytes that the interface has received. */
+/**
+ * Returns the bytes that Toxiproxy has received on each node's network. `routes` (`/proc/net/route`) gives
+ * the interface for each subnet, and `counters` (`/proc/net/dev`) gives the bytes for each interface.
+ */
 export function receivedByNetwork(
   routes: string,
   counters: string,

@@ -26,7 +26,8 @@ export async function volumeDisks(
     const [[, first] = ['', '']] = created;
     const shell = await openEngineShell(engine, labels, first);
     await Promise.all(created.map(([, directory]) => shell(makeDirectoryScript, directory)));
-    // The image file is next to the volume's directory, so the engine removes it with the volume.
+    // The disk's image file is next to the volume's directory, so the container engine removes it together
+    // with the volume.
     return await mountDisks(
       new Map(
         created.map(([node, directory]) => [
@@ -41,8 +42,8 @@ export async function volumeDisks(
 }
 
 /**
- * Unmounts the disks over these volumes. The unmount is lazy, so a running node keeps its disk until it
- * exits.
+ * Unmounts the loop disks that are mounted over these volumes. The unmount is lazy, so a running node keeps
+ * its disk until it exits.
  */
 export async function unmountDisks(
   engine: Docker,

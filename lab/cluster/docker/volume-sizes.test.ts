@@ -9,7 +9,8 @@ const older = (sizes: Sizes) => ({ LayersSize: 7, Volumes: listed(sizes) });
 const newer = (sizes: Sizes) => ({ VolumeUsage: { TotalVolumes: 2, Items: listed(sizes) } });
 
 /**
- * Returns an engine that rejects the first `refusals` requests, as some do while they are already measuring.
+ * Returns a mock container engine that rejects the first `refusals` requests. Some real engines reject a
+ * request for volume sizes while another is in progress.
  */
 async function engineWith(usage: object, refusals = 0) {
   let refused = 0;

@@ -1,13 +1,17 @@
-/** Reads volume sizes from the engine's API, which is the only method that works with every engine. */
+/**
+ * Reads volume sizes from the container engine's API, which is the only method that works with every engine.
+ */
 import type Docker from 'dockerode';
 import * as z from 'zod';
 import { retry } from '../../support/retry.ts';
 import { dial } from './engine.ts';
 
-/** Some engines reject a request for sizes while another is in progress, so it is retried briefly. */
+/**
+ * How often a request for sizes is tried. Some container engines reject it while another one is in progress.
+ */
 const triesMax = 20;
 const busyMs = 50;
-/** The size that the engine reports for a volume that it cannot read. */
+/** The size that the container engine reports for a volume that it cannot read. */
 const unknown = -1;
 
 const volumesSchema = z
@@ -43,7 +47,9 @@ export class VolumeSizes {
     return sizes.includes(unknown) ? undefined : sizes.reduce((sum, size) => sum + size, 0);
   }
 
-  /** Whether the engine reports volume sizes. Without them, a node's disk usage cannot be limited. */
+  /**
+   * Whether the container engine reports volume sizes. Without them, a node's disk usage cannot be limited.
+   */
   async areAvailable(): Promise<boolean> {
     return (await this.#fetchSizes()) !== undefined;
   }
@@ -55,8 +61,8 @@ export class VolumeSizes {
 }
 
 /**
- * Sends a raw request, because dockerode's `df` accepts no parameters. Older engines ignore them and report
- * everything.
+ * Requests the volume sizes with a raw API call, because dockerode's `df` accepts no query parameters. Older
+ * container engines ignore the parameters and also report images and containers.
  */
 async function requestSizes(engine: Docker): Promise<Map<string, number>> {
   const response = await dial(engine, {

@@ -1,4 +1,6 @@
-/** Directed links between the nodes of a cluster, and between clients and nodes, and their faults. */
+/**
+ * The interface for injecting faults into the directed links between nodes, and between clients and nodes.
+ */
 import type { LinkRule } from '../../formats/history/history.ts';
 
 export type { LinkRule };
@@ -6,7 +8,9 @@ export type { LinkRule };
 /** One end of a link: a node's name, or `clients` for all the lab's clients. */
 export type LinkEnd = string;
 
-/** The bytes that travel from `from` to `to`, whichever side dialled the connection. */
+/**
+ * One direction of traffic: the bytes that travel from `from` to `to`, whichever side opened the connection.
+ */
 export interface Flow {
   readonly from: LinkEnd;
   readonly to: LinkEnd;
@@ -14,13 +18,13 @@ export interface Flow {
 
 /**
  * The three ways to cut a link. `close` closes connections. `black-hole` drops all bytes while the cut lasts.
- * `hold` buffers the bytes and delivers them in order when the cut is lifted, which is the only way for a
- * stale RPC to arrive over TCP.
+ * `hold` buffers the bytes and delivers them in order when the cut is lifted. Only `hold` makes stale RPCs
+ * arrive, because the links use TCP.
  */
 export type CutKind = 'close' | 'black-hole' | 'hold';
 
 export type LinkEffect = LinkRule['effect'];
-/** A fault that targets a single message on any of the fault's flows. */
+/** The effect of a fault that targets a single message instead of all traffic on a link. */
 export type MessageEffect = Extract<LinkEffect, { kind: 'message' }>;
 
 /**
@@ -31,8 +35,8 @@ export interface Links {
   /** Injects `rules` as the fault `name`. Resolves when all of them are active. */
   impose(name: string, rules: readonly LinkRule[]): Promise<void>;
   /**
-   * Moves the fault `name` to other flows. It is added to the new flows before it is removed from the old
-   * ones. Flows in both sets are not touched.
+   * Replaces the rules of the active fault `name`, so that it affects different flows. The fault is added to
+   * the new flows before it is removed from the old ones. Flows that are both old and new are not touched.
    */
   move(name: string, rules: readonly LinkRule[]): Promise<void>;
   /**
@@ -40,8 +44,8 @@ export interface Links {
    */
   lift(name: string): Promise<void>;
   /**
-   * Whether the message fault `name` has hit its target message. Links that cannot parse messages omit this
-   * method and reject message faults.
+   * Whether the fault `name`, which targets a single message, has hit such a message yet. Implementations
+   * that cannot parse messages omit this method and reject such faults.
    */
   hasMet?(name: string): Promise<boolean>;
   reset(): Promise<void>;

@@ -2,7 +2,7 @@ import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../../support/lab-error.ts';
 import type { LinkRule } from './links.ts';
 
-/** Injects faults on single messages through the API of the capture proxy. */
+/** Injects faults that target a single message, through the API of the proxy that captures messages. */
 export class MessageFaults {
   readonly #proxy: Toxiproxy | undefined;
   readonly #active = new Set<string>();

@@ -4,34 +4,35 @@ import { retry } from '../../support/retry.ts';
 import { ProxyCallError } from './toxiproxy-client.ts';
 import type { ToxicBody } from './toxics-of.ts';
 
-/** A toxic with its name and its stream on one proxy. */
+/** A Toxiproxy toxic, with its name and the direction (`stream`) in which it acts on its proxy. */
 export interface NamedToxic extends ToxicBody {
   readonly name: string;
   readonly stream: 'upstream' | 'downstream';
 }
 
 /**
- * Called after the proxy starts dropping all bytes and before it stops, so a delivered message is never
- * reported as dropped.
+ * Reports whether the proxy is dropping all bytes. It is called with `true` after dropping has started, and
+ * with `false` before dropping stops. So a delivered message is never reported as dropped.
  */
 export type DropListener = (isDropped: boolean) => Promise<unknown>;
 
-/** For each toxic type that can buffer bytes, the attributes that let everything through. */
+/** For each toxic type that can buffer bytes, the attributes that make it pass all bytes without delay. */
 const relaxed: Partial<Record<ToxicBody['type'], ToxicBody['attributes']>> = {
   latency: { latency: 0, jitter: 0 },
   bandwidth: { rate: 1_000_000 },
   slicer: { average_size: 65_536, size_variation: 0, delay: 0 },
 };
-/** The time that a relaxed toxic needs to release its buffered bytes. */
+/** How long a toxic needs to release its buffered bytes after it is given the `relaxed` attributes. */
 const relaxMs = 40;
 
 /**
- * One directed link: a proxy on the server and its desired state. API calls for it run one at a time.
+ * One directed link: a Toxiproxy proxy and the state that it should have. Its API calls run one at a time.
  *
  * When Toxiproxy removes a toxic, it flushes the toxic's buffered bytes while holding the proxy's lock. If
  * the receiving node has abandoned the connection, as nodes do during a long `hold`, the flush blocks, and so
- * does every API call on the proxy, possibly forever. So a buffering toxic is first relaxed, which releases
- * the bytes without the lock. If the proxy still gets stuck, it is recreated in its desired state.
+ * does every API call on the proxy, possibly forever. So before removing a buffering toxic, this class sets
+ * its delay to zero, which releases the bytes without the lock. If the proxy still gets stuck, it is deleted
+ * and recreated.
  */
 export class ProxiedLink {
   readonly #proxy: Proxy;
@@ -114,7 +115,7 @@ export class ProxiedLink {
     const { name, listen, upstream } = this.#proxy;
     await retryOnTimeout(() => unlessGone(this.#proxy.remove()));
     await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: false });
-    // Enabled last, so that no byte crosses a partition while its toxics are missing.
+    // Enable the proxy only after adding its toxics, so that no byte can cross a partition in between.
     await this.#addToxics(this.#toxics.values());
     if (this.#enabled) await this.#proxy.update({ listen, upstream, enabled: true });
   }
@@ -124,7 +125,10 @@ export class ProxiedLink {
   }
 }
 
-/** A response that is in flight when `reset_peer` is removed still arrives, and the leader may count it. */
+/**
+ * Whether these toxics are certain to drop every byte. A downstream `reset_peer` does not qualify: a response
+ * that is in flight when that toxic is removed still arrives, and the leader may count it.
+ */
 function dropsAll([first]: Iterable<NamedToxic>): boolean {
   return first?.type === 'timeout' || (first?.type === 'reset_peer' && first.stream === 'upstream');
 }
@@ -139,8 +143,8 @@ async function unlessGone(call: Promise<unknown>): Promise<void> {
 }
 
 /**
- * Calls that time out are retried, because Toxiproxy stops a proxy only after its dial to a dead node has
- * failed, which takes three seconds.
+ * How often an API call is tried if it times out. Timeouts are expected while Toxiproxy is connecting to a
+ * dead node: it stops a proxy only after that attempt has failed, which takes three seconds.
  */
 const attemptsMax = 4;
 
@@ -151,9 +155,9 @@ function retryOnTimeout(call: () => Promise<unknown>): Promise<unknown> {
 const isTimeout = (error: unknown): boolean => error instanceof ProxyCallError && error.timedOut;
 
 /**
- * Whether a `reset_peer` toxic comes after another toxic on the same stream. While a connection is being
- * reset, the earlier toxic blocks on a reader that is gone, and so would an API call that updates or removes
- * that toxic.
+ * Whether a `reset_peer` toxic comes after another toxic on the same stream. If so, the proxy must be
+ * recreated instead of updated. While a connection is being reset, the earlier toxic blocks because nothing
+ * reads its output, and an API call that updates or removes that toxic would block too.
  */
 function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
   return inOrder.some(
@@ -163,10 +167,10 @@ function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
 }
 
 /**
- * Whether a remaining toxic was added after a removed one on the same stream. Toxiproxy 2.12 leaves the stub
- * of a removed toxic in the chain of a connection whose source has closed. If a later toxic still buffers
- * bytes, the chain's indexes are wrong, and adding the next toxic crashes the server (index out of range in
- * `AddToxic`).
+ * Whether a toxic that stays was added after one of the `leaving` toxics on the same stream. If so, the proxy
+ * must be recreated to avoid a bug in Toxiproxy 2.12. When the sender has closed a connection, a removed
+ * toxic leaves a stub in that connection's chain. If a later toxic still buffers bytes, the chain's indexes
+ * are wrong, and adding the next toxic crashes the server (index out of range in `AddToxic`).
  */
 function hasLater(inOrder: readonly NamedToxic[], leaving: ReadonlySet<string>): boolean {
   return inOrder.some(

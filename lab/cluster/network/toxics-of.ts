@@ -1,22 +1,25 @@
-/** Pure functions that translate link rules into toxics on directed proxies. */
+/** Pure functions that translate the lab's network faults (`LinkRule`) into Toxiproxy toxics. */
 import type { Flow, LinkEffect, LinkRule } from './links.ts';
 
 /**
- * A proxy through which `from` dials the node `to`. `from` is a node, `clients`, or a fault-free source such
- * as `observer`.
+ * A proxy through which `from` connects to the node `to`. `from` is a node, `clients`, or a sender whose link
+ * is never given faults, such as `observer`.
  */
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
   /**
-   * Toxiproxy cannot parse messages, so a link whose messages are captured has three proxies in a row: Toxiproxy, the
-   * capture proxy, and Toxiproxy again. Toxics act on bytes that were captured already: on requests in the last proxy,
-   * and on responses in the first.
+   * This proxy's position on a link whose messages are captured. Toxiproxy cannot parse messages, so such a
+   * link has three proxies in a row: Toxiproxy, the capture proxy, and Toxiproxy again. Toxics must act only
+   * on bytes that were already captured, so toxics for requests go on the last proxy, and toxics for
+   * responses on the first.
    */
   readonly hop?: 'before-capture' | 'capture' | 'after-capture';
 }
 
-/** Whether the toxics for this stream of the proxy's link go on this proxy. */
+/**
+ * Whether this proxy, rather than another proxy of the same link, gets the toxics for the direction `stream`.
+ */
 export function takesToxics({ hop }: DirectedProxy, stream: ToxicPlacement['stream']): boolean {
   return hop === undefined || hop === (stream === 'upstream' ? 'after-capture' : 'before-capture');
 }
@@ -36,11 +39,15 @@ export interface ToxicPlacement extends Flow {
 /** The effects that toxics implement. Faults on single messages are injected by the capture proxy. */
 type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' }>;
 
-/** The latency that implements `hold`: 11 days is longer than any cut, but still fits in every timer. */
+/**
+ * The latency that implements the `hold` fault. About 11 days is longer than any fault lasts, but does not
+ * overflow any timer.
+ */
 const holdMs = 1_000_000_000;
 /**
- * An immediate reset. A delayed reset uses a latency toxic in front of it instead of the `timeout` attribute,
- * which Toxiproxy cannot interrupt: removals and new connections would block until it expired.
+ * A toxic that resets connections immediately. For a delayed reset, a latency toxic is put in front of it.
+ * The `timeout` attribute is not used for the delay, because Toxiproxy cannot interrupt it: toxic removals
+ * and new connections would block until it expired.
  */
 const reset: ToxicBody = { type: 'reset_peer', attributes: { timeout: 0 } };
 const blackHole: ToxicBody = { type: 'timeout', attributes: { timeout: 0 } };
@@ -50,16 +57,16 @@ function latency(latencyMs: number, jitterMs = 0): ToxicBody {
 }
 
 /**
- * Returns the toxics for a rule. A flow's bytes travel upstream on connections that `from` dialled, and
- * downstream on connections that `to` dialled. So a rule needs toxics on both proxies between two nodes.
- * Nodes never dial clients, so a client flow has only one proxy.
+ * Returns the toxics for a rule. Bytes from `from` to `to` travel upstream on connections that `from` opened,
+ * and downstream on connections that `to` opened. So a rule needs toxics on both proxies between two nodes.
+ * Nodes never connect to clients, so a rule for clients needs only one proxy.
  */
 export function toxicsOf({ flow, effect }: LinkRule): ToxicPlacement[] {
   if (effect.kind === 'message') return [];
   const { from, to } = flow;
   const toxics = toxicsFor(effect);
-  // A one-way `close` must not close the connections that `to` dialled, because that would also cut the
-  // requests of `to`. It drops the responses on them instead.
+  // A one-way `close` must not close the connections that `to` opened, because that would also cut the
+  // opposite direction. On those connections, it only drops the responses from `from`.
   const responseToxics = effect.kind === 'close' && to !== 'clients' ? [blackHole] : toxics;
   return [
     ...(to === 'clients' ? [] : [{ from, to, stream: 'upstream', toxics } as const]),
@@ -83,7 +90,7 @@ function toxicsFor(effect: ToxicEffect): ToxicBody[] {
       return [{ type: 'bandwidth', attributes: { rate: effect.kilobytesPerSecond } }];
     case 'slicer': {
       const { averageBytes, variationBytes, delayUs } = effect;
-      // Toxiproxy crashes, with all its proxies, when the variation exceeds the average.
+      // Cap the variation, because the whole Toxiproxy server crashes if it exceeds the average.
       const size_variation = Math.min(variationBytes, averageBytes - 1);
       return [{ type: 'slicer', attributes: { average_size: averageBytes, size_variation, delay: delayUs } }];
     }

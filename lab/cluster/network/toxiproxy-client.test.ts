@@ -15,7 +15,7 @@ test("calls to the proxy bypass the machine's HTTP proxy", async () => {
     const { ProxyProcess } = await import(${JSON.stringify(new URL('../proxy/proxy-process.ts', import.meta.url).href)});
     await using proxy = await ProxyProcess.start();
     console.log((await proxy.traffic()).size);`;
-  // Node reads these variables when it starts.
+  // Use a child process, because Node.js reads these environment variables only at startup.
   const env = {
     NODE_USE_ENV_PROXY: '1',
     http_proxy: `http://127.0.0.1:${(httpProxy.address() as AddressInfo).port}`,

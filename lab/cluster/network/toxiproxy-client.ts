@@ -1,6 +1,6 @@
 /**
- * toxiproxy-node-client with three additions: a timeout on every call, so that a stuck proxy cannot hang a
- * run; the server's error text in errors; and the HTTP status as a number.
+ * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
+ * include the server's error text and the numeric HTTP status.
  */
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
@@ -12,7 +12,10 @@ import { LabError } from '../../support/lab-error.ts';
  */
 const callTimeoutMs = 10_000;
 
-/** The global `fetch` may use the machine's HTTP proxy (`NODE_USE_ENV_PROXY`), which cannot reach our loopback. */
+/**
+ * A private agent for direct connections. The default agent may use the machine's HTTP proxy
+ * (`NODE_USE_ENV_PROXY`), which cannot reach this machine's loopback addresses.
+ */
 const dispatcher = new Agent();
 
 type CallFailure = ErrorOptions & { readonly status?: number; readonly timedOut?: boolean };

@@ -112,7 +112,8 @@ describe('links', () => {
     });
   });
 
-  // Toxiproxy would block on an API call for a toxic in front of a `reset_peer`, and then on all later calls.
+  // Toxiproxy would block on a call that changes a toxic in front of a `reset_peer`, and then on all later
+  // calls. So the lab must make no call for an individual toxic here.
   test('are recreated if a reset comes after another toxic', async () => {
     const changed = jest.spyOn(toxiproxy.api, 'post');
     const removed = jest.spyOn(toxiproxy.api, 'delete');
@@ -137,7 +138,7 @@ describe('links', () => {
       message: expect.stringMatching(/n1.*n9/),
     });
     expect(await toxics()).toEqual([]);
-    // The rejected fault did not take the name.
+    // The rejected fault left its name free, so the name can be used again.
     await links.impose('cut', cut);
   });
 

@@ -7,7 +7,7 @@ import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
 
-/** The maximum number of links with concurrent API calls. */
+/** The maximum number of links that are updated concurrently through the proxy's API. */
 const linksMax = 16;
 
 interface LinkToxics {
@@ -24,8 +24,8 @@ export interface ProxyServer {
 }
 
 /**
- * Implements `Links` on servers with Toxiproxy's API. A toxic's name includes the number of its fault, so
- * that overlapping faults add up and lifting one leaves the others.
+ * Implements `Links` on servers with Toxiproxy's API. Each injected fault gets a sequence number, which is
+ * part of the names of its toxics. So overlapping faults add up, and lifting one leaves the others active.
  */
 export class ToxiproxyLinks implements Links {
   /** Each link with the description of its proxy. */
@@ -105,8 +105,8 @@ export class ToxiproxyLinks implements Links {
   }
 
   /**
-   * Lifts all faults. It does not use the server's own reset, which would also enable the links to suspended
-   * nodes.
+   * Lifts all faults. This avoids Toxiproxy's `/reset`, which would also enable the links to nodes that are
+   * down.
    */
   async reset(): Promise<void> {
     for (const name of this.#imposed.keys()) await this.#messageFaults.lift(name);
@@ -115,9 +115,9 @@ export class ToxiproxyLinks implements Links {
   }
 
   /**
-   * Closes all links to a node before it is killed, and refuses connections until `resume`. Toxiproxy dials
-   * sequentially and without a timeout, so dials to a dead container would block its links for seconds after
-   * the restart. Faults stay active.
+   * Closes all links to a node that is about to be killed, and refuses new connections until `resume`. Faults
+   * stay active. Toxiproxy opens connections one at a time and without a timeout, so without this step, its
+   * attempts to reach the dead container would block the links for seconds after the node restarts.
    */
   async suspend(node: NodeId): Promise<void> {
     await this.#enable(node, false);
@@ -156,7 +156,10 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  /** Removes all toxics of a link in one step, so that each link waits only once for its buffered bytes. */
+  /**
+   * Removes the toxics with one `remove` call per link, so that each link waits only once for its buffered
+   * bytes to drain.
+   */
   async #remove(placements: readonly LinkToxics[]): Promise<void> {
     const byLink = Map.groupBy(placements, ({ link }) => link);
     const calls = [...byLink].map(([link, parts]) => {
@@ -175,8 +178,8 @@ export class ToxiproxyLinks implements Links {
 }
 
 /**
- * Returns a listener that notifies the capture proxy while Toxiproxy drops a stream, so that its messages are
- * recorded as lost.
+ * Returns a listener that notifies the capture proxy when Toxiproxy starts or stops dropping one direction of
+ * a link. The capture proxy then records the affected messages as lost.
  */
 function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropListener | undefined {
   if (ends.hop === undefined) return undefined;
@@ -185,14 +188,14 @@ function dropListenerOf({ host, api }: Toxiproxy, ends: DirectedProxy): DropList
   return (isDropped) => api.post(`${host}/dropped`, { link, side, isDropped });
 }
 
-/** Whether both target the same stream of the same link. */
+/** Whether both sets of toxics act on the same link and in the same direction. */
 function isSameStream(placement: LinkToxics, other: LinkToxics): boolean {
   return placement.link === other.link && placement.toxics[0]?.stream === other.toxics[0]?.stream;
 }
 
 /**
- * Returns the name of the proxy between two ends. The separator `~` cannot occur in node names, and needs no
- * escaping in the URLs that toxiproxy-node-client builds.
+ * Returns the name of a link's proxy, such as `n1~n2`. The separator `~` cannot occur in node names, and
+ * needs no escaping in the URLs that toxiproxy-node-client builds.
  */
 export function proxyNameOf({ from, to, hop }: Flow & Pick<DirectedProxy, 'hop'>): string {
   return hop === 'after-capture' ? `${from}~${to}~return` : `${from}~${to}`;

@@ -9,8 +9,8 @@ import { openEtcdPeers } from './etcd-peers.ts';
 const appResp = 4;
 
 /**
- * Returns the fake peer n2 of a stub member, which accepts every message and responds only when the test
- * calls `acknowledge`.
+ * Starts a stub of the etcd member n1, and returns a fake peer n2 that is connected to it. The stub accepts
+ * every message, and responds only when the test calls `acknowledge`.
  */
 async function openFakePeer() {
   const stream = Promise.withResolvers<ServerResponse>();

@@ -1,6 +1,6 @@
 /**
- * Fake peers for an etcd member. Each end of a link requests a long-lived HTTP stream of messages from the
- * other. Snapshots are sent as separate requests.
+ * Fake peers for a real etcd member. In etcd's peer protocol, each member receives messages over a long-lived
+ * HTTP stream that it requests from the sender. Snapshots are sent as separate HTTP requests.
  */
 import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
@@ -60,7 +60,9 @@ class EtcdPeer implements FakePeer {
   #open: OpenCall[] = [];
   /** The stream on which this peer sends to the member, once the member has requested it. */
   #toMember: ServerResponse | undefined;
-  /** A single connection, so that messages stay in order. */
+  /**
+   * The agent for POST requests to the member. It uses a single connection, so that messages stay in order.
+   */
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #fromMember: ReturnType<typeof get> | undefined;
   #isOver = false;
@@ -79,8 +81,8 @@ class EtcdPeer implements FakePeer {
       this.#open.push({ call, isHeartbeat, resolve });
       if (call.type === 'InstallSnapshot') this.#sendSnapshot(message, call.data);
       else this.#send(message);
-      // etcd does not respond to TimeoutNow. A made-up response could report a term that the member has
-      // already left.
+      // etcd does not respond to TimeoutNow, so resolve the RPC without a response. An invented response
+      // could carry an outdated term.
       if (call.type === 'TimeoutNow') this.#close(({ call: open }) => open === call, undefined);
     });
   }
@@ -110,7 +112,7 @@ class EtcdPeer implements FakePeer {
       'x-etcd-cluster-id': this.#link.members.cluster,
       'x-server-version': version,
       'x-min-cluster-version': '3.0.0',
-      // A member that has lost its log knows no peers, but still sends its responses to this URL.
+      // This header lets the member respond even if it has lost its log and therefore knows no peers.
       'x-peerurls': this.#link.url,
     };
   }
@@ -119,8 +121,8 @@ class EtcdPeer implements FakePeer {
     response.setHeader('x-server-version', version);
     if (incoming.method === 'GET' && incoming.url?.startsWith('/raft/stream/') === true) {
       response.flushHeaders();
-      // The member also requests a `msgapp` stream for appends. It stays idle, because appends may use either
-      // stream.
+      // The member also requests a `msgapp` stream for appends. Leave that stream idle, because etcd accepts
+      // appends on the `message` stream too.
       if (!incoming.url.startsWith('/raft/stream/message/')) return;
       this.#toMember = response;
       response.once('close', () => {
@@ -157,7 +159,8 @@ class EtcdPeer implements FakePeer {
     this.#fromMember.once('response', (stream) => {
       let rest: Buffer = Buffer.of();
       stream.on('error', () => undefined);
-      // The member refuses a stream to an unknown peer, and may send its responses as separate POST requests.
+      // The member refuses the stream if it does not know this peer. Keep the pending RPCs, because the
+      // member may still send its responses as separate POST requests.
       if (stream.statusCode !== 200) return void stream.resume();
       stream.once('close', this.#abandonCalls);
       stream.on('data', (data: Buffer) => {
@@ -192,8 +195,8 @@ class EtcdPeer implements FakePeer {
     for (const open of this.#open) {
       const response = readResponse(message, open.call, open.isHeartbeat);
       if (response === undefined) continue;
-      // etcd sends one response for appends that arrive together, so resolve all identical RPCs at once. If
-      // each consumed a response of its own, a retransmission would never be resolved.
+      // etcd sends a single response for appends that arrive together, so this response resolves all
+      // identical pending RPCs. Otherwise a retransmitted RPC would wait forever for a second response.
       const isRepeated = (pending: OpenCall): boolean =>
         pending.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(pending.call, open.call);
       this.#close(isRepeated, response);
@@ -224,7 +227,7 @@ class EtcdPeer implements FakePeer {
     const options = { method: 'POST', headers: this.#headers, agent: this.#agent };
     const outgoing = request(`http://${this.#link.node}${path}`, options);
     outgoing.on('response', (response) => response.resume());
-    // The node is down.
+    // A connection error means that the node is down, so the pending RPCs will get no response.
     outgoing.on('error', this.#abandonCalls);
     outgoing.end(body);
   }

@@ -19,8 +19,8 @@ export async function openPeers(
 }
 
 /**
- * etcd and hashicorp/raft send a snapshot in one message. So this buffers the chunks until the last one, and
- * sends a heartbeat in place of each earlier chunk.
+ * Wraps the fake peers for etcd and hashicorp/raft, which expect a whole snapshot in one message. The wrapper
+ * buffers `InstallSnapshot` chunks until the last one, and sends a heartbeat in place of each earlier chunk.
  */
 function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
   const partial = new Map<NodeId, string>();

@@ -36,7 +36,7 @@ export interface PeerAddresses {
   readonly name: NodeId;
 }
 
-/** The cluster settings from which some systems, such as etcd, derive member identities. */
+/** The cluster settings that some systems, such as etcd, use to compute their member IDs. */
 export interface PeersCluster {
   readonly voters: readonly NodeId[];
   /** Each node's advertised address. */
@@ -46,13 +46,13 @@ export interface PeersCluster {
 
 /** One fake peer, which sends and receives RPCs in the node's peer protocol. */
 export interface FakePeer {
-  /** Accepts the node's connections. `openEach` starts and closes it. */
+  /** The server that accepts the node's connections. `openEach` starts and closes it. */
   readonly server: Server;
   call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined>;
   hangUp(): void;
   /**
-   * Closes the connections permanently, because another node may be listening on the same address by the next
-   * RPC.
+   * Closes the connections and never reconnects. A later RPC could otherwise reach a different node that has
+   * started listening on the same address.
    */
   end(): void;
 }

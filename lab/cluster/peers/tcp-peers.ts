@@ -112,10 +112,11 @@ class TcpPeer implements FakePeer {
   }
 
   /**
-   * Passes the socket's data to `take`. If that throws, reports the invalid data and closes the connection.
+   * Passes the socket's data to `take`. If `take` throws, reports the data as invalid and closes the
+   * connection.
    */
   #read(socket: Socket, take: (data: Buffer) => void): void {
-    // A node that exits resets its connections.
+    // Ignore socket errors. They are expected, because a node that exits resets its connections.
     socket.on('error', () => undefined);
     socket.on('data', (data) => {
       try {

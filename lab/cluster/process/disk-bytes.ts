@@ -7,14 +7,14 @@ const blockBytes = 512;
 
 export interface DiskUse {
   readonly bytes: number;
-  /** Files, folders and links. */
+  /** The number of files, folders and symlinks. */
   readonly files: number;
 }
 
 /**
  * Returns the disk usage of a directory, recursively. Symlinks are counted but not followed, because they may
- * lead outside. A file that vanishes meanwhile counts as 0 bytes, and an unreadable folder as infinitely
- * large.
+ * lead outside the directory. A file that is deleted during the scan counts as 0 bytes. An unreadable folder
+ * counts as infinitely large.
  */
 export async function diskUseOf(directory: string): Promise<DiskUse> {
   let bytes = 0;

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NatsConnection } from './connection.ts';
 
 /**
- * The fake server echoes each request's payload to every subscriber of the reply subject, as a NATS cluster
- * does.
+ * The subject prefix to which each connection has subscribed. The fake server echoes a request's payload to
+ * every subscriber of the reply subject, just as NATS delivers a reply to all of them.
  */
 const listeners = new Map<Socket, string>();
 const server = createServer((socket) => {
@@ -36,7 +36,7 @@ test('two connections each receive only their own responses', async () => {
   const connections = await Promise.all([1, 2].map(() => NatsConnection.open(address, 1_000)));
   const sendAll = () =>
     Promise.all(connections.map((connection, at) => connection.request('x', String(at), 1_000)));
-  // After the first round, both connections have subscribed.
+  // The first round of requests only ensures that the server has seen both subscriptions.
   await sendAll();
   expect((await sendAll()).map(({ json }) => json)).toEqual([0, 1]);
 });

@@ -25,7 +25,10 @@ const hello = {
 
 export class NatsConnection {
   readonly #socket: Socket;
-  /** Unique to this connection, because NATS delivers a response to every subscriber of the reply subject. */
+  /**
+   * The prefix of this connection's reply subjects. It must be unique, because NATS delivers a response to
+   * every subscriber of the reply subject.
+   */
   readonly #inbox = `_INBOX.${randomUUID()}`;
   readonly #waiting = new Map<string, PromiseWithResolvers<NatsReply>>();
   #received = Buffer.alloc(0);

@@ -1,6 +1,6 @@
 /**
- * The adapter for NATS JetStream. A stream that retains the last message of each subject serves as the
- * key-value store, and sequence numbers serve as versions.
+ * The adapter for NATS JetStream. The key-value store is a stream with one subject per key, which retains
+ * only the last message of each subject. A message's sequence number is the version of its key.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Adapter, NodeHandle, AdapterStatus } from '../adapter.ts';
@@ -10,11 +10,11 @@ const stream = 'registers';
 /** JetStream's maximum number of replicas of a stream. */
 const replicasMax = 5;
 const statusMs = 300;
-/** JetStream's error codes are listed in `server/errors.json` of nats-server. */
+/** JetStream's error code for "no message found". All codes are in `server/errors.json` of nats-server. */
 const noMessage = 10_037;
 /**
- * Errors for a conditional write that lost a race: the other message is stored, or (since 2.11) still in
- * flight.
+ * The error codes for a conditional write that lost a race with another write. 10071: the other write is
+ * already stored. 10164 (since NATS 2.11): the other write is still in flight.
  */
 const wrongSequences: readonly unknown[] = [10_071, 10_164];
 
@@ -37,8 +37,8 @@ interface Cluster {
   term: number;
   leader: NodeId | null;
   /**
-   * The last leader that each node reported, with the term assigned to it. A partitioned leader keeps
-   * reporting itself, and so keeps its old term.
+   * The last leader that each node reported, with the synthetic term assigned to that leader. A partitioned
+   * leader keeps reporting itself as leader, so it keeps its old term.
    */
   readonly leaderships: Map<NodeId, Leadership>;
 }
@@ -53,7 +53,7 @@ export const nats: Adapter = {
   acknowledgesUnflushed: true,
 
   launch({ id, names, members, listenPeer, listenClient, data, token }) {
-    // The term counter survives restarts, so that two leaders never get the same term.
+    // Keep the synthetic term counter when a node restarts, so that two leaders never get the same term.
     if (!clusters.has(token)) {
       const replicas = Math.min(replicasMax, members.length);
       clusters.set(token, { replicas, term: 0, leader: null, leaderships: new Map() });
@@ -108,9 +108,9 @@ function statusOf(node: NodeHandle, leader: NodeId | null, lastIndex: number | u
 }
 
 /**
- * Atomically replaces the value with `next(value)` and returns the old value. Even a read writes the value
- * back, because NATS guarantees linearizability only for writes, and a partitioned leader serves reads for
- * seconds.
+ * Atomically replaces the key's value with `next(value)` and returns the old value. Reads also use this
+ * function, and write the same value back. A plain read could be stale: NATS guarantees linearizability only
+ * for writes, and a partitioned leader keeps serving reads for seconds.
  * https://docs.nats.io/nats-concepts/jetstream#persistent-and-consistent-distributed-storage
  */
 async function exchange(
@@ -132,14 +132,17 @@ async function last(
 ): Promise<{ readonly value: string | null; readonly sequence: number }> {
   const wanted = JSON.stringify({ last_by_subj: subjectOf(key) });
   const { error, message } = await request(node, `$JS.API.STREAM.MSG.GET.${stream}`, wanted);
-  // Other 404 errors do not mean that the key is absent: a new leader may not know the stream yet.
+  // Only this error code means that the key is absent. Other 404 errors can come from a new leader that does
+  // not know the stream yet.
   if (error?.err_code === noMessage) return { value: null, sequence: 0 };
   if (message === undefined) throw new Error(error?.description ?? 'the response contains no message');
   const value = JSON.parse(Buffer.from(message.data, 'base64').toString()) as string | null;
   return { value, sequence: message.seq };
 }
 
-/** Returns false if the headers require a last sequence number and it does not match. */
+/**
+ * Writes the value. Returns false if `headers` make the write conditional and the key has changed meanwhile.
+ */
 async function publish(
   node: NodeHandle,
   key: string,
@@ -177,7 +180,7 @@ function subjectOf(key: string): string {
   return `${stream}.${key.replaceAll('.', '%2E')}`;
 }
 
-/** Returns a cached connection, because opening one takes several milliseconds. */
+/** Returns an open connection to the node. Connections are reused, because opening one takes milliseconds. */
 async function connected(node: NodeHandle): Promise<NatsConnection> {
   const { address } = node;
   const kept = await connections.get(address)?.catch(() => undefined);

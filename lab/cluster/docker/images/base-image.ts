@@ -1,6 +1,6 @@
 /**
- * The base for images that run Node. It is pulled, or built from the host's files if no registry is
- * reachable.
+ * The base image for containers that run Node.js. It is pulled, or built from this machine's files if no
+ * registry is reachable.
  */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -21,8 +21,9 @@ const pulledBase = 'node:24-bookworm-slim';
 const levelsMax = 8;
 
 /**
- * Returns the root of the checkout, which contains `docker/`. An installed lab has none.
- * @param whyNeeded the message of the `LabError('image')` that is thrown in that case
+ * Returns the root of the lab's source checkout, which contains `docker/`. Throws a `LabError('image')` if
+ * the lab runs from an installed package instead.
+ * @param whyNeeded the message of that error
  */
 export function requireWorkspace(whyNeeded: string, from: string = import.meta.dirname): string {
   let directory = from;
@@ -33,7 +34,7 @@ export function requireWorkspace(whyNeeded: string, from: string = import.meta.d
   throw new LabError('image', whyNeeded);
 }
 
-/** Makes sure that the engine has a base image, and returns its name. Rejects with `LabError('image')`. */
+/** Pulls or builds the base image if necessary, and returns its name. Rejects with `LabError('image')`. */
 export async function prepareBaseImage(
   engine: Docker,
   workspace: string,
@@ -63,7 +64,9 @@ export async function prepareBaseImage(
   }
 }
 
-/** Imports an image from the tar archive of a root file system that `program` writes to standard output. */
+/**
+ * Runs `program`, which must print a root file system as a tar archive, and imports that archive as `image`.
+ */
 export async function importRoot(
   engine: Docker,
   image: string,

@@ -4,7 +4,9 @@ import { followImage } from './image-stream.ts';
 
 export interface Build {
   readonly tag: string;
-  /** The directory that contains `dockerfile` and `files`. Only those files are sent to the engine. */
+  /**
+   * The directory that contains `dockerfile` and `files`. Only those files are sent to the container engine.
+   */
   readonly context: string;
   readonly dockerfile: string;
   readonly files: readonly string[];
@@ -19,8 +21,8 @@ export interface Supervision {
 }
 
 /**
- * Builds an image with the classic builder, which every engine has. A Dockerfile's commands have no network.
- * Rejects with `LabError('image')`.
+ * Builds an image with Docker's classic builder, which every container engine has. The Dockerfile's commands
+ * run without a network. Rejects with `LabError('image')`.
  */
 export async function buildImage(engine: Docker, build: Build, supervision?: Supervision): Promise<void> {
   try {

@@ -1,4 +1,4 @@
-/** The official image for each interpreter, by a pattern for the program's name. */
+/** Pairs of a regular expression for an interpreter's name and the official image of that interpreter. */
 const images: readonly (readonly [program: string, image: string])[] = [
   [String.raw`python[\d.]*`, 'python:3.12-slim'],
   ['node', 'node:24-bookworm-slim'],
@@ -6,7 +6,8 @@ const images: readonly (readonly [program: string, image: string])[] = [
 ];
 
 /**
- * Returns an image in which the program is likely to run. A user's own binary gets an image with a C library.
+ * Returns a container image in which the program is likely to run. For a program that is not a known
+ * interpreter, returns a Debian image, which provides a C library.
  */
 export function imageFor(program: string): string {
   // A relative path such as `./node` is the user's own program, not the interpreter.

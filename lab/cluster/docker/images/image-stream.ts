@@ -1,17 +1,20 @@
-/** The engine's progress stream while it pulls, builds or imports an image. */
+/** Reads the progress events that the container engine streams while it pulls, builds or imports an image. */
 import { addAbortSignal, Readable } from 'node:stream';
 import type Docker from 'dockerode';
 
 export interface Following {
   readonly onEvent?: (event: unknown) => void;
   /**
-   * Aborts the stream, which makes the engine cancel the operation. dockerode honours its own abort signal
-   * only until the response starts.
+   * Aborts the stream, which makes the container engine cancel the operation. dockerode's `abortSignal`
+   * option is not enough, because it has no effect once the response has started.
    */
   readonly signal?: AbortSignal;
 }
 
-/** Resolves when the engine has finished the image. Rejects with the engine's error message if it fails. */
+/**
+ * Resolves when the pull, build or import has finished. If it fails, rejects with the container engine's
+ * message.
+ */
 export async function followImage(
   engine: Docker,
   stream: NodeJS.ReadableStream,

@@ -1,4 +1,6 @@
-/** Images that are built from the files of a checkout, such as the reference node's. */
+/**
+ * Container images that are built from the lab's source checkout, such as the image of the reference node.
+ */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
@@ -12,12 +14,13 @@ import { referenceNodeDirectory } from '../../reference-node.ts';
 const imagesKept = 4;
 
 /**
- * Builds the reference node's image if necessary, and returns its name. The programs are in `/app/node`, so a
- * mutant only needs a different command. Rejects with `LabError('image')`.
+ * Builds the reference node's image if necessary, and returns its name. The image also contains the mutants,
+ * in `/app/node`, so running a mutant needs only a different command. Rejects with `LabError('image')`.
  */
 export async function prepareNodeImage(engine: Docker, progress: ShowLine): Promise<string> {
   const programs = await referenceNodeDirectory();
-  // Search from the node's programs, because the lab's modules may be symlinked from another checkout.
+  // Search for the checkout upwards from the reference node's folder, not from this file, because the lab's
+  // modules may be symlinked from another checkout.
   const workspace = requireWorkspace(
     "The reference node's image can be built only in a checkout of Raft Lab. Specify your own node with --image.",
     programs,
@@ -30,11 +33,11 @@ export async function prepareNodeImage(engine: Docker, progress: ShowLine): Prom
 }
 
 /**
- * An image with files of this checkout on the Node base image. Its tag is a hash of the files, so it is built
- * only once.
+ * An image that adds files of this checkout to the Node.js base image. Its tag is a hash of those files, so
+ * it is rebuilt only when they change.
  */
 interface CheckoutImage {
-  /** Such as `raft-lab/node`. */
+  /** The image's name without a tag, such as `raft-lab/node`. */
   readonly repository: string;
   readonly workspace: string;
   readonly dockerfile: string;
@@ -60,14 +63,14 @@ export async function prepareCheckoutImage(
 }
 
 /**
- * Removes all but the newest images, which a concurrent run may still need. Every source change creates a new
- * image.
+ * Removes old images, which would pile up because every source change creates a new one. The newest few are
+ * kept, because a concurrent run may still need them.
  */
 async function removeOldImages(engine: Docker, repository: string): Promise<void> {
   const images = await engine.listImages({ filters: { reference: [repository] } });
   const old = images.toSorted((one, other) => other.Created - one.Created).slice(imagesKept);
   for (const { Id } of old) {
-    // The engine refuses (409) to remove an image that a container still uses.
+    // The container engine refuses (409) to remove an image that a container still uses.
     await tolerate(engine.getImage(Id).remove(), 404, 409);
   }
 }

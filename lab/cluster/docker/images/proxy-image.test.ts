@@ -12,7 +12,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(checkout, { recursive: true }));
 
-/** Returns a fake engine without images. Pulls and builds fail until the test enables them in `can`. */
+/**
+ * Returns a fake container engine without images. Pulls and builds fail until the test enables them in `can`.
+ */
 function machine() {
   const can = { pull: false, build: false };
   const attempts: string[] = [];

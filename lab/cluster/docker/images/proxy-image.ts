@@ -19,18 +19,18 @@ import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 
 const run = promisify(execFile);
 
-/** `docker/offline/build-toxiproxy.sh` builds the same version. */
+/** The Toxiproxy version. Keep it equal to the version in `docker/offline/build-toxiproxy.sh`. */
 const version = '2.12.0';
 const officialImage = `ghcr.io/shopify/toxiproxy:${version}`;
 const locallyBuiltImage = `raft-lab/toxiproxy:${version}`;
-/** Where `make toxiproxy` puts the program, relative to the checkout. */
+/** The folder in which `make toxiproxy` puts the Toxiproxy binary, relative to the checkout. */
 const programFolder = '.cache/bin';
 const program = `${programFolder}/toxiproxy-server`;
 const goBuildTimeoutMs = 300_000;
 
 /**
- * Caches the reason why Toxiproxy was last unavailable. An attempt can take minutes, so it is not repeated
- * for every cluster.
+ * The file that records why Toxiproxy could be neither pulled nor built. An attempt can take minutes, so
+ * after a failure it is not repeated for every cluster.
  */
 const failureFile = '.cache/toxiproxy-unavailable';
 const retryAfterMs = 15 * 60_000;
@@ -45,7 +45,8 @@ export interface ProxySources {
   /** Resolves with the image's name. */
   builtIn(): Promise<string>;
   /**
-   * Returns the root of the checkout. In an installed lab, throws a `LabError('image')` with this message.
+   * Returns the root of the lab's source checkout. If the lab runs from an installed package, throws a
+   * `LabError('image')` with the message `whyNeeded`.
    */
   workspace(whyNeeded: string): string;
 }
@@ -96,8 +97,8 @@ async function recentFailure(sources: ProxySources): Promise<string | undefined>
 }
 
 /**
- * Returns the last line of the attempt's error, where Go and the engine state the cause. Undefined on
- * success.
+ * Returns undefined if `attempt` succeeds. Otherwise returns the last line of its error, which is where Go
+ * and the container engine state the cause.
  */
 function problemOf(attempt: Promise<void>): Promise<string | undefined> {
   return attempt.then(
@@ -114,7 +115,8 @@ export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
     has: (image) => hasImage(engine, image),
     async pull(image) {
       progress(`pulling ${image}`);
-      // Runs work without Testcontainers' reaper; the lab's watchdog cleans up too.
+      // Ignore a failure to pull Testcontainers' reaper. It is optional, because the lab's watchdog also
+      // removes leftover containers.
       const reaper = pullImage(engine, reaperImage).catch(() => undefined);
       await pullImage(engine, image);
       await reaper;

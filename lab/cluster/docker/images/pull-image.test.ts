@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import Docker from 'dockerode';
 import { pullImage } from './pull-image.ts';
 
-/** Returns an engine whose pull emits one progress event and then stalls. */
+/** Returns a fake container engine whose pull emits one progress event and then stalls. */
 function stalledEngine(): { readonly engine: Docker; readonly response: Readable } {
   const response = new Readable({ read: () => undefined });
   response.push('{"status":"Pulling from library/node"}\n');

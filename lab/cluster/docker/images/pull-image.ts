@@ -8,15 +8,16 @@ export type ShowLine = (line: string) => void;
 
 const defaultTimeouts = {
   /**
-   * A registry that has not responded by then counts as unreachable. This is short so that offline machines
-   * do not wait long.
+   * A registry that has not responded within this time counts as unreachable. The limit is short, so that
+   * offline machines do not wait long.
    */
   firstResponseMs: 15_000,
   stallMs: 60_000,
 };
 
 /**
- * Pulls an image. Rejects with the engine's error, or if the download stalls. A slow download is not aborted.
+ * Pulls an image. Rejects if the container engine reports an error or the download stalls. A download that is
+ * slow but making progress is not aborted.
  */
 export async function pullImage(engine: Docker, image: string, limits = defaultTimeouts): Promise<void> {
   const abort = new AbortController();
@@ -47,7 +48,7 @@ export async function hasImage(engine: Docker, image: string): Promise<boolean> 
   }
 }
 
-/** Pulls the image unless the engine already has it. Rejects with `LabError('image')`. */
+/** Pulls the image unless the container engine already has it. Rejects with `LabError('image')`. */
 export async function requireImage(engine: Docker, image: string, progress?: ShowLine): Promise<void> {
   try {
     if (await hasImage(engine, image)) return;

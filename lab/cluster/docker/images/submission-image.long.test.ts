@@ -86,7 +86,7 @@ containerCases('the image of a submission', (echoImage) => {
       { processes: 8 },
     );
     expect(many.output).toMatch(/cannot fork/i);
-    // No container of these builds is left.
+    // The aborted builds must leave no container behind.
     await eventually(async () => {
       const containers = await openEngine().listContainers({ all: true });
       expect(containers.filter(({ Command }) => /sleep 600|more and more/.test(Command))).toEqual([]);

@@ -1,4 +1,7 @@
-/** The image of a submission, built from its own Dockerfile: without a network, and within limits. */
+/**
+ * Builds the image of a student's submission from its own Dockerfile, without a network and with resource
+ * limits.
+ */
 import { lstat, readdir, rm } from 'node:fs/promises';
 import { join, normalize, relative } from 'node:path';
 import type Docker from 'dockerode';
@@ -14,7 +17,7 @@ const ignoreFile = '.dockerignore';
 const ignoreFileBytesMax = 65_536;
 
 interface SubmissionImage {
-  /** A copy of the submission that no running process uses any more. */
+  /** The folder with a copy of the submission. No running process may still be using it. */
   readonly directory: string;
   readonly dockerfile: string;
   readonly tag: string;
@@ -22,7 +25,7 @@ interface SubmissionImage {
   readonly signal: AbortSignal;
 }
 
-/** Rejects with `LabError('engine')` if no engine is available. */
+/** Rejects with `LabError('engine')` if no container engine is available. */
 export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
   const { directory, dockerfile, tag, limits, signal } = image;
   const engine = await requireEngine();
@@ -47,8 +50,8 @@ export async function buildSubmissionImage(image: SubmissionImage): Promise<Buil
 }
 
 /**
- * Lists files and symlinks without following them. Pipes, sockets and names that are not UTF-8 cannot be sent
- * to the engine.
+ * Lists the files and symlinks in `directory`, without following symlinks. Omits pipes, sockets and names
+ * that are not UTF-8, because they cannot be sent to the container engine.
  */
 async function filesIn(directory: string): Promise<string[]> {
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
@@ -59,8 +62,8 @@ async function filesIn(directory: string): Promise<string[]> {
 }
 
 /**
- * Deletes `.dockerignore` if it is a symlink or too large, because it is read on this machine, outside the
- * container.
+ * Deletes `.dockerignore` unless it is a small regular file. The file is untrusted, and is read on this
+ * machine, outside any container.
  */
 async function dropOddIgnoreFile(directory: string): Promise<void> {
   const path = join(directory, ignoreFile);
@@ -74,16 +77,16 @@ function textOf(event: unknown): string {
   return 'stream' in event ? String(event.stream) : (problemOf(event) ?? '');
 }
 
-/** An option of the engine's `inspect` that is missing from dockerode's types. */
+/** The option that makes `inspect` report a container's size. It is missing from dockerode's types. */
 const withSize: object = { size: true };
 interface ContainerSize {
   readonly SizeRootFs?: number;
 }
 
 /**
- * Tracks the container of the current Dockerfile command. The builder limits neither its processes nor its
- * disk. But it prints each container's ID before starting it, so the lab can limit and measure that
- * container.
+ * Tracks the container that runs the current Dockerfile command. Docker's builder does not limit that
+ * container's processes or disk usage. But it prints the container's ID before starting it, so the lab can
+ * set a process limit and measure the disk usage itself.
  */
 class BuildStep {
   readonly #engine: Docker;
@@ -107,7 +110,7 @@ class BuildStep {
     this.#container.update({ PidsLimit: this.#processes }).catch(() => undefined);
   }
 
-  /** Returns the bytes that the commands have written so far, including finished layers. */
+  /** Returns the bytes that the Dockerfile's commands have written so far, including finished layers. */
   async diskUse(): Promise<DiskUse> {
     try {
       const { SizeRootFs: bytes } = ((await this.#container?.inspect(withSize)) ?? {}) as ContainerSize;

@@ -1,4 +1,4 @@
-/** A mock of the engine's API, for responses that the installed engine never gives. */
+/** A mock of the container engine's API, for responses that the locally installed engine never gives. */
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -12,8 +12,8 @@ export interface EngineMock extends AsyncDisposable {
 }
 
 /**
- * @param respond returns the response body, or undefined for a 500 error. If it sends the headers itself, it
- * must also end the response.
+ * @param respond returns the response body, or undefined for a 500 error. If `respond` sends the headers
+ * itself, the mock sends nothing more.
  */
 export async function mockEngine(
   respond: (path: string, response: ServerResponse) => unknown,

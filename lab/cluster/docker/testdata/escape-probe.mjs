@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-// Long enough for a connection on a busy machine.
+// The connection timeout, long enough for a busy machine.
 const dialLimitMs = 10_000;
 
 function dial({ host, port }) {

@@ -1,4 +1,4 @@
-"""Writes this machine's Python to standard output as a root tar archive, for offline tests."""
+"""Prints a tar archive of this machine's Python, from which offline tests create an image."""
 
 import os
 import subprocess

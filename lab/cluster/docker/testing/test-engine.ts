@@ -8,8 +8,8 @@ import { prepareProxyImage } from '../images/proxy-image.ts';
 import { requireWorkspace } from '../images/base-image.ts';
 
 /**
- * If this variable is `required`, a missing engine or Toxiproxy image fails the tests instead of skipping
- * them.
+ * If this environment variable is set to `required`, the container tests fail instead of being skipped when
+ * the container engine or the Toxiproxy image is missing.
  */
 const modeVariable = 'RAFT_LAB_ENGINE_TESTS';
 
@@ -17,8 +17,8 @@ const modeVariable = 'RAFT_LAB_ENGINE_TESTS';
 export type ContainerCases = (echoImage: string) => void;
 
 /**
- * Returns a `describe` for container tests. Await it at the top of the test file. It checks for the engine
- * and prepares the images, which is slow only the first time.
+ * Returns a `describe` function for container tests. Await this call at the top of the test file. It checks
+ * for a container engine and prepares the images, which is slow only the first time.
  */
 export async function describeWithEngine(): Promise<(name: string, cases: ContainerCases) => void> {
   try {

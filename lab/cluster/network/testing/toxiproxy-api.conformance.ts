@@ -6,7 +6,10 @@ import type { Api } from '../testdata/api.ts';
 
 const upstream = '127.0.0.1:9';
 const listen = '127.0.0.1:0';
-/** The operating system's text for EADDRINUSE, which both servers pass on. */
+/**
+ * The operating system's text for EADDRINUSE. Toxiproxy and the built-in proxy both include it in their
+ * error.
+ */
 const addressInUse = 'address already in use';
 
 export function describeApi(api: () => Api): void {

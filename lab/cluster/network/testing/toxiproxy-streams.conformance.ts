@@ -8,11 +8,12 @@ import type { Api, ProxyBody } from '../testdata/api.ts';
 import { Upstream, TestSocket } from '../testdata/test-socket.ts';
 
 /**
- * How long to wait before asserting that nothing has arrived. Each test also shows that the bytes can arrive.
+ * How long to wait before asserting that nothing has arrived. To rule out a broken setup, the tests also
+ * check that bytes do arrive without the toxic.
  */
 const quietMs = 150;
 const latencyMs = 120;
-/** Toxiproxy and Node measure time on separate clocks, in whole milliseconds. */
+/** The tolerance for measured delays. Toxiproxy and Node.js use separate clocks, rounded to milliseconds. */
 const clockErrorMs = 3;
 const hourMs = 3_600_000;
 
