@@ -1,4 +1,4 @@
-/** Reports, before grading starts, which items will have to be skipped. */
+/** Warns, before grading starts, about the rubric items that will be skipped for lack of disk faults. */
 import type { Skip } from '../support/check-outcome.ts';
 import { diskFaultItems, diskFaultNotice, isCourse, type DiskFaultItem } from './disk-fault-items.ts';
 import type { Rubric } from './rubric/rubric.ts';
@@ -10,10 +10,10 @@ import type { GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 /**
- * Lists the ungraded items that need disk faults, if no worker can inject them. The workers are probed only
- * if the class has such items.
+ * Prints the ungraded rubric items that need disk faults, if no worker can inject such faults. The workers
+ * are probed only if some submission has such an item.
  * @param grades the grades so far, in the order of the submissions
- * @returns a function that returns whether a submission can be tested with disk faults
+ * @returns a predicate that is true for the submissions that can be tested with disk faults
  */
 export async function announceSkips(
   { rubric, submissions, cluster: preferred }: GradedClass,

@@ -1,4 +1,6 @@
-/** A class keeps its original test cases when a later version of the lab adds more. */
+/**
+ * A class of students keeps being graded with the same test cases when a later release of the lab adds more.
+ */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -71,7 +73,7 @@ describe.each([
   test('stays graded, and the new test cases are reported', async () => {
     await gradeWithOneCase(keepsSelectors);
     const options = { submissions: [ada], rubric: await rubricWith(byRule), out, logLine, workers: 1 };
-    // The signal is already aborted, so that a job that is wrongly considered pending does not start nodes.
+    // The signal is already aborted, so that no nodes are started even if the grader wrongly reruns a job.
     const signal = AbortSignal.abort();
     const grades = await grade({ ...options, queue: undefined, cluster: 'process', signal });
     expect(grades).toMatchObject([{ finished: true, earned: 2 }]);

@@ -1,4 +1,4 @@
-/** Determines the rubric for a class that may already be partly graded. */
+/** Determines the rubric to use for a class of students, some of whom may already have been graded. */
 import { join } from 'node:path';
 import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
 import type { Rubric } from './rubric/rubric.ts';
@@ -9,18 +9,22 @@ import { readSignedLines } from './work/signed-lines.ts';
 
 export interface ClassRubricOptions {
   readonly out: string;
-  /** Adopt the test cases of this version of the lab. */
+  /** If true, use the current release's test cases instead of the ones that grading was started with. */
   readonly regrade?: boolean;
   readonly logLine: (line: string) => void;
 }
 
-/** Pins the rubric to the test cases recorded in the journal in `out`, and reports any newer ones. */
+/**
+ * Returns the rubric restricted to the test cases that grading was started with, which the journal in `out`
+ * records. Logs the test cases that were added to the lab since then.
+ */
 export async function classRubric(
   rubric: Rubric,
   { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
   const path = join(out, journalName);
-  // Without a journal the class is new. Any other problem is reported when the journal is opened for writing.
+  // If there is no journal, nothing was graded yet. Other read errors can be ignored here too, because they
+  // are reported when the journal is opened for writing.
   const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
   const pinned = pinRubric(rubric, contentOf(journal?.lines ?? []).rubrics);
   const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);

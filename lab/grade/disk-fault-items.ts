@@ -1,5 +1,6 @@
 /**
- * Finds the items and tasks that need power cuts or disk faults, and formats the notice about skipping them.
+ * Finds the rubric items and grading tasks that need power cuts or disk faults, and formats the notice that
+ * they will be skipped.
  */
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
@@ -20,8 +21,8 @@ function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean):
 }
 
 /**
- * Returns whether the submission is a Raft for a course. Such code persists only through the lab's Persister,
- * so killing it tests as much as a power cut.
+ * Returns whether the submission is a student's raft.go from a university course. Such code saves its state
+ * only through the lab's Persister, so killing the process tests as much as a power cut would.
  */
 export function isCourse({ manifest }: SubmissionRecord): boolean {
   return 'course' in manifest && manifest.course !== undefined;
@@ -33,10 +34,13 @@ export function taskNeedsDiskFaults(task: Task): boolean {
 }
 
 export interface DiskFaultItem {
-  /** The name in the form `part/item`. */
+  /** The rubric item's name, in the form `part/item`. */
   readonly name: string;
   readonly points: number;
-  /** Set if only one of the item's two variants (test cases, or the fallback plan) needs disk faults. */
+  /**
+   * The kind of node for which the item needs disk faults; undefined means all nodes. It can differ because
+   * nodes with the `rpc` feature run the item's test cases, while other nodes run its fallback plan.
+   */
   readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
 }
 

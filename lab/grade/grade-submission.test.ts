@@ -1,4 +1,7 @@
-/** Tests the built copy of a submission, which may disappear between two grader runs. Builds are mocked. */
+/**
+ * Tests that the grader rebuilds its copy of a submission if the copy was deleted between two invocations.
+ * The builds are mocked.
+ */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

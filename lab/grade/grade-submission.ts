@@ -47,8 +47,8 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const { rubric, journal, pool, signal, logLine } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
-  // The origin includes the user id. Root must not reuse a copy that another user built, because its programs
-  // would run as root.
+  // Identifies the source of the built copy and the user who built it. The user id is included so that root
+  // does not reuse another user's build, whose programs would then run as root.
   const origin = `${digest} ${process.getuid?.() ?? 0}`;
   /** The number of attempts made in this call, by job key. */
   const attemptsMade = new Map<string, number>();
@@ -66,15 +66,17 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   };
 
   /**
-   * Rebuilds the copy if it has disappeared since an earlier grader run. The build was already graded then,
-   * so a failed rebuild costs no points. Returns why there is no built copy, or undefined if there is one.
+   * Rebuilds the copy of the submission if it was deleted after an earlier invocation of the grader. That
+   * invocation already graded the build, so a failed rebuild costs no points. Returns the reason why the
+   * rebuild failed, or undefined if a built copy exists.
    */
   const whyNotBuilt = async (): Promise<string | undefined> => {
     let why: string | undefined;
     for (let build = 1; !(await hasCachedCopy(copy, origin)); build += 1) {
       if (build > jobAttemptsMax || interrupted()) return why ?? 'interrupted';
       const result = await perform({ kind: 'prepare' }, 0);
-      // Otherwise the queue would return this cached result for the next attempt.
+      // Delete the result from the queue. Otherwise the next attempt would get this result instead of
+      // building.
       await result.forget?.();
       const outcome = outcomeOf(result);
       why = outcome && describeOutcome(outcome);
@@ -112,8 +114,8 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
 }
 
 /**
- * Returns the next job of a submission, or undefined if none is left. Jobs that can no longer earn points are
- * left out.
+ * Returns the next grading job of a submission, or undefined if none is left. A job is left out if its rubric
+ * item can no longer earn points.
  */
 export function nextJob(
   rubric: Rubric,
@@ -161,8 +163,8 @@ function taskOf(
         run,
         replay: replayCommand(join(out, run)),
         replayedFrom: copy,
-        // Only the first failure is shrunk: the student should start there, and shrinking takes half a
-        // minute.
+        // Only a submission's first failure is shrunk to a reproducer, because shrinking takes half a minute
+        // and the student should fix that failure first.
         again: hasFailed ? undefined : replayCommand(join(out, run, reproducerFile)),
         ...about,
       };

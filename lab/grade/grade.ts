@@ -41,7 +41,7 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const write = (activeWorkers = pool.workers()): Promise<void> =>
     writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
 
-  // New submissions are graded before resubmissions.
+  // Ranks resubmissions last, so that students who have no grade yet are graded first.
   const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();

@@ -1,6 +1,6 @@
 /**
- * Tests how skipped and inconclusive items are retried, within a grader run and by the next one. Workers are
- * mocked.
+ * Tests how skipped and inconclusive rubric items are retried, both within one invocation of the grader and
+ * by the next invocation. The workers are mocked.
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -44,7 +44,10 @@ const ada = submission();
 
 interface Machine {
   readonly hasDisks: boolean;
-  /** Outcomes that differ from those of a correct node, by plan item, test case or job. */
+  /**
+   * Overrides the passing outcomes: `plans` by rubric item, `cases` by test case, and `prepare` for the
+   * build.
+   */
   readonly plans?: Readonly<Record<string, () => JobOutcome>>;
   readonly cases?: Readonly<Record<string, Partial<CheckResult>>>;
   readonly prepare?: JobOutcome;

@@ -1,4 +1,4 @@
-/** Chooses the jobs to retry for items that were inconclusive or skipped. */
+/** Chooses the grading jobs to retry for rubric items that were inconclusive or skipped. */
 import { jobAttemptsMax } from '../support/overload.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf, isUngraded } from './score/grade.ts';
@@ -9,8 +9,8 @@ import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/
 
 export interface RetryBudget {
   /**
-   * Attempts made in this grader run, by job key. Earlier runs do not count, because the machine may have
-   * been fixed.
+   * The number of attempts made by this invocation of the grader, by job key. Attempts of earlier invocations
+   * do not count, because the machine may have been fixed since.
    */
   readonly attemptsMade: ReadonlyMap<string, number>;
   readonly hasDiskFaults: boolean;
@@ -24,8 +24,8 @@ export function nextRetry(
   { attemptsMade, hasDiskFaults }: RetryBudget,
 ): Job | undefined {
   /**
-   * Other causes may be temporary, but a job that needs disk faults is retried only on a machine that has
-   * them.
+   * A job that was skipped for lack of disk faults is retried once, and only on a machine that supports them.
+   * Any other job is retried up to `jobAttemptsMax` attempts, because its problem may be temporary.
    */
   const shouldRetry = (key: string, skipped: JobSkip | undefined): boolean =>
     skipped?.lacks === undefined
@@ -62,8 +62,8 @@ export function nextRetry(
 }
 
 /**
- * Returns the tests of the ungraded items. A lost item is not retried, even if some of its checks were
- * inconclusive.
+ * Returns the test of each rubric item that is still ungraded. An item that has already failed is not
+ * included, even if some of its checks were inconclusive.
  */
 function ungradedTests(
   rubric: Rubric,

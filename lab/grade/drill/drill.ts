@@ -20,16 +20,17 @@ import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
 
 /**
- * How long to wait for a leader. It equals the limit in the plans, so a node without elections fails quickly.
+ * How long to wait for a leader. It is as short as the limit in the rubric's plans, so that a node that does
+ * not implement elections yet fails quickly.
  */
 const leaderMs = 5_000;
 const unscaled = { factor: 1 };
 
 export interface ItemResult {
   readonly status: ItemStatus;
-  /** 0 if the drill continues, which it also does after a skipped item. */
+  /** The exit code of the drill command. 0 means that the drill continues: the item passed or was skipped. */
   readonly exitCode: ExitCode;
-  /** Set only if the item ran a plan. */
+  /** The verdict on the run. Set only if the rubric item ran a plan. */
   readonly judgement?: Judgement;
 }
 
@@ -46,7 +47,10 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     return outcome?.verdict === 'examined' && outcome.features.includes(feature);
   };
 
-  /** Runs the item's contract checks. For other items it only reads the features that the node lists. */
+  /**
+   * Runs the rubric item's contract checks, if it has any, and records the features that the node lists in
+   * its status. Returns false if aborted.
+   */
   const examine = async (item: Item): Promise<boolean> => {
     const sections = item.kind === 'contract' ? item.sections : [];
     const outcome = await examineContract(node, unscaled, signal, sections, leaderMs);
@@ -57,7 +61,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     return true;
   };
 
-  /** Runs only the test cases of this item, which takes seconds. */
+  /** Runs only the conformance test cases of this rubric item, rather than those of the whole rubric. */
   const runCases = async ({ questions }: RulesItem): Promise<void> => {
     progress.delete('rules');
     let open = questions;
@@ -98,19 +102,21 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
 
   return {
     /**
-     * Returns the features that a part needs and the node does not list. Empty before the first contract
-     * check.
+     * Returns the features that a rubric part requires but the node does not list in its status. Returns an
+     * empty list until the first contract check has read that status.
      */
     missingFeaturesFor: ({ needs }: Part): readonly string[] =>
       progress.has('contract') ? needs.filter((feature) => !lists(feature)) : [],
-    /** Puts items with test cases first, because they take seconds and name the violated rule. */
+    /**
+     * Sorts the rubric items so that conformance tests come first: they are fast and name the violated rule.
+     */
     inOrder({ items }: Part): readonly Item[] {
       const rank = ({ kind }: Item): number => (kind === 'rules' ? 0 : 1);
       return lists('rpc') ? items.toSorted((a, b) => rank(a) - rank(b)) : items;
     },
     /**
-     * Runs an item as grading does, but runs a plan with its first seed only. Retries while the result is
-     * inconclusive because of the lab. Resolves with undefined if aborted.
+     * Runs a rubric item as `raft-lab grade` does, except that a plan is run with its first seed only. A run
+     * that is inconclusive through the lab's fault is retried. Resolves with undefined if aborted.
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');

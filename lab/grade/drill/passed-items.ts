@@ -1,6 +1,6 @@
 /**
- * `drill.json` in the store records the items that each node has passed, so that its next drill can skip
- * them.
+ * Reads and writes `drill.json` in the run store. The file records the rubric items that each node has
+ * passed, so that the next `raft-lab drill` of that node can skip them.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,10 @@ import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 const passedSchema = z.record(z.string(), z.array(z.string()));
 const fileIn = (store: string): string => join(store, 'drill.json');
 
-/** @param drill the command that resumes the drill; it identifies the node */
+/**
+ * Returns the keys of the rubric items that a node has passed.
+ * @param drill the command line that resumes the drill, used as the node's key in the file
+ */
 export async function readPassed(store: string, drill: string): Promise<Set<string>> {
   return new Set((await readAll(store))[drill]);
 }
@@ -33,17 +36,21 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
-/** Marks an item that found no violation when kills replaced its disk faults. Such an item has not passed. */
+/**
+ * Returns the key that records a rubric item as skipped rather than passed. An item is skipped if its disk
+ * faults had to be replaced by plain kills and it then found no violation.
+ */
 export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
 
-/** The keys of the items that are marked as skipped. */
+/** Returns the `part/item` names of the rubric items that are recorded as skipped. */
 export function skippedIn(marks: ReadonlySet<string>): string[] {
   return [...marks].flatMap((mark) => /^skipped:(.*)/.exec(mark)?.[1] ?? []);
 }
 
 /**
- * Returns the parts with their remaining items. With `only`, returns all items of that part. The rubric's
- * first item is always included, because no other item can pass if it fails.
+ * Returns the rubric's parts, reduced to the items that have not passed yet. If `only` names a part, returns
+ * all items of that part instead. The rubric's first item is always included, because no other item can pass
+ * if it fails.
  */
 export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?: string): Part[] {
   const first = parts[0]?.items[0];
@@ -54,7 +61,7 @@ export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?:
     .filter(({ items }) => items.length > 0);
 }
 
-/** Returns the names of the parts with an item that failed or was not run. */
+/** Returns the names of the rubric parts in which some item failed or was not run. */
 export function partsNotPassed({ parts }: Rubric, passed: ReadonlySet<string>): string[] {
   return parts
     .filter((part) => part.items.some((item) => !passed.has(itemKey(part, item))))

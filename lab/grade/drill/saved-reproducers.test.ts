@@ -1,4 +1,4 @@
-/** A drill saves reproducers per node, until the bugs are fixed. */
+/** `raft-lab drill` keeps a reproducer for each bug of a node, until that bug is fixed. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Reproducers of the bugs that drills have found, saved in a folder of the store. Each later drill replays
- * them first, until the bugs are fixed.
+ * Stores reproducers for the bugs that `raft-lab drill` has found. Each later drill replays them first, until
+ * the bugs are fixed.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ export async function deleteSavedReproducer({ file }: SavedReproducer): Promise<
   await rm(file, { force: true });
 }
 
-/** Saves the item's first failed test case as a reproducer, without shrinking it. */
+/** Saves the rubric item's first failed test case as a reproducer, without shrinking it. */
 export async function saveFailedCase(file: string, status: ItemStatus, record: NodeRecord): Promise<void> {
   const [shown] = status.state === 'lost' ? status.shown : [];
   const [finding] = shown?.findings ?? [];

@@ -48,8 +48,8 @@ export async function readGradedFolder(
 }
 
 /**
- * Copies the grades and evidence of several folders into `out`, and writes all output files. Grades that are
- * already in `out` are kept.
+ * Copies the journal entries, build logs and stored runs of several output folders into `out`, and writes all
+ * output files. Grades that are already in `out` are kept.
  * @throws LabError `store` if the disk is full, or another grader is using `out`
  */
 export async function gather(
@@ -77,8 +77,9 @@ export async function gather(
 }
 
 /**
- * Returns the lines of another journal that are missing from this one, so that each attempt is counted once
- * however often journals are merged. Equal lines within one journal are separate attempts.
+ * Returns the lines in `others` that the journal `own` does not have yet, so that merging the same journals
+ * again counts no attempt twice. Identical lines within one journal are separate attempts, and all of them
+ * are kept.
  */
 function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] {
   const ids = new Set(others.map(({ submission }) => submission));
@@ -94,13 +95,14 @@ function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] 
 }
 
 /**
- * Returns a key that identifies an attempt. It omits the replay command, which changes when the run is moved.
+ * Returns a key that identifies one attempt at a job. The key omits the replay command, which changes when
+ * the stored run is copied to another folder.
  */
 function attemptOf(line: JobLine): string {
   return JSON.stringify(line, (key, value: unknown) => (key === 'replay' ? undefined : value));
 }
 
-/** Copies the log or the run of a job from one output folder into another. */
+/** Copies the build log or the stored run of a job from one output folder into another. */
 async function copyEvidence({ submission, job, outcome }: JobLine, from: string, to: string): Promise<void> {
   const name = job === 'prepare' ? buildLogOf(submission) : 'run' in outcome ? outcome.run : undefined;
   if (name === undefined || !existsSync(join(from, name))) return;
@@ -117,7 +119,7 @@ async function copyEvidence({ submission, job, outcome }: JobLine, from: string,
   }
 }
 
-/** Returns the line with its replay command pointing to the run's copy in `folder`. */
+/** Returns the journal line with its replay command changed to point to the copy of the run in `folder`. */
 function lineFor(folder: string, line: JobLine): JobLine {
   const { outcome } = line;
   if (outcome.verdict === 'examined' || outcome.run === undefined) return line;

@@ -28,7 +28,10 @@ afterEach(async () => {
 
 type Done = readonly [student: typeof ada, job: string, outcome: JobOutcome];
 
-/** Writes an output folder with a journal, and for each run a report that contains the folder's name. */
+/**
+ * Writes an output folder with a journal. Each run gets a report that names this folder, so that a test can
+ * see where a merged report came from.
+ */
 async function graded(
   folder: string,
   done: readonly Done[],
@@ -107,7 +110,7 @@ test('a second merge adds the grades that were finished in the meantime', async 
   expect([first?.finished, second?.finished]).toEqual([true, true]);
 });
 
-/** The parts of the small rubric, with the same change in every item. */
+/** Returns the parts of `smallRubric`, with `change` applied to every item. */
 const withItems = (change: { points: number } | { says: string }) =>
   smallRubric.parts.map((part) => ({ ...part, items: part.items.map((item) => ({ ...item, ...change })) }));
 

@@ -1,4 +1,4 @@
-/** `raft-lab grade merge`: combines several output folders into one class, based only on their journals. */
+/** `raft-lab grade merge`: combines the grades in several output folders, based only on their journals. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
@@ -10,8 +10,8 @@ import { journalName } from '../work/journal.ts';
 import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
 /**
- * @param out the destination; a class that is already there is extended
- * @throws LabError `usage` if the folders are not parts of the same class
+ * @param out the destination folder; any grades that it already contains are kept
+ * @throws LabError `usage` if the folders were graded with different rubrics or cluster kinds
  */
 export async function merge(
   [first, ...others]: readonly [string, ...string[]],
@@ -26,9 +26,9 @@ export async function merge(
 }
 
 /**
- * Joins the parts of a class, sorted by submission id. If a submission differs between two folders, the later
- * folder wins.
- * @throws LabError `usage` if the parts were graded with different rubrics or clusters
+ * Combines the submissions of several output folders into one list, sorted by id. If two folders have
+ * different versions of a submission, the version in the later folder is used.
+ * @throws LabError `usage` if the folders were graded with different rubrics or cluster kinds
  */
 function joinClasses(
   parts: readonly [GradedFolder, ...GradedFolder[]],

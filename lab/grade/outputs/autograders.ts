@@ -13,15 +13,15 @@ import { formatItem, describeGrade, states } from './describe-grade.ts';
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: Grade): string {
-  // Skipped items do not withhold the score. A rerun on Gradescope would skip them again, and staff can add
-  // their points manually.
+  // A score is reported even if some rubric items were skipped, because rerunning the autograder would only
+  // skip them again. Course staff can add the points of those items manually.
   const isFinal = hasGradedItem(grade) && itemsOf(grade).filter(isUngraded).every(isSkipped);
   const score = isFinal ? grade.earned : undefined;
   const tests = grade.parts.flatMap((part, at) =>
     part.items.map((item, i) => testOf(part, item, `${at + 1}.${i + 1}`)),
   );
   const results = {
-    // Without a score, Gradescope treats the autograder as failed and lets it be rerun.
+    // If the score is undefined, Gradescope shows the autograder as failed and allows a rerun.
     score,
     execution_time: Math.round(grade.ms / 1_000),
     output: describeGrade(grade).join('\n'),
@@ -47,7 +47,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
     number,
     name: `${part.name}: ${item.name}`,
     score: item.earned,
-    // Items that could not be graded are also excluded from the maximum.
+    // A rubric item that could not be graded has a maximum of 0, so that it does not look like lost points.
     max_score: isUngraded(item) ? 0 : item.points,
     ...(open ? {} : { status: state === 'earned' ? 'passed' : 'failed' }),
     output: `${states[state].label}. ${formatItem(item)}`,
@@ -62,7 +62,7 @@ function testOf(part: PartGrade, item: ItemGrade, number: string) {
 export function renderPrairieLearn(grade: Grade): string {
   const points = pointsOfTotal(grade);
   const results = {
-    // An attempt that is not gradable does not count, so the student loses no points.
+    // PrairieLearn does not count an attempt with `gradable: false`, so the student loses no points.
     gradable: points !== undefined,
     ...(points === undefined ? {} : { score: points / grade.points }),
     message: describeGrade(grade).join('\n'),
@@ -83,10 +83,10 @@ export function renderPrairieLearn(grade: Grade): string {
 }
 
 /**
- * Renders the output of an Autolab autograder: text for the student, then a last line with the points of each
- * problem (docs/lab.md in its repository). Each part of the rubric is one problem, and `null` leaves it
- * ungraded. Omitting all problems would give 0 points for each (`saveAutograde` in
- * assessment_autograde_core.rb).
+ * Renders the output of an Autolab autograder: text for the student, then a line of JSON with the score of
+ * each Autolab problem (docs/lab.md in Autolab's repository). Each part of the rubric is one problem. An
+ * ungraded part gets `null` instead of being omitted, because Autolab scores every problem 0 if all are
+ * omitted (`saveAutograde` in assessment_autograde_core.rb).
  */
 export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>

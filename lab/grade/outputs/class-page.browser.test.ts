@@ -1,4 +1,4 @@
-/** Tests sorting, filtering and auto-refresh of the class page in a real browser. */
+/** Tests sorting, filtering and auto-refresh of the class's grade overview page in a real browser. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +52,8 @@ describeInBrowser('the class page', () => {
     page.on('pageerror', (error) => errors.push(error.message));
     // A fake clock, so that the page refreshes only when a test advances time.
     await page.clock.install({ time: 0 });
-    // The clock keeps running until it is paused and cannot go back, so the pause time is far ahead.
+    // The fake clock runs until it is paused, and `pauseAt` rejects a time in the past. An hour is safely
+    // ahead.
     await page.clock.pauseAt(hourMs);
   });
   afterEach(async () => {
@@ -65,7 +66,7 @@ describeInBrowser('the class page', () => {
     const header = page.getByRole('button', { name: 'reads' });
     await header.press('Enter');
     expect(await names()).toEqual(
-      ['whole', 'unlucky', 'ada', 'broken', 'nameless', 'brief', 'waiting', 'begun'], // 6.5 4 2.5 0 0 0 … …
+      ['whole', 'unlucky', 'ada', 'broken', 'nameless', 'brief', 'waiting', 'begun'], // by points for reads
     );
     await header.click();
     const ascending = ['broken', 'nameless', 'brief', 'ada', 'unlucky', 'whole', 'waiting', 'begun'];
@@ -109,7 +110,8 @@ describeInBrowser('the class page', () => {
     await page.keyboard.type('da');
     expect(await page.getByLabel('Name').inputValue()).toBe('ada');
 
-    // A finished refresh would clear `isSame`, and one in progress would set `scrollRestoration` to manual.
+    // Check that the page no longer reloads. A completed reload would clear `isSame`, and a reload in
+    // progress would have set `scrollRestoration` to manual.
     await page.evaluate('globalThis.isSame = true');
     await page.clock.runFor(60_000);
     expect(await page.evaluate('[globalThis.isSame, history.scrollRestoration]')).toEqual([true, 'auto']);
@@ -117,7 +119,7 @@ describeInBrowser('the class page', () => {
 
   test('has no accessibility violations while workers are listed, and fits a phone screen', async () => {
     await page.setViewportSize({ width: 390, height: 800 });
-    // axe needs a running clock.
+    // The accessibility checker (axe) uses timers, so the fake clock is resumed below.
     await open('#lost=reads&renewed=no');
     await page.clock.resume();
     await page.locator('summary', { hasText: 'lab-1' }).click();

@@ -1,5 +1,6 @@
 /**
- * Renders the class page: the points of each submission, and the items that need the instructor's attention.
+ * Renders the overview page for a class of students: the points of each submission, and the rubric items that
+ * need the instructor's attention.
  */
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
@@ -24,7 +25,7 @@ const css = ['./page.css', './page/class.css']
   .join('\n');
 const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
-/** Information about the class that is shown with the grades. */
+/** General information about the grading, shown above the grades. */
 export interface ClassInfo {
   readonly title: string;
   readonly cluster: 'docker' | 'process';
@@ -61,12 +62,12 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
 }
 
 const lossesMax = 5;
-/** An item that only one submission lost does not indicate a problem of the whole class. */
+/** A rubric item is listed as commonly failed only if at least this many submissions failed it. */
 const lostByMin = 2;
 
 /**
- * Returns the items that the most submissions lost, in descending order. They are topics for the next
- * lecture.
+ * Returns the rubric items that the most submissions failed, most frequent first, so that the instructor can
+ * cover them in the next lecture.
  */
 export function mostLost(grades: readonly Grade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
@@ -74,7 +75,7 @@ export function mostLost(grades: readonly Grade[]) {
       const having = (state: GradedStatus['state']): Grade[] =>
         grades.filter((grade) => grade.parts[at]?.items[i]?.status.state === state);
       const lostBy = having('lost');
-      // The remaining submissions did not run the item, or had no conclusive result.
+      // Submissions that did not run the item, or had no conclusive result for it, are not counted.
       const graded = lostBy.length + having('earned').length;
       return { part: part.name, item, lostBy, graded };
     }),
@@ -91,7 +92,10 @@ function mostLostSection(grades: readonly Grade[]): string[] {
   return ['<section class="losses"><h2>Most often lost</h2><ol>', ...losses.map(lossLine), '</ol></section>'];
 }
 
-/** The first link filters the table and needs JavaScript. The second opens an example submission. */
+/**
+ * Renders one commonly failed rubric item with two links. The first filters the table to the submissions that
+ * failed it (this needs JavaScript), and the second opens one of them as an example.
+ */
 function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): string {
   // The best-scoring submission is the clearest example, because it has the fewest other bugs.
   const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
@@ -103,7 +107,9 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
   ].join('');
 }
 
-/** A skip usually affects the whole class, so each reason is listed once. */
+/**
+ * Lists why rubric items were skipped. Each reason appears once, since it usually applies to all students.
+ */
 function skippedSection(grades: readonly Grade[]): string[] {
   const reasons = describeSkips(grades).map((line) => `<p>${escaped(line)}</p>`);
   if (reasons.length === 0) return [];
@@ -113,7 +119,7 @@ function skippedSection(grades: readonly Grade[]): string[] {
   ];
 }
 
-/** Lists the inconclusive items of each submission. */
+/** Lists the rubric items that were inconclusive, for each submission. */
 function notGradedSection(grades: readonly Grade[]): string[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
@@ -135,8 +141,8 @@ function linesOf(grade: Grade, { name: part, items }: PartGrade): string[] {
 }
 
 /**
- * Renders a row for each submission and a column for each part. Names of parts and items need no escaping,
- * because `rubric.ts` allows only a-z, 0-9 and hyphens.
+ * Renders a row for each submission and a column for each rubric part. The names of parts and items need no
+ * HTML escaping, because `rubric.ts` allows only a-z, 0-9 and hyphens in them.
  */
 function classTable(grades: readonly Grade[]): string[] {
   const parts = grades[0]?.parts ?? [];
@@ -185,8 +191,8 @@ function cell(grade: Grade, part: PartGrade): string {
 }
 
 /**
- * Returns the row's filter keys: `reads` if the part lost points, and `reads.deposed` if that item ran and
- * failed.
+ * Returns the keys by which a table row can be filtered: the name of the rubric part if it lost points (such
+ * as `reads`), and `part.item` for each item that ran and failed (such as `reads.deposed`).
  */
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>
@@ -195,7 +201,10 @@ function lostIn({ name, items }: PartGrade): string[] {
   return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
 }
 
-/** Returns the escaped URL of a submission's page, or of one part on it, relative to the class page. */
+/**
+ * Returns the escaped URL of a submission's page, relative to the overview page. With `part`, the URL points
+ * to the section for that rubric part.
+ */
 function partLink({ id }: Grade, part?: string): string {
   const page = `submissions/${escaped(encodeURIComponent(id))}/index.html`;
   return part === undefined ? page : `${page}#${part}`;

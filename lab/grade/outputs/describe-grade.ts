@@ -1,11 +1,11 @@
-/** Describes grades and item statuses as plain text. */
+/** Describes grades and the results of rubric items as plain text. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
 
-/** For each state: its label, its symbol on the page, and its JUnit outcome. */
+/** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
 export const states = {
   earned: { label: 'earned', mark: '✓', outcome: 'passed' },
   lost: { label: 'lost', mark: '✗', outcome: 'failure' },
@@ -17,7 +17,10 @@ export const states = {
   pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
 } as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
 
-/** Describes a grade, for systems that show the score against the rubric's full total. */
+/**
+ * Describes a grade for autograder platforms. They show the score out of the rubric's full total, so the text
+ * also explains any points that could not be graded.
+ */
 export function describeGrade(grade: Grade): string[] {
   const { earned, maximum, points, blocker } = grade;
   return [
@@ -37,7 +40,7 @@ function describeUngraded(grade: Grade): string[] {
   return [`${open} Run the autograder again.`];
 }
 
-/** Returns one line per skip reason, with the affected items and the remedy. */
+/** Returns one line for each reason why rubric items were skipped, with the affected items and the remedy. */
 export function describeSkips(grades: readonly Grade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
@@ -61,7 +64,8 @@ export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
 }
 
 /**
- * Describes what was checked for an earned item. Empty for runs that an earlier version of the lab graded.
+ * Describes what was checked for a rubric item that passed. Returns an empty string for runs graded by an
+ * earlier release, which did not record this.
  */
 export function describeChecked(status: GradedStatus): string {
   if (status.state !== 'earned') return '';
@@ -72,7 +76,7 @@ export function describeChecked(status: GradedStatus): string {
 
 const detailsMax = 40;
 
-/** Formats an item's description, result and evidence as plain text. */
+/** Formats a rubric item's description, result and evidence as plain text. */
 export function formatItem({ says, status }: ItemGrade): string {
   const lines = [says, reasonOf(status) || describeChecked(status)];
   for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(status)) {
@@ -103,7 +107,10 @@ function findingLines({ property, summary, why, details }: JobFinding): string[]
   ];
 }
 
-/** Describes the largest factor applied to the time limits, so that grades can be compared. */
+/**
+ * Describes by how much the time limits were extended for a slow machine, so that an instructor can see
+ * whether two grades were obtained under the same limits.
+ */
 export function describeTimeLimits(widening: number): string {
   return widening === 1
     ? 'The standard time limits of the contract and the plans were used.'

@@ -1,4 +1,4 @@
-/** `grades.csv`: a line for each submission, a column for each part. */
+/** Renders `grades.csv`, with a row for each submission and a column for each part of the rubric. */
 import { stringify } from 'csv-stringify/sync';
 import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
 import { describeSkips } from './describe-grade.ts';
@@ -25,7 +25,8 @@ export function renderGradebook(grades: readonly Grade[]): string {
 }
 
 /**
- * Returns an empty cell if skips left no points to earn, because a gradebook would treat 0 as a real grade.
+ * Returns the score, or an empty cell if all the points were skipped or ungraded. A gradebook would import 0
+ * as a real grade.
  */
 function scoreOf(graded: Grade | PartGrade): number | '' {
   return graded.maximum === 0 && itemsOf(graded).some(isSkipped) ? '' : graded.earned;

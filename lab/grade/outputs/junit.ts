@@ -1,6 +1,6 @@
 /**
- * Renders JUnit XML with one test case per item. Lost points are a failure, a problem of the lab is an error,
- * and items that were not run are skipped.
+ * Renders JUnit XML with one test case per rubric item. An item is reported as a failure if it lost its
+ * points, as an error if the lab could not grade it, and as skipped if it was not run.
  */
 import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';

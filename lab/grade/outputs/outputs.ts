@@ -1,4 +1,4 @@
-/** Writes the output files of a class after each change. Each file is replaced atomically. */
+/** Writes the grading output files whenever a grade changes. Each file is replaced atomically. */
 import { join } from 'node:path';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Grade } from '../score/grade.ts';

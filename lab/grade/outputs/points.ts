@@ -1,11 +1,13 @@
-/** Formats points for the pages. A score has a neutral colour while any of its items is pending. */
+/** Formats scores for the HTML pages. A score has a neutral colour until all its rubric items have run. */
 import { itemsOf, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 
 export function isPending({ status }: ItemGrade): boolean {
   return status.state === 'pending';
 }
 
-/** Returns `4`, or `4…` while items are pending. */
+/**
+ * Formats the earned points, such as `4`. Appends an ellipsis (`4…`) while rubric items are still pending.
+ */
 export function formatEarned(graded: Grade | PartGrade): string {
   if (!itemsOf(graded).some(isPending)) return String(graded.earned);
   return graded.earned === 0 ? '…' : `${graded.earned}…`;
@@ -17,8 +19,9 @@ export function renderScore(graded: Grade | PartGrade): string {
 }
 
 /**
- * Returns the CSS class for the fraction of points earned: `open` while items are pending, and `void` if no
- * points can be earned. Never returns `all` while some points are not graded.
+ * Returns the CSS class that colours a score: `all`, `some` or `none` of the points were earned. Returns
+ * `open` while rubric items are pending, and `void` if the maximum is 0. Never returns `all` while some
+ * points are ungraded.
  */
 export function scoreClass(graded: Grade | PartGrade): 'open' | 'void' | 'all' | 'some' | 'none' {
   const { earned, maximum } = graded;

@@ -1,5 +1,6 @@
 /**
- * The progress section of the class page: finished submissions, estimated remaining time, and the workers.
+ * Renders the progress section of the grade overview page: the number of finished submissions, the estimated
+ * remaining time, and the workers.
  */
 import { escaped } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
@@ -7,7 +8,10 @@ import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { isPending } from './points.ts';
 
-/** Empty once everything is graded. The page refreshes itself as long as this section exists. */
+/**
+ * Renders the progress section, or nothing once every submission is graded. The page keeps reloading itself
+ * as long as it contains this section.
+ */
 export function progressSection(grades: readonly Grade[], workers: readonly WorkerStatus[]): string[] {
   const finished = grades.filter((grade) => grade.finished).length;
   if (finished === grades.length) return [];
@@ -33,8 +37,8 @@ function workerLine({ name, busy, processes, measured }: WorkerStatus, at: numbe
 }
 
 /**
- * The fraction of its points that one submission must have reached before an estimate is shown. Early parts
- * take less time per point than later ones.
+ * No time estimate is shown until some submission has been graded for this fraction of its points. The first
+ * rubric parts take less time per point than later ones, so an earlier estimate would be too low.
  */
 const progressMin = 0.5;
 
@@ -44,17 +48,20 @@ const progressMin = 0.5;
  * @param processes the total number of grading processes on all workers
  */
 export function remainingMs(grades: readonly Grade[], processes: number): number | undefined {
-  // A submission that was blocked early would distort the average.
+  // Submissions that could not be run (after a failed build, for example) would distort the average.
   const work = grades.filter(({ blocker }) => blocker === undefined).map(pointsOfWork);
   const isKnown = work.some(({ done, rest }) => done > 0 && done >= progressMin * (done + rest));
   if (processes === 0 || !isKnown) return undefined;
   const msPerPoint = sum(work.map(({ ms }) => ms)) / sum(work.map(({ done }) => done));
   const rests = work.map(({ rest }) => rest * msPerPoint);
-  // The jobs of one submission run sequentially, so the slowest submission is a lower bound.
+  // The jobs of one submission run sequentially, so grading takes at least as long as the slowest submission.
   return Math.max(...rests, sum(rests) / processes);
 }
 
-/** Items that are not attempted or not supported are never run, so they are not counted. */
+/**
+ * Returns how many of a submission's points are already graded and how many are pending. Rubric items that
+ * are not attempted or not supported are never run, so they are not counted.
+ */
 function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } {
   const items = itemsOf(grade).filter(
     ({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported',

@@ -1,4 +1,4 @@
-/** In every output file, a skipped item counts as neither earned nor lost. */
+/** In every output file, the points of a skipped rubric item count as neither earned nor lost. */
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';

@@ -1,4 +1,4 @@
-/** Renders the page of one submission: its points, the items that lost points, and the evidence. */
+/** Renders the HTML page of one submission: its score, the rubric items that it failed, and the evidence. */
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage, notationHelp } from '../../results/report/html-page.ts';
@@ -52,8 +52,8 @@ function pageHeader(grade: Grade, { title, cluster }: ClassInfo): string {
 }
 
 /**
- * Renders one part of the score bar. Its width is proportional to the part's points; earned points are green
- * and ungraded points grey.
+ * Renders the segment of the score bar for one rubric part. The segment's width is proportional to the part's
+ * points. Earned points are green, and ungraded points are grey.
  */
 function segment(part: PartGrade): string {
   const { name, earned, maximum, points } = part;
@@ -61,7 +61,10 @@ function segment(part: PartGrade): string {
   return `<a href="#${escaped(name)}" class="${scoreClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${escaped(name)}</span><em>${formatEarned(part)} / ${maximum}</em></a>`;
 }
 
-/** Renders the first problem to fix. Parts build on each other, so it often causes the later failures. */
+/**
+ * Renders the problem that the student should fix first. The rubric's parts build on each other, so the first
+ * failure often causes the later ones.
+ */
 function firstProblemSection({ blocker, parts }: Grade): string[] {
   if (blocker !== undefined)
     return [
@@ -103,7 +106,7 @@ function partSection(part: PartGrade, grade: Grade): string {
 
 function itemBlock(item: ItemGrade, { blocker }: Grade): string {
   const { status, points, earned } = item;
-  // The blocker is shown once at the top of the page, not on every item that it blocked.
+  // A problem that blocks all items, such as a failed build, is shown once at the top of the page instead.
   const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
   const examined = describeChecked(status);
   const score = isUngraded(item) ? '?' : earned;
@@ -148,8 +151,8 @@ function remarkBlock({ property, summary }: JobFinding): string {
 }
 
 /**
- * Renders the link to the run's report and the replay command. This page is two levels below the output
- * folder.
+ * Renders the link to the run's report, and the replay command. The link starts with `../../` because this
+ * page is two levels below the output folder.
  */
 function runLinks({ run, replay, seed }: ItemEvidence): string {
   const folder = run && escaped(run.split('/').map(encodeURIComponent).join('/'));

@@ -2,7 +2,7 @@
 import { ungradedPoints, type Grade } from '../score/grade.ts';
 import { describeSkips } from './describe-grade.ts';
 
-/** Returns whether every item has been graded. */
+/** Returns whether every rubric item has been graded. */
 export function isComplete(grade: Grade): boolean {
   return openPoints(grade) === '';
 }

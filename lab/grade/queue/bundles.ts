@@ -11,7 +11,7 @@ import type { Redis } from 'ioredis';
 import { LabError } from '../../support/lab-error.ts';
 import { replaceCopy } from '../submission/copy-submission.ts';
 
-/** Maximum size of a bundle. It is a single Redis value, which is held in memory and limited to 512 MiB. */
+/** Maximum size of a bundle. A bundle is one Redis value, and Redis limits values to 512 MiB in memory. */
 const bytesMax = 256 * 2 ** 20;
 const ttlSeconds = 3_600;
 const retryDelayMs = 1_000;

@@ -18,7 +18,7 @@ import { createBundleStore } from './bundles.ts';
 import { queueName, readWorkerStatuses, type QueuedResult, type QueuedTask } from './queued-task.ts';
 import { connectionOptions } from './redis.ts';
 
-/** How often a task's state is polled. Tasks take several seconds at least. */
+/** How often a task's state is polled. Faster polling would gain little, since tasks take several seconds. */
 const pollIntervalMs = 500;
 const readWorkersEveryMs = 5_000;
 const retryDelayMs = 1_000;
@@ -32,9 +32,9 @@ const retention = { removeOnComplete: { age: 24 * 3_600 }, removeOnFail: { age: 
 type QueuedJob = Job<QueuedTask, QueuedResult | null>;
 
 /**
- * @param shutdown stops waiting for tasks. Running tasks continue, and their outcomes are collected when the
- * same class is graded again
- * @throws LabError if Redis cannot be reached, or requires no password
+ * @param shutdown when aborted, the pool stops waiting for tasks. Running tasks continue on the workers, and
+ * their outcomes are collected when grading is resumed
+ * @throws LabError if Redis cannot be reached, or accepts connections without a password
  */
 export async function createQueuePool(
   url: string,
@@ -55,7 +55,7 @@ export async function createQueuePool(
   redis.on('error', () => undefined);
   queue.on('error', () => undefined);
   const shutdownTimeout = once(shutdown, 'abort').then(() => sleep(stopTimeoutMs, stopped, { ref: false }));
-  /** The name of each uploaded folder's bundle, by folder path. */
+  /** Maps the path of each uploaded folder to the name of its bundle (a tar archive in Redis). */
   const bundleByFolder = new Map<string, Promise<string>>();
   let workers: readonly WorkerStatus[] = [];
 
@@ -63,7 +63,7 @@ export async function createQueuePool(
     workers = await readWorkerStatuses(redis);
   };
 
-  /** Uploads a folder, unless its earlier bundle is still in Redis. */
+  /** Uploads a folder as a bundle and returns its name. Reuses an earlier upload that is still in Redis. */
   const upload = async (folder: string, excludedNames: readonly string[]): Promise<string> => {
     const before = await bundleByFolder.get(folder);
     if (before !== undefined && (await bundles.refresh(before))) return before;
@@ -74,7 +74,7 @@ export async function createQueuePool(
     return sending;
   };
 
-  /** Returns the task's job in the queue, and adds it if it is not there yet. */
+  /** Returns the BullMQ job for the task, and first adds that job to the queue if it is not there yet. */
   const enqueue = async (
     task: Task,
     { source, copy }: TaskFolders,
@@ -117,7 +117,10 @@ export async function createQueuePool(
     return true;
   };
 
-  /** Returns undefined if the task must be enqueued again, because its job or one of its bundles was lost. */
+  /**
+   * Enqueues the task and waits for its result. Returns undefined if Redis lost the job or its uploaded
+   * files, in which case the task must be enqueued again.
+   */
   const attemptOnce = async (
     task: Task,
     folders: TaskFolders,

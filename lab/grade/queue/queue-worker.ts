@@ -34,7 +34,7 @@ import { connectionOptions } from './redis.ts';
 /** If a worker does not renew its lock on a task for this long, the task is given to another worker. */
 const lockDurationMs = 20_000;
 const stalledCheckIntervalMs = 10_000;
-/** After this many workers have died on a task, assume that the task itself kills them. */
+/** A task is failed after this many workers have died while running it, since it probably kills them. */
 const workerLossesMax = 3;
 /** A task that this worker declines becomes available again after this delay. */
 const declineDelayMs = 2_000;
@@ -93,7 +93,8 @@ export async function workForQueue({
     return workers.some((other) => other.name !== name && other.noDiskFaults?.[cluster] === undefined);
   };
 
-  // Containers are probed only when a task needs them, because a worker may have no container engine.
+  // Only the process cluster is probed for disk faults now. The Docker cluster is probed when a task first
+  // needs it, because a worker may have no container engine.
   await lacksDiskFaults('process');
 
   const work: Processor<QueuedTask, QueuedResult> = async (job, token, jobSignal) => {
@@ -135,7 +136,8 @@ export async function workForQueue({
     concurrency: processes,
     lockDuration: lockDurationMs,
     stalledInterval: stalledCheckIntervalMs,
-    // BullMQ tolerates this many stalls, and fails the task on the next one.
+    // BullMQ counts a stall each time a job loses its worker. It allows this many, and fails the job on the
+    // next.
     maxStalledCount: workerLossesMax - 1,
   });
   // Both clients reconnect automatically.

@@ -4,11 +4,14 @@ import { labVersion } from '../../support/lab-version.ts';
 import type { WorkerResponse, Task } from '../work/task.ts';
 import type { TaskResult, WorkerStatus } from '../work/worker-pool.ts';
 
-/** The name includes the lab's version, because a worker of another version might grade differently. */
+/**
+ * The queue's name includes the lab's version, because a worker of another version might grade differently.
+ */
 export const queueName = `raft-lab-${labVersion()}`;
 
 /**
- * Key prefix under which each worker periodically writes its status. A worker whose key has expired is gone.
+ * Prefix of the Redis keys under which the workers periodically write their status. A worker whose key has
+ * expired is considered dead.
  */
 export const workersKey = `${queueName}:worker:`;
 export const workerStatusIntervalMs = 5_000;
@@ -33,7 +36,7 @@ export interface QueuedTask {
 export interface QueuedResult extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
     | Exclude<WorkerResponse, { kind: 'calibration' | 'stopped' }>
-    /** The task's bundle no longer existed. */
+    /** The worker could not run the task, because the bundle with its files was no longer in Redis. */
     | { readonly kind: 'lacks-parcel' };
   /** The name of the bundle with files for the output folder. */
   readonly outputs?: string | undefined;

@@ -13,8 +13,8 @@ const reconnectAfterMsMax = 2_000;
 const authenticationError = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
 
 /**
- * Returns the connection options after checking that Redis is reachable and requires a password. Without one,
- * a submission could write its own grade.
+ * Returns the connection options after checking that Redis is reachable and requires a password. Without a
+ * password, a student's code could connect to Redis and forge its own grade.
  * @param shutdown once it is aborted, clients stop reconnecting
  * @throws LabError `usage` if the URL or the password is wrong or missing; `environment` if Redis cannot be
  * reached
@@ -71,7 +71,7 @@ async function ping(where: string, access: RedisAddress): Promise<string | undef
   const client = new Redis({
     ...access,
     lazyConnect: true,
-    // The ready check would send commands other than PING.
+    // The client's ready check would send further commands, but only the response to PING is of interest.
     enableReadyCheck: false,
     connectTimeout: connectTimeoutMs,
     retryStrategy: () => null,

@@ -1,4 +1,6 @@
-/** No part of the rubric for MIT's course requires a feature that a later part introduces. */
+/**
+ * Checks that no part of the rubric for MIT's course tests behaviour that students implement in a later part.
+ */
 import { expect, test } from '@jest/globals';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';

@@ -1,7 +1,7 @@
 /**
- * Journals of the first release identify a rubric by a digest of its whole content. To reproduce that digest,
- * this module converts a rubric to the form it had in that release, which used other section names and had
- * fewer properties and sections.
+ * Computes a rubric's digest as the lab's first release did, because the journals of that release identify
+ * their rubric by this digest. The rubric is first converted to its form in that release, which had fewer
+ * properties and fewer contract sections, and other names for some sections.
  */
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -19,7 +19,7 @@ const properties = [
   ...['linearizable', 'alive', 'answers', 'status-promises', 'recovers', 'available', 'membership'],
   ...['every-voter-counts', 'compaction', 'budget', 'coverage', 'lab', 'linearizable-writes'],
 ];
-/** The default workload of a plan in the first release. The next constant is today's default. */
+/** The default workload of a plan in the first release. `workloadNow` is the current default. */
 const workload: Plan['workload'] = { name: 'registers', rate: 300, concurrency: 9, keys: 5 };
 const workloadNow = { ...workload, concurrency: 30 };
 

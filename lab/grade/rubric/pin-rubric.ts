@@ -1,14 +1,14 @@
 /**
- * A rubric names Raft rules, and a later version of the lab may add test cases for them. A class is pinned to
- * the test cases that its grading started with, so finished grades stay valid and late submissions get the
- * same tests.
+ * Pins a rubric to the test cases that existed when the grading of a class of students started. A rubric
+ * names Raft rules, and a later release of the lab may add test cases for them. Pinning keeps finished grades
+ * valid, and gives late submissions the same tests.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
-/** @param earlier the rubrics that the class was graded with before, oldest first */
+/** @param earlier the rubrics that these students were graded with before, oldest first */
 export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   const parts = rubric.parts.map((part): Part => {
     const before = earlier.flatMap((candidate) => candidate.parts.filter(({ name }) => name === part.name));
@@ -22,7 +22,10 @@ export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   return withDigest({ ...rubric, parts });
 }
 
-/** The test cases and properties that pinning left out, by `part/item` and by `part`. */
+/**
+ * Returns the checks that `rubric` has but `pinned` does not. Test cases are keyed by `part/item`, and
+ * properties by `part`.
+ */
 export function leftOutBy(pinned: Rubric, rubric: Rubric): ReadonlyMap<string, readonly string[]> {
   const kept = checksOf(pinned);
   const leftOut = [...checksOf(rubric)].map(
@@ -52,11 +55,12 @@ function pinItem(item: Item, before: readonly Item[]): Item {
   return same === undefined ? item : { ...item, questions: same.questions };
 }
 
-/** Returns false if the instructor has edited the item's `rules`. */
+/** Returns false if the instructor has edited the rubric item's `rules` field since `before` was recorded. */
 function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
-  // Older journals store only the test cases, not the selectors. The item counts as edited if a stored case
-  // is no longer selected, or if a selector matches none of the stored cases.
+  // Older journals store only the resulting test cases, not the `rules` field that selected them. The field
+  // then counts as edited if it no longer selects a stored test case, or if one of its entries selects none
+  // of the stored test cases.
   const selections = selectors.map(selectCases);
   const cases = allCases.filter(({ name }) => before.questions.includes(name));
   return (

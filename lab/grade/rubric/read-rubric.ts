@@ -23,7 +23,7 @@ export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
 
 const advice = 'The fields of a rubric are described in docs/grading.md.';
 
-/** The defaults of a rubric's plans. Three nodes are enough for most bugs, and the cheapest. */
+/** The defaults for a rubric's plans. Three nodes are the cheapest cluster that still exposes most bugs. */
 const planBase: Plan = generatePlan({ seed: 0, nodes: 3, durationMs: 10_000, kinds: [], rate: 300 });
 
 /** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */

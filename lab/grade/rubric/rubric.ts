@@ -1,6 +1,6 @@
 /**
- * The schemas of a rubric. A rubric has parts, ordered so that each builds on the previous ones, and parts
- * have items.
+ * The schemas of a grading rubric. A rubric is a list of parts (such as elections or snapshots), each of
+ * which builds on the previous ones. A part is a list of items, each worth some points.
  */
 import { hash } from 'node:crypto';
 import * as z from 'zod';
@@ -46,7 +46,9 @@ const rules = z
 const descriptionFields = {
   /** The expected behaviour, shown to the student. */
   description: z.string().min(1).optional(),
-  /** The former name of `description`. Journals and digests use it for both spellings. */
+  /**
+   * The former name of `description`. Journals and digests store the text as `says`, whichever name is used.
+   */
   says: z.string().min(1).optional(),
 };
 
@@ -69,14 +71,14 @@ const fileItemSchema = z
     name,
     points: z.number().positive().max(1_000),
     ...descriptionFields,
-    /** Features that a node must list for this item, in addition to those of its part. */
+    /** Features that a node must list in its status to be graded on this item, in addition to the part's. */
     needs,
     /** A plan file (docs/plan.md), relative to the rubric. Its run must pass with every seed. */
     plan: z.string().min(1).optional(),
     seeds: z.array(seed).min(1).max(100).optional(),
     /**
-     * Sections of docs/contract.md whose doctor checks must all pass. `rest` means the sections that no other
-     * item names.
+     * Sections of docs/contract.md. The node must pass all checks of `raft-lab doctor` for these sections.
+     * `rest` means the sections that no other item names.
      */
     contract: z
       .union([z.literal('rest'), z.array(section).min(1)], {
@@ -84,8 +86,9 @@ const fileItemSchema = z
       })
       .optional(),
     /**
-     * Raft rules, sections of the paper, or test cases, all of which the node must pass (docs/rules.md). If
-     * the item also has a plan, nodes without the `rpc` feature run the plan instead.
+     * The conformance tests that the node must pass, selected by Raft rule, by section of the Raft paper, or
+     * by test case name (docs/rules.md). If the item also has a plan, nodes without the `rpc` feature run the
+     * plan instead.
      */
     rules: z.array(rules).min(1).optional(),
   })
@@ -117,11 +120,11 @@ const filePartSchema = z
   .strictObject({
     name,
     ...descriptionFields,
-    /** Features that a node must list for this part. */
+    /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,
     /**
-     * The properties whose violation costs points in this part; all by default. Other violations are only
-     * reported.
+     * The properties whose violation costs points in this part of the rubric; all of them by default.
+     * Violations of other properties are reported, but cost no points.
      */
     judgedBy: z
       .array(property)
@@ -134,7 +137,7 @@ const filePartSchema = z
 export const rubricFileSchema = z.strictObject({
   version: z.literal(1),
   title: z.string().min(1).max(200),
-  /** How long a submission may take to build; an image may take twice as long. */
+  /** The time limit for building a submission. Building a container image is allowed twice this time. */
   buildSeconds: z.int().min(1).max(3_600).default(300),
   parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
 });
@@ -159,7 +162,7 @@ const rulesItemSchema = z.strictObject({
   needs: texts,
   /** The names of the test cases. */
   questions: texts,
-  /** The item's `rules` as written in the rubric file. Missing in journals of earlier versions. */
+  /** The item's `rules` field as written in the rubric file. Missing in the journals of earlier releases. */
   selectors: texts.exactOptional(),
   /** The fallback plan for nodes without the `rpc` feature. */
   otherwise: planItemSchema.exactOptional(),
@@ -174,7 +177,7 @@ export type Item = z.infer<typeof itemSchema>;
 const partSchema = z.strictObject({
   name: z.string(),
   says: z.string(),
-  /** Features that a node must list to earn points in this part. */
+  /** Features that a node must list in its status to earn points in this part of the rubric. */
   needs: texts,
   judgedBy: texts,
   items: z.array(itemSchema).readonly(),
@@ -194,8 +197,8 @@ export type Rubric = z.infer<typeof rubricSchema>;
 const digestLength = 16;
 
 /**
- * Adds the digest. It covers the rubric's text, tests and points, but not the selectors that chose the test
- * cases.
+ * Returns the rubric with its digest. The digest covers the descriptions, tests and points. It omits
+ * `selectors`, so two ways of selecting the same test cases give the same digest.
  */
 export function withDigest({ title, buildSeconds, parts }: Omit<Rubric, 'digest'>): Rubric {
   const rubric = { title, buildSeconds, parts };
@@ -212,8 +215,8 @@ export function haveSameScoring(first: Rubric, second: Rubric): boolean {
 }
 
 /**
- * Returns whether `judgedBy` is the default list of some version of the lab. Only the default lists include
- * `lab`.
+ * Returns whether `judgedBy` is the default list of all properties, from this or an earlier release. The
+ * default list is recognized by the property `lab`, which only default lists include.
  */
 export function judgesByAll(judgedBy: readonly string[]): boolean {
   return judgedBy.includes('lab');

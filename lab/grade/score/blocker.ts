@@ -2,7 +2,9 @@ import { failureLines } from '../../conformance/api/doctor.ts';
 import { finalOutcome, type JobOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 
-/** A problem that prevents all remaining items of a submission from being run. */
+/**
+ * A problem, such as a failed build, that prevents all remaining rubric items of a submission from running.
+ */
 export interface Blocker {
   /** `lab` means that the submission is not at fault, and must not lose points. */
   readonly cause: 'lab' | 'node';
@@ -10,7 +12,9 @@ export interface Blocker {
   readonly details: readonly string[];
 }
 
-/** Doctor checks that every plan depends on: the nodes start, and they elect a leader. */
+/**
+ * The checks of `raft-lab doctor` that must pass before any plan can run: the nodes start and elect a leader.
+ */
 const essentialChecks: readonly string[] = ['starts', 'one-leader'];
 
 export function findBlocker(

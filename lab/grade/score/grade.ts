@@ -9,7 +9,7 @@ import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =
   | ItemStatus
-  /** The submission's manifest excludes this part. */
+  /** The submission's manifest excludes the rubric part that contains this item. */
   | { readonly state: 'not-attempted'; readonly why: string }
   /** An earlier failure, such as a failed build, prevented this item from running. */
   | { readonly state: 'out-of-reach'; readonly why: string };
@@ -30,17 +30,17 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     /** Notes on which node was graded, if the submission contained several candidates. */
     selection: submission.selection ?? [],
     earned: sum(({ earned }) => earned),
-    /** The maximum score, excluding items that were not graded. */
+    /** The maximum score, excluding the rubric items that could not be graded. */
     maximum: sum(({ maximum }) => maximum),
     /** The points of the whole rubric. */
     points: sum(({ points }) => points),
     parts,
-    /** The problem that prevented the remaining items from running. */
+    /** The problem, such as a failed build, that prevented the remaining rubric items from running. */
     blocker,
     finished: parts.every(({ items }) => items.every(({ status }) => status.state !== 'pending')),
     /** Total time spent on this submission. */
     ms: [...progress.values()].reduce((all, { ms }) => all + ms, 0),
-    /** The largest factor by which its time limits were extended for a slow machine. */
+    /** The largest factor by which this submission's time limits were extended for a slow machine. */
     widening: Math.max(1, ...[...progress.values()].map(({ widening }) => widening)),
   };
 }
@@ -58,7 +58,8 @@ function partGrade(
         why: 'The submission does not list this part in its manifest.',
       };
     if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
-    // Contract items keep their results even if a failed contract check blocks the other items.
+    // If an essential contract check failed, the other rubric items cannot run. The contract items have
+    // already run, so they keep their results.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
     if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
     return itemStatus(part.name, item, progress);
@@ -73,7 +74,7 @@ function partGrade(
     name: part.name,
     says: part.says,
     earned: rounded(items.reduce((all, { earned }) => all + earned, 0)),
-    /** The maximum score, excluding items that were not graded. */
+    /** The maximum score, excluding the rubric items that could not be graded. */
     maximum: rounded(pointsOf(graded)),
     points: rounded(pointsOf(items)),
     items,
@@ -89,15 +90,15 @@ export function isSkipped({ status }: ItemGrade): boolean {
   return status.state === 'skipped';
 }
 
-/** The items of a part, or of all parts. */
+/** Returns the rubric items of one part, or of all parts of a grade. */
 export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
   return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }
 
 /**
- * Returns the score for systems that only support the rubric's full total, or undefined if an item is not
- * graded. The other items are not scaled up instead, because a submission could then gain points by
- * overloading the machine.
+ * Returns the score for autograder platforms that cannot lower the maximum, or undefined if some rubric item
+ * is ungraded. Scaling up the graded items is not an option, because a submission could then gain points by
+ * overloading the machine during the items that it would fail.
  */
 export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
   return hasGradedItem(graded) && !itemsOf(graded).some(isUngraded) ? graded.earned : undefined;
@@ -107,7 +108,7 @@ export function hasGradedItem(graded: Grade | PartGrade): boolean {
   return itemsOf(graded).some((item) => !isUngraded(item) && item.status.state !== 'pending');
 }
 
-/** The points that are in neither the score nor the maximum. */
+/** Returns the points that could not be graded. They count toward neither the score nor the maximum. */
 export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
   return rounded(points - maximum);
 }

@@ -14,7 +14,7 @@ import {
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 
-/** The evidence for an item from one run or one set of checks. */
+/** The evidence for a rubric item's result, from one run or one set of checks. */
 export interface ItemEvidence extends JobEvidence {
   readonly seed?: number;
   /** What the node did wrong in the first test case that it failed. */
@@ -22,7 +22,7 @@ export interface ItemEvidence extends JobEvidence {
 }
 
 /**
- * The status of an item:
+ * The status of a rubric item:
  * - `earned` or `lost`, with the evidence;
  * - `unsupported`: the node does not list a required feature;
  * - `not-graded`: inconclusive because of the lab or its machine;
@@ -51,7 +51,10 @@ export function itemStatus(part: string, item: Item, progress: SubmissionProgres
   return test.kind === 'rules' ? rulesStatus(test, progress) : planStatus(part, test, progress);
 }
 
-/** Nodes that do not list `rpc` run the item's plan, if it has one. */
+/**
+ * Returns the test that grades a rubric item. Conformance tests need the `rpc` feature, so a node without
+ * that feature gets the item's fallback plan, or undefined if there is none.
+ */
 export function testFor<I extends Item>(item: I, features: readonly string[]): I | PlanItem | undefined {
   return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
 }
@@ -113,7 +116,7 @@ function checksStatus(
       shown: [],
     };
   if (skipped !== undefined) return skippedStatus(skipped);
-  // Any remaining checks that were not run do not apply to this node.
+  // At this point, any check that was not run does not apply to this node, so it can be ignored.
   const passed = itemChecks.filter(({ outcome }) => outcome === 'pass');
   if (passed.length === 0)
     return { state: 'unsupported', why: itemChecks[0]?.text ?? 'The doctor has no check for this.' };

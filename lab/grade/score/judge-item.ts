@@ -1,6 +1,6 @@
 /**
- * Grades one run for a rubric item. Only the properties that its part lists in `judgedBy` can cost points.
- * Pure.
+ * Grades one run for a rubric item, without side effects. Only the properties listed in the `judgedBy` field
+ * of the item's rubric part can cost points.
  */
 import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
@@ -30,7 +30,7 @@ export function judgeItem(
     .filter(
       (result) => isViolated(result) && !judgedBy.includes(result.name) && result.name !== linearizableWrites,
     )
-    // If the writes alone are not linearizable, a second remark about writes and reads together is redundant.
+    // If the writes alone are not linearizable, the full history cannot be either, so that remark is omitted.
     .filter(({ name }) => name !== 'linearizable' || !isViolated(writes))
     .map(findingOf);
   const about = { remarks, ...location };
@@ -44,13 +44,13 @@ export function judgeItem(
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
   }
-  // The contract requires nodes to communicate only through RAFT_PEERS, and calibration has shown that those
-  // links work.
+  // Nodes that bypassed the lab's proxies fail. The contract requires them to use only the addresses in
+  // RAFT_PEERS, and the calibration run with the reference node has shown that those addresses work.
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
     return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
   }
-  // A failure of the lab may also have caused a liveness violation.
+  // A failure of the lab is checked before liveness, because it could be the cause of a liveness violation.
   const lab = properties.filter(({ concern, verdict }) => concern === 'lab' && verdict === 'fail');
   if (lab.length > 0) return { verdict: 'undecided', cause: 'lab', findings: lab.map(findingOf), ...about };
   const stuck = failed('liveness');
@@ -80,9 +80,10 @@ const nothingApplies: Skip = {
 };
 
 /**
- * A run with no failed or inconclusive property passes if its graded properties examined something. A
- * property that the rubric names must have been checked, if it applies. With the default list, unchecked
- * properties are only reported.
+ * Decides between passed and skipped for a run in which no property failed or was inconclusive. The run is
+ * skipped if its graded properties examined nothing, or if an applicable property that the rubric names
+ * explicitly could not be checked. If the rubric uses the default list of properties, unchecked ones are only
+ * reported.
  */
 function passOrSkip(
   graded: readonly PropertyResult[],
@@ -99,7 +100,8 @@ function passOrSkip(
   const required = unchecked.find(({ name }) => name === 'coverage' || !judgesByAll(judgedBy));
   if (required !== undefined)
     return { verdict: 'skipped', skipped: { reason: required.reason, remedy: required.remedy } } as const;
-  // The properties `lab` and `coverage` describe the run rather than the node, so they are not evidence.
+  // Only safety and liveness properties count as evidence for a pass. The properties `lab` and `coverage`
+  // describe the run rather than the node.
   const counts = graded.map((result) =>
     result.verdict === 'pass' && (result.concern === 'safety' || result.concern === 'liveness')
       ? Object.fromEntries(
@@ -116,7 +118,10 @@ function passOrSkip(
   } as const;
 }
 
-/** Returns the exit code of a run that is graded for one item (docs/results.md). */
+/**
+ * Returns the exit code of a run, considering only the properties that grade one rubric item
+ * (docs/results.md).
+ */
 export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: readonly string[]): ExitCode {
   if (bypass !== undefined) return 1;
   const deciding = [...judgedBy, 'coverage', 'lab'];
@@ -125,8 +130,9 @@ export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: 
 }
 
 /**
- * Returns who caused an inconclusive run. It is the lab if the machine was overloaded, or if a fault was not
- * injected although it had a target. It is the node if it made too little progress to be checked.
+ * Returns whether the lab or the node is to blame for an inconclusive run. The lab is to blame if the machine
+ * was overloaded, or if a fault was not injected although its target existed. The node is to blame if it made
+ * too little progress to be checked.
  */
 function causeOf({ facts, coverage }: Judgement, inconclusive: readonly PropertyResult[]): 'lab' | 'node' {
   if (inconclusive.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
@@ -143,7 +149,7 @@ function isViolated(result: PropertyResult | UnjudgedProperty): result is Proper
   );
 }
 
-/** A hint for a part about reads, when the writes alone are not linearizable. */
+/** The hint shown when a rubric item about reads fails, but the writes alone are already not linearizable. */
 export const notCausedByReads =
   'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the parts about writes first.';
 

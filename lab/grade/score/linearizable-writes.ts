@@ -7,8 +7,8 @@ export const linearizableWritesDescription = 'Writes, compare-and-sets and the f
 
 /**
  * Checks linearizability without the reads made during the fault phase. Only writes, compare-and-sets and the
- * final reads remain, so a violation here is not caused by the read path. This way a stale read costs the
- * points for reads, and a lost write costs the points for replication.
+ * final reads remain, so a violation here is not caused by the read path. This lets a rubric separate the two
+ * bugs: a stale read costs the points for reads, and a lost write costs the points for replication.
  */
 export const linearizableWithoutReads: Property = (facts) => {
   const healed = facts.phases.get('recover')?.index ?? Number.POSITIVE_INFINITY;

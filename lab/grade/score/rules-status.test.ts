@@ -1,4 +1,7 @@
-/** Items with `rules`: nodes that list `rpc` run the test cases, and other nodes run the fallback plan. */
+/**
+ * Tests rubric items that have a `rules` field. Nodes with the `rpc` feature run the item's test cases, and
+ * other nodes run its fallback plan.
+ */
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
@@ -19,7 +22,10 @@ const rubricWith = (item: Omit<RulesItem, 'questions'>): Rubric => {
 const withPlan = rubricWith({ ...alone, otherwise: planned });
 const withoutPlan = rubricWith(alone);
 
-/** An outcome with the item's test case, and a failed test case that the item does not select. */
+/**
+ * Returns results for two test cases: `one-vote`, which the rubric item selects, and a failed one that it
+ * does not select.
+ */
 const casesOutcome = (outcome: CheckResult['outcome']): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
   const cause = outcome === 'not-tried' ? { cause: 'earlier-failure' } : {};

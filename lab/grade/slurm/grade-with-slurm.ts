@@ -1,7 +1,7 @@
 /**
- * `raft-lab grade --slurm`: each job of a Slurm array grades one share of the class into its own folder, and
- * the journals of the shares are then merged. The folders and the user's journal key must be on a shared file
- * system.
+ * `raft-lab grade --slurm`: splits the submissions into shares, and grades each share into its own folder as
+ * one job of a Slurm job array. The shares' journals are then merged. The folders and the user's journal key
+ * must be on a shared file system.
  */
 import { hash } from 'node:crypto';
 import { readdir, readFile, realpath } from 'node:fs/promises';
@@ -27,9 +27,12 @@ const warningSeconds = 60;
 
 export interface SlurmOptions extends ClassRubricOptions {
   readonly gradedClass: GradedClass;
-  /** The number of shares. */
+  /** The number of Slurm jobs, each of which grades one share of the submissions. */
   readonly jobs: number;
-  /** Returns the shell command that grades a share. Both arguments are already shell-quoted. */
+  /**
+   * Returns the shell command that grades one share of the submissions. Its arguments are already
+   * shell-quoted.
+   */
   readonly command: (share: string, out: string) => string;
   /** Options for sbatch. */
   readonly options: readonly string[];
@@ -39,11 +42,12 @@ export interface SlurmOptions extends ClassRubricOptions {
 /** @throws LabError `environment` if Slurm is missing or rejects the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
   const { out, jobs, command, options, signal, logLine } = slurm;
-  // Each job reads the pinned test cases from the journal that is prepared for its share.
+  // The rubric's test cases are chosen once, here. Each Slurm job reads them from the journal that
+  // `prepareShares` writes for it.
   const gradedClass = { ...slurm.gradedClass, rubric: await classRubric(slurm.gradedClass.rubric, slurm) };
   await openOutput(out);
   const realOut = await realpath(out);
-  /** Contains an output folder and a job log for each share. */
+  /** The folder that contains each Slurm job's output folder and log. */
   const shares = join(realOut, 'shares');
   const jobsName = `raft-lab-${hash('sha256', realOut).slice(0, 16)}`;
   const logOf = (number: string, folder = shares): string => join(folder, `${number}.log`);
@@ -57,7 +61,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     return gather(gradedClass, parts, out, logLine);
   };
 
-  /** Waits for all jobs, or cancels them on abort. Merges the shares whenever a job has finished. */
+  /** Waits for all Slurm jobs, or cancels them on abort. Merges their results whenever a job has finished. */
   const waitUntilFinished = async (): Promise<readonly Grade[]> => {
     let most = 0;
     let latestProgress = '';
@@ -76,7 +80,7 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     }
   };
 
-  /** Returns the numbers of the shares that still have work to do. */
+  /** Returns the numbers of the shares (one per Slurm job) that still have submissions to grade. */
   const unfinished = (
     grades: readonly Grade[],
     isOpen = (grade: Grade) => !grade.finished,
@@ -86,8 +90,8 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     );
 
   /**
-   * Copies the known outcomes into each share's folder, because the class may be split differently than last
-   * time.
+   * Copies the outcomes recorded so far into each share's folder, so that finished work is not repeated even
+   * if the submissions are divided differently than last time.
    */
   const prepareShares = async (numbers: readonly number[]): Promise<void> => {
     const whole = await readGradedFolder(out, logLine);
@@ -128,8 +132,9 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 }
 
 /**
- * Jobs run as the current user, so a non-root process cluster can be probed here. Whether root or a container
- * engine can mount disks on a compute node is only known inside the job.
+ * Returns why the Slurm jobs will be unable to inject disk faults, if that is known in advance. It is known
+ * only for a non-root process cluster, because the jobs run as the current user. Whether root or a container
+ * engine can mount disks on a compute node is found out inside the job.
  */
 function whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);

@@ -1,6 +1,6 @@
 /**
- * Wraps Slurm's commands. Jobs are identified by a shared name, so a process that did not submit them can
- * find them.
+ * Wraps Slurm's commands. All jobs of one grading have the same job name, so that a restarted grader can find
+ * jobs that it did not submit itself.
  */
 import { execFile, type ExecFileException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 import { LabError } from '../../support/lab-error.ts';
 
 /**
- * Attempts to run squeue. A restarting Slurm controller is unresponsive for a while, and each attempt itself
- * waits a few seconds.
+ * Maximum number of attempts to run squeue. Retries are needed because a restarting Slurm controller is
+ * unresponsive for a while. Each failed attempt itself takes a few seconds.
  */
 const attemptsMax = 5;
 const attemptEveryMs = 5_000;
@@ -53,8 +53,8 @@ export async function openJobs(name: string, signal: AbortSignal): Promise<reado
 /** Cancels pending jobs, and signals running jobs to shut down cleanly. */
 export async function cancelJobs(name: string): Promise<void> {
   await run('scancel', ['--name', name, '--state', 'PENDING']);
-  // `--batch` signals only the lab. If a submission received the signal first, it would appear to have
-  // crashed.
+  // `--batch` sends the signal only to the lab's process, which then stops the nodes. If a student's node
+  // received the signal first, it would appear to have crashed.
   await run('scancel', ['--name', name, '--batch', '--signal', 'TERM']);
 }
 

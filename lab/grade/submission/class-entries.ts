@@ -1,4 +1,7 @@
-/** Classifies the entries of a class folder: each is assigned to one student, or ignored with a reason. */
+/**
+ * Classifies the entries of the folder of submissions. Each entry is assigned to one student, or is ignored
+ * with a reason.
+ */
 import { existsSync } from 'node:fs';
 import { lstat, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -10,7 +13,7 @@ import { uploadsAmong, type Upload } from './lms-names.ts';
 import { isGoFile, isRaftFile, readGoFile } from './raft-sources.ts';
 
 export interface ClassEntry {
-  /** Raw bytes, because the path need not be valid UTF-8. */
+  /** The entry's path, as raw bytes because it need not be valid UTF-8. */
   readonly path: Buffer;
   /** The file name, escaped for printing. */
   readonly name: string;
@@ -18,7 +21,7 @@ export interface ClassEntry {
   readonly upload?: Upload | undefined;
 }
 
-/** The entries of one student. */
+/** The files and folders that belong to one student. */
 export type StudentEntries = readonly [ClassEntry, ...ClassEntry[]];
 
 export interface IgnoredEntry {
@@ -35,7 +38,10 @@ export interface ClassEntries {
 export interface ListOptions {
   /** The absolute path of the output folder. */
   readonly out: string;
-  /** False in an unpacked archive, whose links could point anywhere on the grader's machine. */
+  /**
+   * Whether symlinks are followed. False in an unpacked archive, whose links could point anywhere on this
+   * machine.
+   */
   readonly followsLinks: boolean;
 }
 
@@ -70,7 +76,7 @@ export async function entryAt(path: Buffer, followsLinks = true): Promise<ClassE
   return { path, name, kind: stats.isDirectory() ? 'folder' : 'special' };
 }
 
-/** Resolves an entry, which may be a link, to the actual file. */
+/** Resolves a folder entry, which may be a symlink, to the actual file. */
 export async function fileOf({ path }: ClassEntry): Promise<{ directory: string; entry: FolderEntry }> {
   const file = await realpath(path);
   const { size, mode } = await lstat(file);
@@ -90,7 +96,10 @@ async function whyIgnored(entry: ClassEntry, out: string): Promise<string | unde
   return 'neither a folder, an archive nor a Raft for a course';
 }
 
-/** An unreadable Go file counts as a Raft, so that its student is listed with the error. */
+/**
+ * Returns whether a loose file could be a student's raft.go. An unreadable Go file counts as one, so that its
+ * student is listed with the read error instead of being ignored.
+ */
 async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
   if (!isGoFile(loose.name)) return false;
   try {
@@ -102,8 +111,8 @@ async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
 }
 
 /**
- * Groups the entries by student. An archive is grouped with the folder of the same name, which was unpacked
- * from it.
+ * Groups the entries by student. An archive is grouped with the folder of the same name, since that folder
+ * was presumably unpacked from the archive.
  */
 function byStudent(entries: readonly ClassEntry[]): readonly StudentEntries[] {
   const folders = new Map(

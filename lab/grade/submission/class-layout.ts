@@ -1,4 +1,7 @@
-/** Detects whether the given folder is a class, a wrapper around a class, or a single submission. */
+/**
+ * Detects whether a folder holds the submissions of many students (directly or inside a wrapper folder), or
+ * is itself a single submission.
+ */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -19,7 +22,9 @@ import { raftName } from './raft-sources.ts';
 import { unpack } from './unpack.ts';
 
 interface ClassLayout extends ClassEntries {
-  /** How the folder was interpreted, unless it is a plain class. */
+  /**
+   * Explains to the user how the folder was interpreted. Undefined if it directly contains the submissions.
+   */
   readonly layoutNote: string | undefined;
 }
 
@@ -76,8 +81,9 @@ async function unpackClass(archive: ClassEntry, staging: string): Promise<string
 }
 
 /**
- * Returns the file that identifies a folder as one student's work, unless the folder also has other students'
- * nodes.
+ * Returns the name of the file, such as raft-lab.json, which shows that the folder is one student's
+ * submission. Returns undefined if there is no such file, or if the folder also contains the work of other
+ * students.
  */
 async function singleSubmissionMarker(
   folder: string,
@@ -86,7 +92,8 @@ async function singleSubmissionMarker(
   const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) return manifestName;
-  // If the class has only one folder, that folder is a submission even if it is named `src` or `raft`.
+  // A path such as `src/raft/raft.go` suggests that the folder is one student's repository, but only if it
+  // has other entries too. If `src` or `raft` is the only entry, that entry is taken as the submission.
   const inRepository =
     students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
@@ -96,15 +103,16 @@ async function singleSubmissionMarker(
   const otherStudents = (await studentsWithNodes(students)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
-  // A single extra node next to a course's Raft is more likely an earlier attempt than a second student.
+  // Next to a student's raft.go, one other Raft implementation is tolerated, because it is more likely an
+  // earlier attempt than the work of a second student.
   return otherStudents.length <= (marker === raftName || marker.startsWith('src/') ? 1 : 0)
     ? marker
     : undefined;
 }
 
 /**
- * Looks for a class inside the only folder or archive, which is how GitHub Classroom and Gradescope export
- * it.
+ * If the folder contains just one subfolder or archive, looks for the students' submissions inside it. GitHub
+ * Classroom and Gradescope wrap their exports in this way.
  */
 async function classInside(
   outer: ClassEntries,
@@ -117,7 +125,8 @@ async function classInside(
     return undefined;
   if (wrapper.kind !== 'folder' && wrapper.kind !== 'archive') return undefined;
   const inside = { ...options, followsLinks: options.followsLinks && wrapper.kind === 'folder' };
-  // A wrapper that cannot be opened is treated as a submission, which then reports the error.
+  // A wrapper folder or archive that cannot be opened is treated as a submission, so that the error is
+  // reported as that submission's problem.
   const folder =
     wrapper.kind === 'folder'
       ? wrapper.path.toString()
@@ -130,8 +139,8 @@ async function classInside(
   )
     return undefined;
   const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
-  // Below the first level, or in an archive, several nodes are one student's work unless their names come
-  // from a learning management system.
+  // Several Raft implementations are taken for different students only if a learning management system named
+  // them, or if they are directly inside the outermost wrapper folder. Otherwise they are one student's work.
   const isClass =
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
@@ -153,7 +162,9 @@ function isNodeFile(name: string): boolean {
   return isManifest(name) || intendedName(name) === raftName;
 }
 
-/** Returns the students whose entries appear to contain a node or an archive, based on file names only. */
+/**
+ * Returns the students who appear to have submitted a Raft implementation or an archive, based on file names.
+ */
 async function studentsWithNodes(students: readonly StudentEntries[]): Promise<readonly StudentEntries[]> {
   const found = [];
   for (const studentEntries of students) {

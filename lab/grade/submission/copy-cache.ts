@@ -5,14 +5,17 @@ import { join } from 'node:path';
 import { replaceFile } from '../../support/replace-file.ts';
 
 /**
- * Suffix of the marker file that records which bundle or submission a copy came from. It is written after a
- * successful build and on every use, so an interrupted build leaves no marker.
+ * Suffix of the marker file that records the source of a built copy (a bundle name or a submission's digest).
+ * The marker is written only after a successful build, so an interrupted build leaves none. It is rewritten
+ * on every use, so its modification time shows when the copy was last used.
  */
 const markerSuffix = '.parcel';
-/** Copies that were unused for this long are deleted, since their class has presumably been graded. */
+/** Copies that were unused for this long are deleted, since their grading has presumably finished. */
 const unusedMsMax = 24 * 3_600_000;
 
-/** Returns whether a complete copy from this bundle or submission exists, and if so records the use. */
+/**
+ * Returns whether `copy` is a complete build of the source `from`. If it is, updates its time of last use.
+ */
 export async function hasCachedCopy(copy: string, from: string): Promise<boolean> {
   const marked = await readFile(`${copy}${markerSuffix}`, 'utf8').catch(() => undefined);
   if (marked !== from || !existsSync(copy)) return false;

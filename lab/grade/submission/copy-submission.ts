@@ -8,7 +8,8 @@ import { isLeftOut } from './file-names.ts';
 /**
  * Copies a submission, so that it can be built and run without changing the original. When grading as root,
  * the copy is owned by a dedicated user.
- * @param complete adds the lab's files before the copy is moved into place and changes owner
+ * @param complete a callback that adds the lab's own files to the copy, before the copy is handed to that
+ * user and renamed to `to`
  */
 export async function copySubmission(
   from: string,
@@ -46,8 +47,8 @@ export async function replaceCopy(to: string, fill: (temporary: string) => Promi
 }
 
 /**
- * Makes all subfolders readable and writable, so they can be removed. Some builds restrict them, as Go does
- * with its modules.
+ * Makes all subfolders readable and writable, so that they can be deleted. Some builds leave read-only
+ * folders behind, such as Go's module cache.
  */
 export async function makeFoldersWritable(directory: string): Promise<void> {
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);

@@ -1,4 +1,4 @@
-/** Turns a Raft written for a course, which has no manifest, into a submission. */
+/** Turns a student's raft.go from a university course, which comes without a manifest, into a submission. */
 import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { readFolder, type FolderEntry } from '../../support/read-folder.ts';
@@ -31,7 +31,8 @@ const withoutModule: ManifestProblem = {
 };
 
 /**
- * If the main file is misnamed, or the package contains duplicate files, a corrected copy is graded instead.
+ * Returns the folder to grade for a student's raft.go. If that file is misnamed, or its Go package contains
+ * duplicate files, the result is a corrected copy of the folder.
  */
 export async function courseNode({
   directory,
@@ -62,8 +63,8 @@ export async function courseNode({
 }
 
 /**
- * Returns the duplicates that would break compilation, such as `raft (1).go`, `util copy.go` and `raft_test
- * (1).go`.
+ * Returns the duplicate files that would break compilation, such as `raft (1).go`, `util copy.go` and
+ * `raft_test (1).go`.
  */
 function copiesAmong(files: readonly GoFile[], main: string): string[] {
   const order = ({ path }: GoFile): number => (path === main ? 0 : path.length);
@@ -83,9 +84,9 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
 }
 
 /**
- * The journal identifies a submission by its digest, and earlier releases always graded the shallowest Raft
- * in a folder. If another Raft is selected now, the digest must differ, so that the old results are not
- * reused for it.
+ * Returns the digest by which the journal identifies the submission. Earlier releases always graded the least
+ * deeply nested raft.go in a folder. If a different file is selected now, its path is mixed into the digest,
+ * so that results recorded for the other file are not reused.
  */
 function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
   const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;

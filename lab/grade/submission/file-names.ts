@@ -19,7 +19,10 @@ export function isClutter(name: string): boolean {
 
 const archiveExtension = /\.(?:zipx?|rar|7z|tar|tgz|tbz2?|txz|(?:tar\.)?(?:gz|bz2|xz|zst|lz|lzma))$/i;
 
-/** Also matches formats that the lab cannot unpack, because those files are still submissions. */
+/**
+ * Returns whether the name has an archive extension. This includes formats that the lab cannot unpack, such
+ * as .rar, so that those submissions are reported rather than ignored.
+ */
 export function isArchive(name: string): boolean {
   return archiveExtension.test(name);
 }
@@ -55,7 +58,10 @@ export function intendedName(name: string): string {
   return `${stem.replace(copySuffix, '').replace(/[- ]\d+$/, '')}${extension}`.toLowerCase();
 }
 
-/** Whether a file is the manifest, or is meant to be: `Raft-Lab.json`, `raft-lab.json.txt`, `raft_lab (1).json`. */
+/**
+ * Whether a file is the manifest `raft-lab.json`, or a misnamed one such as `Raft-Lab.json`,
+ * `raft-lab.json.txt` or `raft_lab (1).json`.
+ */
 export function isManifest(name: string): boolean {
   return /^raft[-_ ]?lab\.json$/.test(intendedName(name));
 }

@@ -14,12 +14,16 @@ import {
 } from './raft-sources.ts';
 
 export interface Candidate {
-  /** `mit` and `tinykv`: the main file of a Raft for a course, which needs no manifest. */
+  /**
+   * What the file is. `mit` and `tinykv` mean a student's raft.go for that course, which needs no manifest.
+   */
   readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive';
   readonly entry: FolderEntry;
-  /** Compared lexicographically; the lowest rank wins. */
+  /**
+   * The sort key among candidates, compared element by element. The candidate with the lowest key is graded.
+   */
   readonly rank: readonly number[];
-  /** The reason for a low rank, if the name or content shows one. */
+  /** Why this candidate is less preferred than others, if its name or content gives a reason. */
   readonly flaw: 'a backup' | 'the unchanged skeleton' | undefined;
 }
 
@@ -63,7 +67,7 @@ function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false
   };
 }
 
-/** Returns one candidate for each folder that contains a Raft. */
+/** Returns one candidate for each folder that contains a Raft implementation in Go. */
 async function raftsIn(directory: string, entries: readonly FolderEntry[]): Promise<Candidate[]> {
   const sources = entries.filter(({ path }) => isGoFile(basename(path)) && !path.endsWith('_test.go'));
   const folders = [...Map.groupBy(sources, ({ path }) => dirname(path)).values()];
@@ -89,8 +93,9 @@ async function raftOf(directory: string, folder: readonly FolderEntry[]): Promis
 }
 
 /**
- * Picks the main file. In order of preference: `raft.go`, its last numbered copy, any file that declares
- * `Raft`. An unchanged skeleton is picked only if there is nothing else.
+ * Picks the main file of a Go package. In order of preference: `raft.go`, its highest-numbered copy such as
+ * `raft (2).go`, or any file that declares the type `Raft`. The course's unchanged skeleton file is picked
+ * only if there is nothing else.
  */
 function mainFile(files: readonly GoFile[]): GoFile | undefined {
   const exact = files.filter(({ path, text }) => basename(path) === raftName && text !== '');
@@ -105,7 +110,7 @@ function mainFile(files: readonly GoFile[]): GoFile | undefined {
   return versions.find((file) => !isSkeleton(file)) ?? versions[0] ?? others[0];
 }
 
-/** Whether a Raft for TinyKV came with the module that defines its messages. */
+/** Whether a TinyKV submission includes the Go module that defines its Raft messages (`eraftpb`). */
 export function hasTinyKvModule(entries: readonly FolderEntry[]): boolean {
   const paths = entries.map(({ path }) => path);
   const roots = paths.filter((path) => basename(path) === 'go.mod').map((path) => dirname(path));

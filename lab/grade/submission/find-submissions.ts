@@ -9,11 +9,11 @@ import { shareOf, type Share } from './share.ts';
 import type { Submission } from './submission.ts';
 
 export interface ClassOptions {
-  /** The output folder. It may be inside the class folder, but not inside a submission. */
+  /** The output folder. It may be inside the folder of submissions, but not inside any one submission. */
   readonly out: string;
   /** The folder for unpacked archives and collected loose files; `unpacked` in `out` by default. */
   readonly staging?: string;
-  /** Only these submissions are read. */
+  /** If set, only this share of the submissions is read, such as the second of eight. */
   readonly share?: Share | undefined;
   /** Treat the folder as one submission, regardless of its layout. */
   readonly single?: boolean | undefined;
@@ -22,11 +22,15 @@ export interface ClassOptions {
 export interface FoundClass {
   /** Sorted by name. */
   readonly submissions: readonly ReadSubmission[];
-  /** Every entry of the class folder that is not part of a submission. */
+  /** Every file or folder that does not belong to any submission. */
   readonly ignored: readonly IgnoredEntry[];
-  /** Entries that are graded separately, and whose names suggest one student. */
+  /**
+   * Groups of entry names so similar that they may belong to one student. Each is still graded separately.
+   */
   readonly lookalikes: readonly (readonly string[])[];
-  /** How the folder was interpreted, unless it is a plain class. */
+  /**
+   * Explains to the user how the folder was interpreted. Undefined if it directly contains the submissions.
+   */
   readonly layoutNote: string | undefined;
 }
 

@@ -16,8 +16,8 @@ interface Leaf {
 const slash = Buffer.from('/');
 
 /**
- * Resolves with `from` if all names are already usable. Otherwise moves the content to `to` and resolves with
- * that.
+ * Returns a folder in which all file names are UTF-8 and free of backslashes. That is `from` if its names
+ * already are. Otherwise the content is moved to `to` under converted names, and `to` is returned.
  * @throws FolderError if a path points outside the folder, or two entries have the same name
  */
 export async function withUsableNames(from: string, to: string): Promise<string> {
@@ -27,7 +27,8 @@ export async function withUsableNames(from: string, to: string): Promise<string>
   const files = new Map<string, Buffer>();
   const folders = new Set([to]);
   for (const { path, isFolder } of leaves) {
-    // Decoding comes first: in Shift-JIS and GBK the second byte of a character may be a backslash.
+    // Decode before replacing backslashes: in Shift-JIS and GBK, the second byte of a character may equal
+    // `\`.
     const name = (isUtf8(path) ? path.toString() : decode(path)).replaceAll('\\', '/');
     if (name.split('/').includes('..')) throw new FolderError('one of its paths points outside the archive');
     const target = join(to, name);
@@ -38,7 +39,7 @@ export async function withUsableNames(from: string, to: string): Promise<string>
       folders.add(dirname(target));
     }
   }
-  // All folders exist before the first link is moved, so nothing is written through a link.
+  // Create all folders before moving any file or symlink, so that nothing can be written through a symlink.
   for (const folder of folders) await mkdir(folder, { recursive: true });
   for (const [target, path] of files)
     await rename(Buffer.concat([Buffer.from(from), slash, path]), target).catch((cause: unknown) => {

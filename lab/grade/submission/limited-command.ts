@@ -1,6 +1,6 @@
 /**
- * Runs a submission's build on this machine with resource limits, or test-starts its command. No process is
- * left behind.
+ * Runs a submission's build on this machine with resource limits, and checks that its command can be started.
+ * All processes that either one starts are killed afterwards.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -25,9 +25,11 @@ const limitedShell =
   'ulimit -d "$1" && ulimit -f "$2" && ulimit -t "$3" && ulimit -c 0 && shift 3 && exec /bin/sh -c "$1"';
 
 /**
- * When grading as root, the build runs as the owner of its folder. Otherwise it runs as the current user, and
- * its processes are identified by their process group and an environment variable.
- * @param line a shell command, run in `directory` with the lab's environment minus the lab's own variables
+ * Runs a build command with resource limits. When grading as root, the build runs as the owner of its folder.
+ * Otherwise it runs as the current user, and its processes are found for cleanup by their process group and
+ * an environment variable.
+ * @param line a shell command. It runs in `directory` and inherits the environment, except for the lab's own
+ * variables
  */
 export async function limitedCommand(
   line: string,
@@ -49,8 +51,8 @@ export async function limitedCommand(
   const numbers = [
     limits.memoryBytes / kibibyte,
     limits.fileBytes / fileBlockBytes,
-    // The CPU time limit is only a backstop. Processes that left the group are found by user or environment
-    // variable.
+    // The CPU time limit is only a backstop for runaway processes. Normally even those that left the build's
+    // process group are found by their user or environment variable, and killed.
     (2 * limits.timeMs) / 1_000,
   ].map((limit) => String(Math.ceil(limit)));
   const command = ['/bin/sh', '-c', limitedShell, 'sh', ...numbers, line] as const;

@@ -1,4 +1,4 @@
-/** Parses the file names that learning management systems (LMS) use when they export a class. */
+/** Parses the file names that learning management systems (LMS) use when they export students' uploads. */
 import { isArchive, isManifest } from './file-names.ts';
 import { isGoFile, raftName } from './raft-sources.ts';
 
@@ -12,7 +12,7 @@ export interface Upload {
   readonly uploaded: string;
 }
 
-/** Blackboard translates the word "attempt" into the language of the course. */
+/** The word "attempt" in Blackboard's file names, which Blackboard translates into the course's language. */
 const attempt = 'attempt|intento|poging|tentativ[aeo]|versuch|f[oö]rs[öø][gk]|尝试';
 
 const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
@@ -30,7 +30,10 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
     /^(?:(?<student>.*?)_)??(?:late_)?(?<user>anon_[a-z\d]{5}|\d+)_(?:(?<uploaded>\d+)_(?<file>.+)|(?:text|link)\.html)$/is,
   ],
 ];
-/** If one Canvas name has more nodes than this, they are assumed to belong to different students. */
+/**
+ * Maximum number of code uploads by one Canvas student. If more files have the same student prefix, they are
+ * assumed to belong to different students.
+ */
 const uploadsMax = 6;
 const digitsMax = 20;
 
@@ -45,7 +48,9 @@ function uploadOf(name: string): Upload | undefined {
   return undefined;
 }
 
-/** Canvas appends `-1`, `-2` and so on to a file that a student has uploaded before. */
+/**
+ * Returns the original file name, without the `-1`, `-2` and so on that Canvas appends to a repeated upload.
+ */
 export function nameBeforeResubmission({ system, file }: Upload): string {
   return system === 'Canvas' ? file.replace(/(?<=.)-\d+(?=(?:\.tar)?(?:\.\w+)?$)/, '') : file;
 }
@@ -76,9 +81,10 @@ function isCode(file: string): boolean {
 }
 
 /**
- * Returns the students whose files really come from Canvas. Its pattern NAME_USER_FILEID_FILE also matches
- * names such as `lab_3_1001_raft.zip`, and grouping those would merge a whole class into one student. So if
- * NAME is the same in all entries, only resubmissions of one file are grouped.
+ * Returns the students whose files really come from Canvas. Canvas names a file NAME_USERID_FILEID_FILE, but
+ * unrelated names such as `lab_3_1001_raft.zip` match that pattern too, and grouping them would merge
+ * different students into one. So if NAME is the same in all entries, only resubmissions of one file are
+ * grouped.
  */
 function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));

@@ -7,7 +7,7 @@ import { stageFiles, type StagedFile } from './staging.ts';
 
 interface Gathered {
   readonly directory: string;
-  /** The class entries that were used, by their file name in `directory`. */
+  /** The student's files that were copied into `directory`, keyed by their name there. */
   readonly used: ReadonlyMap<string, ClassEntry>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Recognizes the Go files of a Raft for MIT's course or TinyKV. The files are untrusted and are read in the grader's
- * own process, so every pattern here takes linear time.
+ * Recognizes the Go files of a student's Raft implementation for MIT's course or TinyKV. The files are
+ * untrusted and are read in the grader's own process, so every regular expression here runs in linear time.
  */
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -9,8 +9,8 @@ import { intendedName } from './file-names.ts';
 
 export const raftName = 'raft.go';
 /**
- * Maximum size of a file, and approximately of a package. With `packageFilesMax` it bounds the time to
- * compare files.
+ * Maximum size of a Go file that is read, and roughly of all files read from one package. Together with
+ * `packageFilesMax`, this bounds the time spent comparing files.
  */
 const sourceBytesMax = 2 ** 20;
 const packageFilesMax = 100;
@@ -25,13 +25,15 @@ export function isGoFile(name: string): boolean {
   return /^[^._].*\.go(?:\.txt)?$/is.test(name);
 }
 
-/** The text is empty for a link, which is not followed, and for a file too large to be source code. */
+/** Reads a Go file. Returns empty text for a symlink, which is not followed, and for an oversized file. */
 export async function readGoFile(directory: string, { path, kind, bytes }: FolderEntry): Promise<GoFile> {
   const isRead = kind !== 'link' && bytes <= sourceBytesMax;
   return { path, text: isRead ? await readFile(join(directory, path), 'utf8') : '' };
 }
 
-/** Reads the Go files of one folder up to the limits. `raft.go` is read first, so it is always included. */
+/**
+ * Reads the Go files of one folder until a size or count limit is reached. `raft.go` is always read first.
+ */
 export async function readPackage(directory: string, folder: readonly FolderEntry[]): Promise<GoFile[]> {
   const isMain = ({ path }: FolderEntry): number => Number(basename(path) === raftName);
   const files = [];
@@ -52,8 +54,8 @@ export function skeletonOf({ text }: GoFile): 'mit' | 'tinykv' | undefined {
 }
 
 /**
- * Returns whether a file could be a renamed `raft.go`. The course's test files are excluded; they import
- * `labrpc` too.
+ * Returns whether a file could be a renamed `raft.go`. The course's test files also import `labrpc`, so they
+ * are excluded by name.
  */
 export function isRaftFile(file: GoFile): boolean {
   const name = intendedName(basename(file.path));

@@ -1,6 +1,6 @@
 /**
- * Reads the entries of one student as a submission. A read error is recorded as that submission's problem,
- * and does not affect the rest of the class.
+ * Reads one student's files and folders as a submission. A read error is recorded as that submission's
+ * problem, and does not affect the other students.
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
@@ -19,13 +19,18 @@ import { nameMax, type Submission } from './submission.ts';
 export { isLeftOut, leftOut } from './file-names.ts';
 
 export interface ReadSubmission extends Submission {
-  /** The selected manifest or Raft file, relative to the class folder. Undefined if there is none. */
+  /**
+   * The selected manifest or raft.go, relative to the folder of all submissions. Undefined if there is none.
+   */
   readonly selectedFile: string | undefined;
-  /** The student's other entries that were ignored, because they contain no node or the same files. */
+  /**
+   * The student's other uploads that were ignored, because they have no Raft code or duplicate the graded
+   * one.
+   */
   readonly ignored: readonly IgnoredEntry[];
 }
 
-/** A folder, an archive, or the loose files of one attempt. */
+/** One upload by a student: a folder, an archive, or a set of loose files. */
 interface Attempt extends Selection {
   /** The entry that gives the submission its id. */
   readonly entry: ClassEntry;
@@ -37,7 +42,7 @@ const idBytesMax = 200;
 const nameBytesKept = 60;
 
 /**
- * Selects the newest attempt that contains a node.
+ * Reads the student's newest upload that contains a Raft implementation.
  * @param staging the folder for unpacked archives and collected loose files
  */
 export async function readSubmission(
@@ -81,17 +86,17 @@ export async function readSubmission(
   };
 }
 
-/** Returns whether this attempt must be graded, without falling back to an older one. */
+/** Returns whether this upload is the one to grade, so that older uploads are not considered. */
 function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attempt): boolean {
-  // An attempt that the lab cannot read may contain a newer node.
+  // A Blackboard upload that the lab cannot read may contain newer code, so an older one must not replace it.
   if (selectedFile === undefined) return 'cause' in node && upload?.system === 'Blackboard';
-  // A manifest alone has no code to run.
+  // An upload that consists of only a manifest has no code to run.
   return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
 }
 
 /**
- * Sorts newest first, with a folder before the archive it came from. Only Blackboard distinguishes attempts
- * of loose files.
+ * Groups a student's entries into uploads, newest first. A folder comes before the archive that it was
+ * unpacked from. All loose files form one upload, except that Blackboard's are grouped by their timestamp.
  */
 function attemptsOf(studentEntries: StudentEntries): readonly StudentEntries[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';

@@ -1,6 +1,6 @@
 /**
- * Selects the node in a submitted folder, searching its archives too, and records the candidates that were
- * not selected.
+ * Selects the Raft implementation to grade in a submitted folder, searching its archives too, and records the
+ * candidates that were not selected.
  */
 import { basename, dirname, join } from 'node:path';
 import { LabError, messageOf } from '../../support/lab-error.ts';
@@ -18,7 +18,9 @@ export interface Selection {
   /** The folder that is copied and built. */
   readonly directory: string;
   readonly digest: string;
-  /** A Raft for a course has no manifest, and so no name of its own. */
+  /**
+   * The manifest, or the problem with it. A student's raft.go has no manifest, so only its folder is given.
+   */
   readonly node: Manifest | { readonly course: string } | ManifestProblem;
   /**
    * The selected manifest or Raft file. The path includes any enclosing archives. Undefined if there is none.
@@ -34,7 +36,7 @@ export const missingManifest: ManifestProblem = { problem: `there is no ${manife
 
 /** Maximum depth of nested archives. Some learning management systems wrap a student's archive in another one. */
 const nestingMax = 3;
-/** Maximum number of archives unpacked per class entry. Each may expand to a gigabyte. */
+/** Maximum number of archives unpacked per submission, because each may expand to a gigabyte. */
 const archivesMax = 6;
 
 interface Search {
@@ -44,7 +46,7 @@ interface Search {
 }
 
 /**
- * Never rejects. A read error is returned as the problem in `node`.
+ * Selects the implementation to grade. Never rejects: a read error is returned in the result's `node` field.
  * @param archive the submitted archive in `directory`, if the submission is an archive and not a folder
  */
 export function selectNode(directory: string, staging: string, archive?: FolderEntry): Promise<Selection> {
@@ -97,7 +99,8 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
       else failed.set(candidate, inner);
     }
     const paths = [...found.keys()].map(({ entry }) => entry.path);
-    // Any of them may be the intended one, so the submission is left ungraded instead of getting zero points.
+    // Several candidates rank equally, and any could be the one that the student intended. The submission is
+    // therefore left ungraded instead of getting zero points.
     if (found.size > 1)
       return without({
         problem: `there are several nodes, ${someNames(paths)}. Submit only one`,

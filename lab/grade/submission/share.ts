@@ -1,6 +1,6 @@
 import { usage } from '../../support/lab-error.ts';
 
-/** One machine's part of a class: `2/8` is the second of eight. */
+/** The subset of the submissions that one machine grades: `2/8` is the second of eight subsets. */
 export interface Share {
   readonly number: number;
   readonly of: number;
@@ -17,7 +17,10 @@ export function parseShare(text: string): Share {
   throw usage(`--share expects a share ${range}, not "${text}".`);
 }
 
-/** Assigns elements round-robin, so that neighbours, which may be similar, go to different machines. */
+/**
+ * Returns the elements of one share. They are assigned round-robin, so that adjacent submissions, which may
+ * be similar, go to different machines.
+ */
 export function shareOf<Element>(all: readonly Element[], { number, of }: Share): readonly Element[] {
   return all.filter((_, at) => at % of === number - 1);
 }

@@ -13,9 +13,9 @@ import { submissionLimits } from './submission.ts';
 
 export interface StagedFile {
   readonly directory: string;
-  /** A regular file in `directory`. */
+  /** The file to copy. It must be a regular file in `directory`. */
   readonly entry: FolderEntry;
-  /** Its path in the new folder. */
+  /** The file's path in the new folder. */
   readonly as: string;
 }
 

@@ -1,6 +1,6 @@
 /**
  * A submission is a folder with a manifest (`raft-lab.json`) that specifies how to build and start its node.
- * A Raft for MIT's course needs no manifest.
+ * A student's raft.go for MIT's course needs no manifest.
  */
 import * as z from 'zod';
 
@@ -20,17 +20,20 @@ export const manifestSchema = z
       .min(1)
       .max(nameMax)
       .regex(/^\P{Cc}*$/u, 'must be a single line without control characters'),
-    /** Starts the node, without a shell, in a copy of the submission's folder. */
+    /** The command that starts the node. It runs without a shell, in a copy of the submission's folder. */
     command: commandLine.optional(),
-    /** A container image that the engine has or can pull. */
+    /** A container image of the node, which the container engine already has or can pull. */
     image: z.string().min(1).optional(),
     /** A Dockerfile in the folder, from which the image is built. */
     dockerfile: z.string().min(1).optional(),
-    /** The folder that contains a `raft.go` for MIT's course, or `.`. The lab wraps it into a node. */
+    /**
+     * The folder that contains a `raft.go` for MIT's course, or `.`. The lab builds a runnable node around
+     * it.
+     */
     course: z.string().min(1).optional(),
-    /** Grade the lab's reference node. Used for demonstration classes. */
+    /** If set, the lab's reference node is graded instead of student code. Used in demonstrations. */
     reference: z.literal(true).optional(),
-    /** Grade this mutant of the reference node. */
+    /** The name of a mutant of the reference node, to be graded instead of student code. */
     mutant: z.string().min(1).optional(),
     /** A shell command, run once in the copy of the folder before the node is started. */
     build: z.string().min(1).optional(),
@@ -69,7 +72,7 @@ const problemSchema = z.strictObject({
 });
 export type ManifestProblem = z.infer<typeof problemSchema>;
 
-/** A submission without its folder. */
+/** A submission as the journal stores it, without the path of its folder. */
 export const submissionRecordSchema = z.strictObject({
   /** The folder's printable name, unique in the class. It also names the submission's output folder. */
   id: z.string(),

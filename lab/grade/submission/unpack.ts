@@ -19,7 +19,9 @@ import { withRawNames } from './zip-names.ts';
 type Command = readonly [program: string, ...parameters: string[]];
 interface Tool {
   readonly names: RegExp;
-  /** Matches the first bytes of an archive, read as Latin-1. It takes precedence over the file name. */
+  /**
+   * Matches the first bytes of an archive, read as Latin-1. A match takes precedence over the file extension.
+   */
   readonly magic: RegExp;
   /** @param scratch a path for a temporary file */
   readonly command: (archive: string, into: string, scratch: string) => Promise<Command>;
@@ -67,7 +69,8 @@ const limits = {
  * Resolves with the folder that holds the archive's content. Each archive is unpacked only once.
  * @param archive an entry of `directory`
  * @param staging the parent folder of all unpacked archives
- * @throws FolderError if the archive is at fault, and LabError `environment` if the lab or this machine is
+ * @throws FolderError if the archive is invalid, and LabError `environment` if the lab cannot unpack it on
+ * this machine
  */
 export async function unpack(directory: string, archive: FolderEntry, staging: string): Promise<string> {
   const path = join(directory, archive.path);
@@ -82,7 +85,8 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
       return await withUsableNames(raw, join(scratch, 'renamed'));
     } catch (cause) {
       if (!(cause instanceof FolderError)) throw cause;
-      // The file may be compressed data that is not a tar archive, which is unsupported but not damaged.
+      // A name such as `raft.go.gz` may be a compressed file without a tar inside. Such a file is unsupported
+      // rather than damaged, so the student is not blamed.
       if (!tools.some(({ names }) => names.test(name))) throw cannotUnpackHere(name, cause.message);
       const message = `${name} cannot be unpacked: ${cause.message}. Create the archive again and resubmit it.`;
       throw new FolderError(message, { cause });

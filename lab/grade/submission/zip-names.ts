@@ -1,8 +1,9 @@
 /**
- * Works around `unzip`'s handling of zips from Windows. It converts their file names from one Western code
- * page to another, which corrupts every other encoding, including UTF-8, and can give two files the same
- * name. It also turns a name that ends in a backslash into a folder that only root can enter. It leaves names
- * unchanged if the zip claims to come from NTFS, so this module patches the headers to claim that.
+ * Works around `unzip`'s handling of zips from Windows. `unzip` converts their file names from one Western
+ * code page to another, which corrupts every other encoding, including UTF-8, and can give two files the same
+ * name. It also turns a name that ends in a backslash into a folder that only root can enter. However,
+ * `unzip` leaves names unchanged in a zip that was made on NTFS, so this module patches the zip's headers to
+ * state that origin.
  */
 import { isAscii } from 'node:buffer';
 import { copyFile, chmod, open, type FileHandle } from 'node:fs/promises';
@@ -29,7 +30,9 @@ export async function withRawNames(zip: string, copy: string): Promise<string> {
   return copy;
 }
 
-/** Returns undefined if the zip is damaged. `unzip` reports that later. */
+/**
+ * Reads the zip's central directory. Returns undefined if the zip is damaged, which `unzip` reports later.
+ */
 async function centralDirectory(zip: FileHandle): Promise<{ start: number; bytes: Buffer } | undefined> {
   const read = async (start: number, length: number): Promise<Buffer> =>
     (await zip.read(Buffer.alloc(length), 0, length, start)).buffer;

@@ -9,7 +9,7 @@ export function smallRun(
     /** The last write that was acknowledged during the faults is missing afterwards. */
     readonly lost?: true;
     readonly lagMs?: number;
-    /** CPU wait time per second. */
+    /** How many milliseconds per second the processes waited for a CPU. */
     readonly waitMs?: number;
     readonly skipped?: true;
     readonly coverage?: readonly { readonly name: string; readonly atLeast: number }[];

@@ -1,12 +1,12 @@
-/** Combines several attempts at one job into its final outcome. Pure. */
+/** Combines several attempts at one grading job into the job's final outcome, without side effects. */
 import { jobAttemptsMax } from '../../support/overload.ts';
 import type { CheckResult, JobOutcome, JobProgress } from './job.ts';
 
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 
 /**
- * A correct node can make too little progress in one run by chance, so it loses points only if that happens
- * twice.
+ * The number of runs with too little progress after which a node loses the points. One is not enough, because
+ * a correct node can have a slow run by chance.
  */
 const nodeInconclusiveMin = 2;
 

@@ -22,7 +22,7 @@ export async function ensureHome(environment: NodeJS.ProcessEnv = process.env): 
     );
   if (await allows(constants.W_OK)) return;
   const folder = await ownTemporaryFolder(`raft-lab-home-${process.getuid?.() ?? 0}`);
-  // Keep a read-only home, because it may contain toolchains, and redirect only the cache.
+  // If the home folder is read-only, keep it, because it may contain toolchains. Redirect only the cache.
   if (await allows(constants.R_OK)) environment.XDG_CACHE_HOME ??= folder;
   else environment.HOME = folder;
 }
@@ -40,7 +40,10 @@ export function whyToolIsMissing(output: string, copy: string): string | undefin
   return program === undefined ? undefined : whyNotInstalled(program, copy);
 }
 
-/** A bare program name that is not a file of the submission must be installed on this machine. */
+/**
+ * Returns advice to install `program` on this machine. Returns undefined if `program` is a path or a file of
+ * the submission, since the machine is then not at fault.
+ */
 export function whyNotInstalled(program: string, copy: string): string | undefined {
   if (program.includes('/') || existsSync(join(copy, program))) return undefined;
   return `"${program}" was not found on this machine for the submission's user. Unless the submission misspelled it, install it for all users and grade again.`;
@@ -61,7 +64,8 @@ const unreachableRegistry =
 
 /** @param end the result of an image build; its `problem` is the container engine's message */
 export function whyEngineFailed({ problem = '' }: BuildEnd): string | undefined {
-  // The message for a failed build step quotes the Dockerfile, so it could match the pattern by accident.
+  // If a Dockerfile step failed, the submission is at fault. That message quotes the step's command, so it
+  // could match `unreachableRegistry` by accident and is excluded first.
   if (problem.includes('returned a non-zero code') || !unreachableRegistry.test(problem)) return undefined;
   return `The container engine or its registry failed: ${problem}. Check both, or pull the base image beforehand, and grade again.`;
 }

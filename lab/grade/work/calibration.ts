@@ -18,8 +18,8 @@ export const calibrationSchema = z.strictObject({
 export type Calibration = z.infer<typeof calibrationSchema>;
 
 /**
- * The baseline, which a machine with two idle cores stays below. On a slower machine, limits grow
- * proportionally.
+ * The measurements that a machine with two idle cores does not exceed. On a machine that does exceed them,
+ * the time limits are extended proportionally.
  */
 const baseline: Calibration = { startMs: 4_000, silenceMs: 1_500, lagMs: 250 };
 
@@ -55,7 +55,7 @@ export function calibrationOf({ phases, operations, lags }: Facts, startMs: numb
   return { startMs, silenceMs: Math.round(silenceNs / 1e6), lagMs };
 }
 
-/** Returns the time limit factor. The slowest of the calibrations determines it. */
+/** Returns the factor by which time limits are extended, based on the slowest of the calibration runs. */
 export function wideningFor(calibrations: readonly Calibration[]) {
   const worst = (of: keyof Calibration): number =>
     Math.max(0, ...calibrations.map((calibration) => calibration[of]));
@@ -73,7 +73,7 @@ export function wideningFor(calibrations: readonly Calibration[]) {
   };
 }
 
-/** Returns the plan with a longer recovery limit. The schedule and the clients' timeouts are unchanged. */
+/** Returns the plan with `recoverWithinMs` extended. The fault schedule and client timeouts are unchanged. */
 export function widenedPlan(plan: Plan, { factor }: Widening): Plan {
   return { ...plan, recoverWithinMs: Math.round(plan.recoverWithinMs * factor) };
 }

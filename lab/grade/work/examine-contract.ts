@@ -25,8 +25,8 @@ import {
 import type { Widening } from './calibration.ts';
 
 /**
- * Runs the doctor's checks for the given contract sections, and records the features that all nodes list.
- * Resolves with undefined if aborted.
+ * Runs the checks of `raft-lab doctor` for the given contract sections, and records the features that all
+ * nodes list in their status. Resolves with undefined if aborted.
  * @param leaderMs how long to wait for a leader, before scaling for a slow machine
  */
 export async function examineContract(
@@ -76,8 +76,8 @@ async function examineOnce(
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
     return { result: inconclusiveOutcome(untried.check, untried.reason), timeouts: [] };
   const statuses = await statusesOf(cluster, factor);
-  // If every status request timed out, the node would seem to list no features and lose the items that need
-  // one.
+  // Record a timeout if no status request got a response in time, so that machine overload is considered.
+  // Otherwise the node would seem to have no features, and would lose every rubric item that requires one.
   if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
     timeouts.push(meter.lap());
   const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
@@ -87,9 +87,9 @@ async function examineOnce(
 const serverError = 500;
 
 /**
- * Returns whether a check may have failed only for lack of time: it ran as long as a time limit, or the
- * node's last response reported no leader or an unknown outcome. An immediate wrong response is wrong on any
- * machine.
+ * Returns whether a slow machine could explain why a check did not pass. That is the case if the check ran
+ * until a time limit, or if the node's last response reported no leader or an unknown outcome. A prompt but
+ * wrong response would be wrong on any machine.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'pass') return false;

@@ -10,9 +10,9 @@ import { reproducerInfo } from '../../results/report/run-info.ts';
 export type Job =
   /** Copies the submission and builds it. */
   | { readonly kind: 'prepare' }
-  /** Runs the doctor's contract checks. */
+  /** Runs the contract checks of `raft-lab doctor`. */
   | { readonly kind: 'contract' }
-  /** Runs the rubric's conformance test cases. A retry runs `only` those without a conclusive result. */
+  /** Runs the rubric's conformance test cases. On a retry, `only` lists the ones that were inconclusive. */
   | { readonly kind: 'rules'; readonly only?: readonly string[] }
   /** Runs a plan of the rubric with one seed. */
   | { readonly kind: 'plan'; readonly part: string; readonly item: string; readonly plan: Plan };
@@ -26,14 +26,14 @@ const findingSchema = z.strictObject({
   /** The name of the violated property or the failed check. */
   property: z.string(),
   summary: z.string(),
-  /** The rule that is probably violated, and the evidence for it. */
+  /** The Raft rule that is probably violated, and the evidence for it. */
   why: z.string().optional(),
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
 });
 export type JobFinding = z.infer<typeof findingSchema>;
 
-/** A `Skip` of `check-outcome.ts`. */
+/** Why a job or check was skipped, and the remedy. Mirrors the type `Skip` in `check-outcome.ts`. */
 const skipSchema = z.strictObject({
   reason: z.string(),
   remedy: z.string(),
@@ -42,7 +42,10 @@ const skipSchema = z.strictObject({
 });
 export type JobSkip = z.infer<typeof skipSchema>;
 
-/** An `Examined` of `check-outcome.ts`. Missing in journals of earlier versions. */
+/**
+ * Counts of what a check examined, like the type `Examined` in `check-outcome.ts`. Missing in the journals of
+ * earlier releases.
+ */
 const examinedSchema = z.record(z.string(), z.number()).readonly().optional();
 
 const checkSchema = z.strictObject({
@@ -50,17 +53,17 @@ const checkSchema = z.strictObject({
   section: z.string(),
   says: z.string(),
   outcome: z.enum(['pass', 'fail', 'not-tried']),
-  /** Why the check was not run, as one of the doctor's cause codes. */
+  /** Why the check was not run, as a code such as `lab` or `earlier-failure`. */
   cause: z.string().optional(),
   /** Set if the check was not run because the lab cannot test it on this machine. */
   skipped: skipSchema.optional(),
-  /** What a check that passed has examined. */
+  /** Counts of what the check examined. Set only if the check passed. */
   examined: examinedSchema,
   /** What the node did wrong, if the check is a failed conformance test case. */
   seen: z.string().optional(),
   /** The human-readable report. */
   text: z.string(),
-  /** The details of a failed doctor check. */
+  /** The details of the failure, if this is a failed check of `raft-lab doctor`. */
   failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
@@ -68,7 +71,7 @@ export type CheckResult = z.infer<typeof checkSchema>;
 const evidence = {
   /** Why points were lost, or why the run was inconclusive. */
   findings: z.array(findingSchema),
-  /** Violations of properties that are graded in another part. */
+  /** Violations that cost no points here, because another part of the rubric grades their properties. */
   remarks: z.array(findingSchema),
   /** The run's folder, relative to the output folder. */
   run: z.string().optional(),
@@ -92,7 +95,7 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
    * `node`, the node did too little work for a verdict.
    */
   z.strictObject({ verdict: z.literal('undecided'), cause: z.enum(['lab', 'node']), ...evidence }),
-  /** The run found no violation, but could not test everything that the item covers. */
+  /** The run found no violation, but could not test everything that the rubric item covers. */
   z.strictObject({ verdict: z.literal('skipped'), skipped: skipSchema, ...evidence }),
   z.strictObject({
     verdict: z.literal('examined'),
@@ -107,7 +110,9 @@ export type JobEvidence = Omit<JobOutcome & { verdict: 'pass' }, 'verdict'>;
 
 export const noEvidence = { findings: [], remarks: [] };
 
-/** A failure without a run: the submission does not build or start. */
+/**
+ * Returns the outcome of a job that failed before any run, because the submission does not build or start.
+ */
 export function failedOutcome(property: string, summary: string, details: string[] = []): JobOutcome {
   return { verdict: 'fail', findings: [{ property, summary, details }], remarks: [] };
 }
@@ -119,7 +124,10 @@ export function inconclusiveOutcome(property: string, summary: string): JobOutco
 
 export interface JobProgress {
   readonly outcome: JobOutcome;
-  /** Whether the outcome counts for the grade. `retries.ts` may still retry an inconclusive one. */
+  /**
+   * Whether the outcome is final: it is conclusive, or the job has used up its attempts. `retries.ts` may
+   * still retry an inconclusive job later.
+   */
   readonly settled: boolean;
   readonly attempts: number;
   /** The total time of all attempts. */
@@ -131,7 +139,7 @@ export interface JobProgress {
 /** The outcomes of a submission's jobs, by key. */
 export type SubmissionProgress = ReadonlyMap<string, JobProgress>;
 
-/** Returns the outcome of a job, or undefined if it is not settled. */
+/** Returns the outcome of a job, or undefined if the job has not run yet or is due for another attempt. */
 export function finalOutcome(progress: SubmissionProgress, job: string): JobOutcome | undefined {
   const { settled, outcome } = progress.get(job) ?? {};
   return settled === true ? outcome : undefined;

@@ -8,7 +8,10 @@ import { writeError, usage } from '../../support/lab-error.ts';
 import { readSignedLines } from './signed-lines.ts';
 
 const keyBytes = 32;
-/** Overrides the user's own key, so that journals from several machines can be merged. */
+/**
+ * The environment variable that overrides the user's signing key. Journals from several machines can be
+ * merged if they were all signed with the same key.
+ */
 export const keyVariable = 'RAFT_LAB_JOURNAL_KEY';
 const givenLengthMin = 32;
 
@@ -48,9 +51,9 @@ const stateIn = (home: string): string => join(home, '.local', 'state');
 const keyFileIn = (state: string): string => join(state, 'raft-lab', 'journal-key');
 
 /**
- * Returns the key for the journal at `path`, which need not exist. Under `sudo`, a journal that the invoking
- * user started keeps that user's key, so that root grades only what was skipped. No other user's key is
- * trusted.
+ * Returns the signing key for the journal at `path`, which need not exist. Under `sudo`, if the invoking user
+ * started the journal, that user's key is returned. Root then accepts the existing grades and runs only what
+ * was skipped. No other user's key is trusted.
  */
 export async function keyForJournal(
   path: string,

@@ -8,7 +8,9 @@ const point = { check: 'starts', section: 'readiness', says: 'It starts.', outco
 const report = (...lines: string[]): string =>
   ['FAIL starts', 'contract  It starts.', '          docs/contract.md#readiness', ...lines].join('\n     ');
 const short = ['expected  200', 'seen      nothing', 'hint      Listen.'];
-/** A node's response may span several lines, which released versions of the doctor did not indent. */
+/**
+ * A failure report as earlier releases printed it. They did not indent the later lines of a node's response.
+ */
 const long = [
   'expected  200',
   'seen      500 <p>\nbroken</p>',

@@ -1,4 +1,4 @@
-/** The two kinds of journal lines: the class that is being graded, and a finished job. */
+/** The schemas of the journal's lines. A line records either what is being graded, or a finished job. */
 import * as z from 'zod';
 import type { Failure } from '../../conformance/api/doctor.ts';
 import { outcomeSchema } from './job.ts';
@@ -23,8 +23,8 @@ export const jobLineSchema = z.strictObject({
 export type JobLine = z.infer<typeof jobLineSchema>;
 
 /**
- * A class as stored in the journal. This suffices to render its pages without the class folder or the rubric
- * file.
+ * What is being graded: the cluster kind, the rubric and the submissions. This is enough to render the HTML
+ * pages without the submitted files or the rubric file.
  */
 const gradedClassSchema = z.strictObject({
   cluster: z.enum(['docker', 'process']),
@@ -36,8 +36,8 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
 /**
- * Parses journal lines into the jobs, the most recently recorded class, and the rubrics of all recorded
- * classes. Journals of earlier versions record no class.
+ * Parses journal lines. Returns the finished jobs, the latest record of what is being graded (`gradedClass`),
+ * and the rubrics of all such records. The journals of earlier releases have no such record.
  */
 export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];
@@ -53,8 +53,8 @@ export function contentOf(lines: readonly string[]) {
 }
 
 /**
- * Released versions stored a failed doctor check only as terminal text. This recovers the structured failure
- * from it.
+ * Earlier releases stored a failed check of `raft-lab doctor` only as terminal text. This function parses
+ * that text into the structured `failure` field.
  */
 function withFailures(line: JobLine): JobLine {
   if (line.outcome.verdict !== 'examined') return line;

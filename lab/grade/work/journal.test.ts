@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-/** The content digest of each job. This test uses a readable string instead. */
+/** Maps each job key to the digest of the job's definition. Readable strings stand in for real digests. */
 const jobs = new Map(
   ['prepare', 'contract', 'reads/deposed/1', 'reads/fresh/1', 'a', 'b'].map((job) => [job, `does ${job}`]),
 );

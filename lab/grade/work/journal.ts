@@ -1,7 +1,7 @@
 /**
- * The journal records the outcome of every job as one line of JSON, which is flushed to disk before it
- * counts. A grader that was killed resumes from it. Grades depend on it, so only lines signed with this
- * user's key count.
+ * The journal records the outcome of every grading job as one line of JSON. A line is flushed to disk before
+ * its outcome counts, so a grader that was killed can resume from the journal. Grades are computed from these
+ * lines, so only lines signed with this user's key are accepted.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
@@ -24,12 +24,15 @@ import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 /** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';
 
-/** The settings that a journal line must match to count, apart from the submission. */
+/** The current grading settings. A journal line counts only if it was recorded with the same settings. */
 export interface Circumstances {
   readonly cluster: string;
   /** A digest of the definition of each job in the rubric, by job key. */
   readonly jobs: ReadonlyMap<string, string>;
-  /** The digest of the whole rubric. Lines imported from unsigned journals have it as their `content`. */
+  /**
+   * The rubric's digest as the first release computed it. Lines imported from that release's unsigned
+   * journals have this digest in their `content` field, instead of a digest of the job.
+   */
   readonly formerRubric?: string;
 }
 
@@ -64,7 +67,7 @@ export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissi
 }
 
 /**
- * Creates and locks the output folder, and opens its journal for this class.
+ * Creates and locks the output folder, opens its journal, and records what is being graded.
  * @param cleanup closes the journal and releases the lock
  * @throws LabError `store` if another grader holds the lock
  */
@@ -131,7 +134,7 @@ export class Journal implements AsyncDisposable {
     return journal;
   }
 
-  /** Records the class in the journal, unless it is already recorded unchanged. */
+  /** Records the cluster kind, rubric and submissions in the journal, unless they are unchanged. */
   async begin({ cluster, rubric, submissions }: GradedClass): Promise<void> {
     const records = submissions.map(({ id, digest, manifest, selection }) => ({
       id,
@@ -151,7 +154,9 @@ export class Journal implements AsyncDisposable {
     return new Map([...byJob].map(([job, attempts]) => [job, progressAfter(attempts)]));
   }
 
-  /** Returns whether the submission was graded before in another version or with another rubric. */
+  /**
+   * Returns whether the journal has results for another version of this submission, or for another rubric.
+   */
   wasGradedBefore(submission: SubmissionRecord): boolean {
     const { cluster } = this.#circumstances;
     return this.jobsOf(submission.id).some(
@@ -165,8 +170,8 @@ export class Journal implements AsyncDisposable {
   }
 
   /**
-   * Returns whether a line matches this version of the submission, this cluster, and the rubric's definition
-   * of the job.
+   * Returns whether a journal line counts toward the grade. It must have been recorded for this version of
+   * the submission, this cluster kind, and the current definition of the job.
    */
   counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
     const { cluster, jobs, formerRubric } = this.#circumstances;

@@ -12,9 +12,9 @@ import type { GradingCluster, TaskFolders, Task } from './task.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
 
-/** How long a calibration stays valid. The load from other work on the machine changes over time. */
+/** How long a calibration stays valid. It expires because the machine's other load changes over time. */
 const calibratedForMs = 3_600_000;
-/** Maximum number of attempts at a calibration whose process fails. */
+/** Maximum number of attempts at a calibration run. A run is repeated only if its worker process fails. */
 const calibrationsMax = 3;
 
 export interface LocalPoolOptions {
@@ -106,8 +106,8 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
         const response = await worker.do({ kind: 'task', task, folders, widening }, stop);
         const ms = performance.now() - beganMs;
         if (response.kind === 'calibration') throw new TypeError('a task returned a calibration result');
-        // A shutdown signal may have killed the worker or the submission first, which must not count as a
-        // failure.
+        // During shutdown the result is discarded. The shutdown signal may have killed the worker or the
+        // student's node directly, and that must not count as a failure of the submission.
         return { response: isShuttingDown() ? { kind: 'stopped' } : response, ms, by };
       } finally {
         release(worker);

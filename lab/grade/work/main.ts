@@ -1,6 +1,6 @@
 /**
- * The worker process, which runs grading tasks one at a time. As a separate process, it keeps a large history
- * or a crash from affecting other submissions. It exits when its parent does.
+ * The worker process, which runs grading tasks one at a time. It is a separate process, so that a large
+ * history or a crash does not affect other submissions. It exits when its parent does.
  */
 import { rm } from 'node:fs/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
@@ -53,7 +53,8 @@ async function outcomeOf(
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
   if (task.kind === 'prepare') return prepare(task, folders, signal);
-  // The image may be missing here: another machine may have built it, or it was removed since.
+  // Build the submission's container image if it is missing, because it was built on another machine or has
+  // been removed since.
   const image = await ownImage(task, folders.copy, signal);
   if (image?.problem !== undefined)
     throw new LabError(

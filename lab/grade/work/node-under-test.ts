@@ -15,7 +15,8 @@ export interface NodeUnderTest extends ChosenCluster, Pick<SingleNode, 'labSyncs
 }
 
 /**
- * The image in which a Raft for MIT's course is built. The node also runs in it, although any image would do.
+ * The container image in which a student's raft.go is built. The built node also runs in this image, although
+ * it would run in any other.
  */
 export const goImage = 'golang:1.26';
 
@@ -47,7 +48,9 @@ export async function nodeUnderTest(
   return gradedNode({ cluster, image, mutant }, image);
 }
 
-/** Without a command or an image, the choice selects the reference node. */
+/**
+ * Returns the node that `choice` describes. A choice without a command or an image means the reference node.
+ */
 export async function gradedNode(choice: NodeChoice, name?: string): Promise<NodeUnderTest> {
   const chosen = await chooseCluster(
     { ...choice, isUntrusted: true },
@@ -63,8 +66,9 @@ export function gradedClusterOptions({ factor }: Pick<Widening, 'factor'>) {
 }
 
 /**
- * Returns the preferred cluster if the submission can run in it. A submission without a command falls back to
- * containers. Returns undefined if containers are required and the submission has no image.
+ * Returns the cluster kind in which a submission runs, which is `preferred` if possible. A submission that
+ * has only an image runs in containers even if processes are preferred. Returns undefined if containers are
+ * preferred but the submission has no image.
  */
 export function clusterOf(manifest: Manifest, preferred: GradingCluster): GradingCluster | undefined {
   const { command, image, dockerfile, course, reference, mutant } = manifest;

@@ -27,7 +27,7 @@ export function startLoadMeter(source = thisMachine): LoadMeter {
 
 export interface TimedAttempt<T> {
   readonly result: T;
-  /** The load during each failed step that may have timed out. */
+  /** The machine's load during each step whose failure may have been a timeout. */
   readonly timeouts: readonly Load[];
 }
 

@@ -20,7 +20,8 @@ export async function probeDisks(node: SingleNode): Promise<Skip | undefined> {
 }
 
 /**
- * Probes with the reference node. Also returns undefined if the cluster is unavailable, which the jobs report
+ * Probes for disk faults with the reference node. Returns why they are unavailable, or undefined if they
+ * work. Also returns undefined if no cluster can be created at all, since the grading jobs report that error
  * later.
  */
 export async function probeMachine(cluster: GradingCluster): Promise<Skip | undefined> {

@@ -37,7 +37,8 @@ export async function runConformanceJob(
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
     checks.push(...left.map((testCase) => notTried(testCase, causeOf(error), text)));
   }
-  // Restore the order of the suite, which puts causes before their consequences.
+  // Restore the order of the test suite. It lists basic behaviour first, so the first failure shown is the
+  // likely cause of the others.
   const position = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
   checks.sort((a, b) => position(a) - position(b));
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
@@ -51,9 +52,11 @@ function toCheckResult(result: TestResult): CheckResult {
       return withoutViolation(testCase, result);
     case 'failed': {
       const { rule, expected, seen, transcript, ownResult } = result;
-      // The violation is of another rule, whose points belong to another rubric item.
+      // The node violated a different Raft rule than the one that this test case is about. Another rubric
+      // item grades that rule, so no points are lost here.
       if (ownResult !== undefined) return withoutViolation(testCase, ownResult, seen);
-      // `doesHarm` found that a cluster of such nodes would be safe.
+      // A failed advisory test case costs no points: `doesHarm` has found that a cluster of such nodes would
+      // be safe.
       if (testCase.isAdvice === true)
         return { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } };
       const lines = [
@@ -78,7 +81,9 @@ function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''
   return { ...notTried(testCase, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
 }
 
-/** An overloaded machine must not cost the student points. */
+/**
+ * Blames the lab for an inconclusive test if the machine was overloaded, so that the student loses no points.
+ */
 function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }): string {
   return wasOverloaded ? 'lab' : 'earlier-failure';
 }

@@ -53,14 +53,17 @@ interface ItemRun {
   readonly plan: Plan;
   readonly judgedBy: readonly string[];
   readonly runDirectory: string;
-  /** The run's name in the evidence. */
+  /** The name by which the grade report refers to the run. */
   readonly runName: string;
   /** The command that replays the run. */
   readonly replay: string;
   readonly widening: Pick<Widening, 'factor'>;
 }
 
-/** Runs a plan and checks the properties of its part. Resolves with undefined if aborted. */
+/**
+ * Runs a rubric item's plan, and grades the run by the properties in `judgedBy`. Resolves with undefined if
+ * aborted.
+ */
 export async function runForItem(
   node: NodeUnderTest,
   { plan, judgedBy, runDirectory, runName, replay, widening }: ItemRun,
@@ -70,8 +73,8 @@ export async function runForItem(
     plan,
     clusterOptions: { ...gradedClusterOptions(widening), env: node.env },
     signal,
-    // If reads are graded in another part, a stale read must not stop the run before the later faults are
-    // injected.
+    // If this rubric item does not grade reads, the run continues after a stale read. Otherwise the run would
+    // stop before its later faults are injected.
     keepGoing: !judgedBy.includes('linearizable'),
   });
   await removed;

@@ -35,8 +35,9 @@ export async function openSignedLines(path: string, key: Buffer) {
       bytes += Buffer.byteLength(text);
     },
     /**
-     * Returns whether another process has changed the file's size since the last call. Its lines are left in
-     * place: they fail verification anyway, and truncating could remove a later line of the lab.
+     * Returns whether another process has changed the file's size since the last call. The other process's
+     * lines are not removed: they fail verification anyway, and truncating the file could also remove a valid
+     * line that was written after them.
      */
     async wasModified(): Promise<boolean> {
       const { size } = await file.stat();
@@ -65,7 +66,7 @@ function signer(key: Buffer, last: string): (line: string) => string {
   };
 }
 
-/** Returns the lines before the first line with a signature, whether or not it is valid. */
+/** Returns the lines that precede the first signed line. That line's signature is not verified. */
 export function linesBeforeSigned(text: string): readonly string[] {
   const lines = text.split('\n');
   const end = lines.findIndex((line) => signed.test(line));

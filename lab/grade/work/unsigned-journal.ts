@@ -1,6 +1,6 @@
 /**
- * Journals of the first release are unsigned. Their lines are imported and signed once, so that a graded
- * class stays graded.
+ * The lab's first release did not sign its journals. This module imports and signs their lines once, so that
+ * students who were already graded need not be graded again.
  */
 import { copyFile, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -39,7 +39,7 @@ export async function importUnsigned(
   const unsigned = unsignedJobs(linesBeforeSigned(text));
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
-  // If a later version has rerun a job, its signed outcome wins.
+  // If a later release has already rerun a job, the signed outcome is kept and the unsigned one is dropped.
   const rerun = new Set(contentOf(lines).jobs.map(jobIdentity));
   const jobs = unsigned.filter((line) => !rerun.has(jobIdentity(line)));
   if (jobs.length === 0) return;
@@ -72,7 +72,7 @@ function jobIdentity({ submission, digest, cluster, job }: JobLine): string {
   return JSON.stringify([submission, digest, cluster, job]);
 }
 
-/** Lines that match no schema are ignored, as they were in the first release. */
+/** Parses the job lines of an unsigned journal. Invalid lines are ignored, as the first release also did. */
 function unsignedJobs(lines: readonly string[]): JobLine[] {
   const jobs: JobLine[] = [];
   let widening = 1;

@@ -9,12 +9,15 @@ export interface WorkerPool extends AsyncDisposable {
   /**
    * Runs a task. A worker crash is returned as a result, not thrown. After the pool's signal is aborted,
    * tasks finish soon, most of them as `stopped`.
-   * @param folders the grader's folders; inputs are read from them, and outputs are in them when this
-   * resolves
+   * @param folders folders on the grader's machine. The task's inputs are read from them, and its outputs are
+   * written to them before the promise resolves
    * @throws LabError if this machine cannot run any task
    */
   do(task: Task, folders: TaskFolders, scheduling: TaskScheduling): Promise<TaskResult>;
-  /** Returns undefined if some worker can inject power cuts and disk faults, or if that is not known yet. */
+  /**
+   * Returns why no worker can inject power cuts and disk faults. Returns undefined if some worker can, or if
+   * that is not known yet.
+   */
   whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined>;
   /** Returns the currently active workers. */
   workers(): readonly WorkerStatus[];
@@ -33,8 +36,8 @@ export interface TaskResult {
   /** The worker that ran the task, and the factor by which it extended the time limits. */
   readonly by: { readonly worker: string; readonly widening: number };
   /**
-   * Deletes the result from the queue. Call it once the outcome is in the journal; until then it can be
-   * fetched again.
+   * Deletes the result from the queue. Call it only once the outcome is in the journal, so that a grader that
+   * is killed before then can fetch the result again.
    */
   readonly forget?: () => Promise<void>;
 }

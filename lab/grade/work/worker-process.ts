@@ -6,7 +6,10 @@ import { messageOf } from '../../support/lab-error.ts';
 import { keyVariable } from './journal-key.ts';
 import type { WorkerResponse, WorkerRequest } from './task.ts';
 
-/** Added to the time for a build or a plan. Every step has its own timeout, so this is only a backstop. */
+/**
+ * The time that a task gets in addition to the duration of its build or plan. Every step of a task has its
+ * own timeout, so this limit only catches a worker that hangs.
+ */
 const backstopMs = 10 * 60_000;
 /** How long a worker gets to shut down its run cleanly before it is killed. */
 const stopTimeoutMs = 30_000;
@@ -66,8 +69,8 @@ export class WorkerProcess implements AsyncDisposable {
   }
 
   #start(): ChildProcess {
-    // Node flags of the parent, such as those of a test runner or debugger, are not passed on. Neither is the
-    // key that signs grades, because workers start untrusted submissions.
+    // The worker does not inherit the parent's Node.js flags, such as those of a test runner or debugger. It
+    // also does not get the key that signs grades, because it starts untrusted submissions.
     const { NODE_OPTIONS: _, [keyVariable]: _key, ...environment } = process.env;
     const execArgv = this.#entry.endsWith('.ts') ? ['--conditions=raft-lab:source'] : [];
     const child = fork(this.#entry, [], { execArgv, env: environment });
@@ -83,9 +86,10 @@ export class WorkerProcess implements AsyncDisposable {
 function limitOf(request: WorkerRequest): number {
   if (request.kind === 'calibrate') return backstopMs;
   const { task, widening } = request;
-  // A build or contract check that timed out under load is retried with longer limits.
+  // Allow time for a second attempt, because a build or contract check that timed out under load is repeated
+  // with longer limits.
   const withRepeat = 1 + limitFactorMax;
-  // The factor 3 covers the build, and then an image build that may take twice as long.
+  // 3_000 is 1,000 ms times 3: `buildSeconds` for the build, plus twice that for building an image.
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
   if (task.kind === 'contract') return withRepeat * widening.factor * backstopMs;
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;

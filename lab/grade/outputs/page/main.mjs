@@ -1,5 +1,6 @@
 /**
- * The script of the class page. It adds sorting, filtering and auto-refresh; the page is complete without it.
+ * The script of the grade overview page. It adds sorting, filtering and auto-refresh. The page shows all its
+ * content even without the script.
  */
 import { createTable } from './table.mjs';
 import { refreshWhile, restoreViewState } from './refresh.mjs';

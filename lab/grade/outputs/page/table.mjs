@@ -1,4 +1,4 @@
-/** Sorts and filters the class table. */
+/** Sorts and filters the table of grades. */
 
 /** `onSort` is called with the column and order that the user selected. */
 export function createTable(table, onSort) {
@@ -42,7 +42,7 @@ function nextOrder({ ariaSort }, column) {
   return ariaSort === 'ascending' ? 'descending' : 'ascending';
 }
 
-/** Rows without points yet come last in either order. */
+/** Sorts the rows by a column. Rows that have no score yet come last, whichever the sort order. */
 function sorted(rows, column, order) {
   const sign = order === 'descending' ? -1 : 1;
   const { compare } = new Intl.Collator(undefined, { numeric: true });

@@ -1,11 +1,12 @@
-# The four parts of the Raft lab of MIT's 6.5840 (formerly 6.824), for unmodified raft.go files:
-# docs/grading.md.
-# Test cases use the student's own RPC types. If the lab cannot decode those, the item's plan runs instead.
-# No part may require a feature of a later part. Some rules have test cases for several parts, so test cases
-# are listed individually.
+# The rubric for the four parts of the Raft lab of MIT's 6.5840 (formerly 6.824). It grades students'
+# unmodified raft.go files (see docs/grading.md).
+# The test cases send the student's own RPC types. If the lab cannot decode those types, it runs the item's
+# plan instead.
+# No part may test behaviour that students implement in a later part. Some Raft rules have test cases that
+# belong to different parts, so the items list test cases by name instead of by rule.
 version: 1
 title: Raft for 6.5840
-# In a container, Go also compiles its standard library for every build.
+# The build limit is long because, in a container, Go recompiles its standard library for every build.
 buildSeconds: 900
 
 parts:

@@ -1,4 +1,4 @@
-/** Class folders for tests, written from a map of paths to contents. */
+/** Creates folders of student submissions for tests, from a map of paths to file contents. */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,7 +14,7 @@ export const manifest = (name: string): string => JSON.stringify({ name, command
 export const raftGo = (version = ''): string =>
   `package raft\n\nimport "6.5840/labrpc"\n\n// ${version}\ntype Raft struct{ peers []*labrpc.ClientEnd }\n`;
 
-/** Gives each test of the calling file a new, empty class folder. */
+/** Gives each test of the calling file a new, empty folder for submissions. */
 export function classFolder() {
   let root = '';
   beforeEach(async () => {
@@ -37,7 +37,8 @@ export function classFolder() {
 }
 
 /**
- * Returns, by id, each submission's selected file, or who is at fault (`lab` or `student`) if there is none.
+ * Maps each submission's id to its selected file. If no file was selected, maps it to who is at fault: `lab`
+ * or `student`.
  */
 export function selectedIn({ submissions }: FoundClass): Record<string, string | undefined> {
   return Object.fromEntries(
