@@ -149,7 +149,8 @@ describe('three nodes', () => {
   test(
     'transfer leadership on SIGTERM, without waiting for an election timeout',
     async () => {
-      // The election timeout is longer than a request waits for a leader.
+      // The election timeout is longer than the time a request waits for a leader, so the write below
+      // succeeds only if leadership was transferred.
       await using cluster = await TestCluster.start(3, { environment: { RAFT_ELECTION_MS: '3000-4000' } });
       const leader = await cluster.leader();
       const other = cluster.ids.find((id) => id !== leader) ?? '';

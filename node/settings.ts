@@ -4,7 +4,7 @@ import type { Address } from './transport/transport.ts';
 
 export interface Settings {
   readonly id: NodeId;
-  /** The address at which this node dials each other node that may ever join the cluster. */
+  /** The addresses at which this node dials its peers, including nodes that may join the cluster later. */
   readonly peers: ReadonlyMap<NodeId, Address>;
   /** The initial voters. Used only if the data directory is empty. */
   readonly voters: readonly NodeId[];

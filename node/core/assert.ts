@@ -1,10 +1,12 @@
-/** The safety properties of Raft (figure 3) that a single node can find violated. */
+/** The safety properties of Raft (figure 3) whose violation a single node can detect on its own. */
 type SafetyProperty = 'election-safety' | 'leader-completeness';
 
 /** A violated Raft invariant. The node stops, because continuing could spread the damage to other nodes. */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
-  /** Undefined if the invariant is internal to this implementation. */
+  /**
+   * The Raft safety property that was violated. Undefined for an internal invariant of this implementation.
+   */
   readonly property: SafetyProperty | undefined;
 
   constructor(invariant: string, property?: SafetyProperty) {
@@ -13,10 +15,16 @@ export class InvariantViolation extends Error {
   }
 }
 
-/** Assertions are always on, except when the lab measures which bugs clients can detect without them. */
+/**
+ * Switch for `assert`. Assertions are always on, except in the experiment that measures which bugs can be
+ * detected from client responses alone.
+ */
 export const assertions = { areOn: true };
 
-/** @param invariant the condition as a statement, including the actual values. */
+/**
+ * Throws `InvariantViolation` if `condition` is false.
+ * @param invariant the expected condition in words, including the actual values.
+ */
 export function assert(condition: boolean, invariant: string, property?: SafetyProperty): asserts condition {
   if (!condition && assertions.areOn) throw new InvariantViolation(invariant, property);
 }

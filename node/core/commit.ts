@@ -22,7 +22,9 @@ export function maybeCommit(state: State, leader: Leader): void {
   }
 }
 
-/** Advances the commit index to `index`, and applies each configuration entry on the way immediately. */
+/**
+ * Advances the commit index to `index`. Each newly committed configuration entry takes effect immediately.
+ */
 export function commitTo(state: State, index: LogIndex): void {
   if (index <= state.commit) return;
   assert(
@@ -39,8 +41,9 @@ export function commitTo(state: State, index: LogIndex): void {
 }
 
 /**
- * Applies a committed configuration if it is a valid successor of the current one. It was valid when it was
- * proposed, but another configuration may have been committed since. Every node makes the same decision.
+ * Makes a committed configuration the active one, unless it is not a valid successor of the current one. The
+ * configuration was valid when it was proposed, but another one may have been committed since. All nodes see
+ * the same committed entries, so they all make the same decision.
  */
 function applyConfiguration(state: State, next: Configuration): void {
   const { configuration } = state;
@@ -53,8 +56,8 @@ function applyConfiguration(state: State, next: Configuration): void {
 }
 
 /**
- * Starts tracking the progress of added peers. Removed peers get one last append with the commit index, so
- * that they learn of their removal.
+ * Adapts the leader's progress tracking to a new configuration. Added peers are tracked from now on. Removed
+ * peers get one last append with the commit index, so that they learn of their removal.
  */
 function updatePeers(state: State, leader: Leader): void {
   const wanted = members(state.configuration).filter((peer) => peer !== state.id);
@@ -86,7 +89,8 @@ function notifyRemovedPeer(state: State, peer: NodeId, progress: Progress): void
 }
 
 /**
- * Releases the reads whose read index is now committed. The driver applies entries before it serves reads.
+ * Marks the waiting reads whose read index is now committed as ready to be served. They will see those
+ * entries, because the driver applies committed entries before it serves reads.
  */
 export function releaseReads(state: State): void {
   if (state.awaitingCommit.length === 0) return;

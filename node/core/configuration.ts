@@ -1,13 +1,13 @@
 /**
- * Cluster membership as an immutable value. A node has one active configuration; log entries and snapshots
- * carry others.
+ * A configuration is the cluster's membership as an immutable value. A node has one active configuration. Log
+ * entries and snapshots also contain configurations.
  */
 import type { LogIndex, NodeId } from './ids.ts';
 
 export interface Configuration {
   /**
-   * Log index of the configuration entry, the same on every node. It is 0 for the initial configuration, and
-   * until the configuration takes effect.
+   * Log index of the configuration entry, which is the same on every node. The index is 0 for the initial
+   * configuration, and for a proposed configuration that has not taken effect yet.
    */
   readonly index: LogIndex;
   /** The nodes that form quorums. Empty on a node that is waiting to be added. */
@@ -55,7 +55,7 @@ export function isMember(configuration: Participants, node: NodeId): boolean {
   return isVoter(configuration, node) || configuration.learners.includes(node);
 }
 
-/** The voters and learners that a membership change requests. */
+/** The desired voters and learners, as given in a request for a membership change. */
 export interface Membership {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
@@ -75,16 +75,17 @@ function sameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean 
 }
 
 /**
- * Returns the next configuration on the way from the non-joint `current` to `target`. If at most one voter is
- * added or removed, that is the target itself. Otherwise it is a joint configuration (Raft §6), which
- * `leaveJoint` later turns into the target.
+ * Returns the next configuration on the way from `current`, which must not be joint, to `target`. If at most
+ * one voter is added or removed, the result is `target` itself. Otherwise the result is a joint configuration
+ * (Raft §6), which `leaveJoint` later turns into `target`.
  */
 export function towards(current: Configuration, target: Membership): Configuration {
   const added = target.voters.filter((node) => !current.voters.includes(node));
   const dropped = current.voters.filter((node) => !target.voters.includes(node));
   const joint = added.length + dropped.length > 1;
   const outgoing = joint ? current.voters : [];
-  // A node cannot be both voter and learner, so a demoted voter waits in `learnersNext` while it still votes.
+  // A node cannot be both voter and learner. A demoted voter still votes in the joint configuration, so it is
+  // listed in `learnersNext` until that configuration ends.
   const learnersNext = target.learners.filter((node) => outgoing.includes(node));
   return withRemoved(current, {
     voters: [...target.voters].sort(),

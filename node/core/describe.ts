@@ -4,7 +4,7 @@ import type { AppendEffect } from './effects.ts';
 import type { Entry, Position } from './entry.ts';
 import type { Message } from './messages.ts';
 
-/** Formats a log position as `index@term`. */
+/** Formats a log index and term as `index@term`. */
 export function describePosition({ index, term }: Position): string {
   return `${index}@${term}`;
 }
@@ -84,7 +84,8 @@ export function describeWrite({ base, truncateFrom, entries, hardState }: Append
 }
 
 /**
- * Commands are opaque to the core. Test scripts use short ASCII strings, sometimes padded with zero bytes.
+ * Renders the first 40 bytes of a command as text. Test scripts use short ASCII strings as commands,
+ * sometimes padded with zero bytes, so the text ends at the first zero byte.
  */
 function textOf(command: Uint8Array): string {
   const end = command.indexOf(0);

@@ -1,6 +1,6 @@
 /**
- * Tracks which part of the in-memory log is durable. The driver reports completed writes, but the log may
- * have been truncated while a write was in flight.
+ * Tracks which prefix of the in-memory log is durable. A completed write does not always extend that prefix,
+ * because the log may have been truncated while the write was in flight.
  */
 import { assert } from './assert.ts';
 import type { HardState } from './entry.ts';
@@ -37,7 +37,7 @@ export class Durability {
   }
 
   /**
-   * Index of the snapshot that a restart would recover from, i.e. the latest one that the log on disk refers
+   * Index of the snapshot that a restart would recover from: the latest snapshot that the log on disk refers
    * to.
    */
   get snapshotIndex(): LogIndex {
@@ -61,8 +61,9 @@ export class Durability {
   }
 
   /**
-   * Records that the log was truncated at `from`. A write in flight that contains a truncated entry does not
-   * make the replacement entry durable, even if the replacement has the same index and term.
+   * Records that the entries from index `from` onward were deleted. Writes that are already in flight contain
+   * the deleted entries, so their completion must not mark the replacement entries as durable, even if a
+   * replacement has the same index and term.
    */
   truncated(from: LogIndex): void {
     this.#index = Math.min(this.#index, from - 1);
@@ -70,7 +71,8 @@ export class Durability {
   }
 
   /**
-   * Records that a snapshot replaced the log. Nothing is durable until the write that refers to it completes.
+   * Records that a snapshot replaced the whole log. No index counts as durable until the log write that
+   * refers to this snapshot completes.
    */
   restored(): void {
     this.#index = 0;

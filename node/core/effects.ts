@@ -1,17 +1,17 @@
-/** The inputs of the core, and the effects that it asks the driver to perform. */
+/** The inputs of the Raft core (`raft.ts`), and the effects (I/O) that the driver performs on its behalf. */
 import type { Configuration, Membership } from './configuration.ts';
 import type { Entry, HardState, Position, Snapshot } from './entry.ts';
 import type { LogIndex, NodeId } from './ids.ts';
 import type { Message, Outgoing, RefusalReason } from './messages.ts';
 
-/** Identifies a proposal or read from one of this node's clients. Unique within an incarnation. */
+/** Identifies a proposal or read from one of this node's clients. IDs are unique until the node restarts. */
 export type RequestId = number;
 
 export type Input =
   /**
    * One tick of the logical clock that measures all timeouts. `missed` is the number of ticks that were
-   * skipped because this node was stalled. They count toward a leader's heartbeat interval, but not toward
-   * the timeouts that detect a silent peer.
+   * skipped because this node was stalled. Missed ticks count toward a leader's heartbeat interval. They do
+   * not count toward election timeouts, so that a node does not blame its own stall on a peer.
    */
   | { readonly kind: 'tick'; readonly missed: number }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: Message }
@@ -25,11 +25,11 @@ export type Input =
   | { readonly kind: 'persisted'; readonly sequence: number }
   /** A snapshot that this node took is durable, so the entries that it covers can be compacted. */
   | { readonly kind: 'snapshot-taken'; readonly snapshot: Snapshot }
-  /** The snapshot of an `install` effect is durable. */
+  /** The leader's snapshot, which the core passed to the driver in `Effects.install`, is now durable. */
   | { readonly kind: 'snapshot-stored'; readonly snapshot: Snapshot }
-  /** The snapshot of an `install` effect could not be saved and is discarded. */
+  /** The leader's snapshot from `Effects.install` could not be saved, and is discarded. */
   | { readonly kind: 'snapshot-failed' }
-  /** Requests a membership change, provided that the current configuration has the index `onTopOf`. */
+  /** Requests a membership change. It is refused unless `onTopOf` is the current configuration's index. */
   | {
       readonly kind: 'change';
       readonly request: RequestId;
@@ -38,10 +38,10 @@ export type Input =
     }
   /** Requests a leadership transfer to `to`, or to the most up-to-date voter if `to` is null. */
   | { readonly kind: 'transfer'; readonly to: NodeId | null }
-  /** Reports whether the disk is full. While it is, new commands are refused. */
+  /** Reports whether the disk is full. While the disk is full, the leader refuses new commands. */
   | { readonly kind: 'storage'; readonly full: boolean };
 
-/** The start of the log: the position and the configuration of the snapshot that precedes it. */
+/** Where the log starts: the last index, term and configuration of the snapshot that precedes it. */
 export interface LogBase {
   readonly position: Position;
   readonly configuration: Configuration;
@@ -53,12 +53,13 @@ export interface LogBase {
  */
 export interface LogWrite {
   /**
-   * A durable snapshot now covers the entries up to this base. Log files with only such entries are deleted.
+   * The new start of the log, or null if it is unchanged. A durable snapshot covers the entries up to this
+   * base, so log files that contain only those entries can be deleted.
    */
   readonly base: LogBase | null;
   readonly truncateFrom: LogIndex | null;
   readonly entries: readonly Entry[];
-  /** Null only in an empty write. */
+  /** The term, vote and commit index to persist. Null only in a write that has nothing to persist. */
   readonly hardState: HardState | null;
 }
 
@@ -74,8 +75,8 @@ export interface Refusal {
 }
 
 /**
- * `done`: the new configuration is in effect. `given-up`: the outcome is unknown, and the change may still
- * take effect. All other outcomes mean that nothing changed.
+ * How a membership change ended. `done` means that the new configuration is in effect. `given-up` means that
+ * the outcome is unknown, and the change may still take effect. All other outcomes mean that nothing changed.
  */
 export type ChangeOutcome = 'done' | 'not-leader' | 'in-progress' | 'stale' | 'not-caught-up' | 'given-up';
 
@@ -84,19 +85,26 @@ export interface ChangeResult {
   readonly outcome: ChangeOutcome;
 }
 
-/** The work for the driver, to be performed in field order. Only `append` may complete asynchronously. */
+/**
+ * The actions that the driver must perform for the core, in the order of these fields. Only `append` may
+ * complete asynchronously.
+ */
 export interface Effects {
   readonly send: readonly Outgoing[];
   readonly append: AppendEffect | null;
   /**
-   * A complete snapshot from the leader. The driver saves it, then passes it to `step` as `snapshot-stored`.
+   * A snapshot that was received in full from the leader. The driver saves it to disk, then reports that with
+   * a `snapshot-stored` input.
    */
   readonly install: Snapshot | null;
   /** A snapshot that the state machine must restore before it applies any entry. */
   readonly restore: Snapshot | null;
-  /** A peer needs a snapshot and no suitable one exists. The driver takes one, even if the log is short. */
+  /**
+   * Whether the driver must take a snapshot now, even if the log is short, because a peer needs one and no
+   * suitable snapshot exists.
+   */
   readonly snapshotWanted: boolean;
-  /** Newly committed entries in log order. Each is returned once per incarnation. */
+  /** Newly committed entries, in log order. Each entry is returned only once, unless the node restarts. */
   readonly apply: readonly Entry[];
   /** Reads that may be served once the entries in `apply` have been applied. */
   readonly reads: readonly RequestId[];

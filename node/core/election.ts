@@ -13,7 +13,8 @@ export function tickElection(state: State): void {
   state.electionElapsed += 1;
   if (state.electionElapsed < state.electionTimeout) return;
   if (mayCampaign(state)) beginPreVote(state);
-  // A node that may not campaign still forgets its silent leader, so that it stops forwarding requests to it.
+  // A node that cannot campaign, such as a learner, still forgets its leader on a timeout, so that it stops
+  // forwarding requests to that leader.
   else if (state.leader !== null) becomeFollower(state, state.term, null);
 }
 
@@ -37,8 +38,9 @@ export function onTimeoutNow(state: State): void {
 }
 
 /**
- * @param transfer whether this is a leadership transfer, in which voters vote even if they have a live
- * leader.
+ * Starts a real election: increments the term, votes for itself and requests votes.
+ * @param transfer whether the election is part of a leadership transfer. Voters then vote even if they were
+ * recently in contact with a leader.
  */
 function beginElection(state: State, transfer: boolean): void {
   dropReads(state);

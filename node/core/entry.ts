@@ -22,7 +22,7 @@ export interface Position {
   readonly term: Term;
 }
 
-/** The state that is persisted along with the log: term and vote (Raft, figure 2), plus the commit index. */
+/** The Raft state that is persisted along with the log: term and vote (Raft, figure 2), and commit index. */
 export interface HardState {
   readonly term: Term;
   readonly votedFor: NodeId | null;

@@ -38,7 +38,7 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
   const agrees =
     previous.index < state.commit || state.rules.agrees(state.log.termAt(previous.index), previous.term);
   if (!agrees) {
-    // See `agreesAtMost` for an example of how the hint leads to the common prefix of the two logs.
+    // The hint tells the leader how far back to retry. See `Log.agreesAtMost` for an example.
     const index = state.log.agreesAtMost(previous);
     const hint = { index, term: state.log.termAt(index) ?? 0 };
     state.outbox.send(from, { kind: 'append-reject', term: state.term, rejected: previous.index, hint });
@@ -53,8 +53,8 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
     }
     state.log.append(entry);
   }
-  // An empty append that verifies no new entries only advances the commit index, and needs no
-  // acknowledgement.
+  // An append needs no acknowledgement if it has no entries and does not extend the log prefix that is known
+  // to match the leader's. Such an append only advances the commit index.
   if (entries.length > 0 || previous.index > follower.verified) follower.owesAck = true;
   follower.verified = Math.max(follower.verified, state.commit, previous.index + entries.length);
   commitFrom(state, follower, append.commit);
@@ -81,12 +81,18 @@ function onHeartbeat(state: State, follower: Follower, from: NodeId, heartbeat: 
   });
 }
 
-/** Advances the commit index, but not past the verified prefix: later entries may be from another leader. */
+/**
+ * Advances the commit index toward the leader's, but only over entries that are known to match the leader's
+ * log. Later entries may be left over from another leader.
+ */
 function commitFrom(state: State, follower: Follower, leaderCommit: LogIndex): void {
   commitTo(state, state.rules.followerCommit(leaderCommit, follower.verified, state.log.lastIndex));
 }
 
-/** Sends one acknowledgement for all appends of this turn, after their entries are persisted. */
+/**
+ * Sends one acknowledgement for all appends received since the last `takeEffects` call. It is sent only after
+ * their entries are persisted.
+ */
 export function acknowledge(state: State, follower: Follower): void {
   if (!follower.owesAck || state.leader === null) return;
   follower.owesAck = false;

@@ -41,14 +41,17 @@ function onMatched(state: State, leader: Leader, progress: Progress, matched: Lo
     // The logs match at `matched`, so pipelined replication can start from there.
     progress.replicate();
   } else if (progress.sending !== null && matched >= progress.sending.snapshot.base.index) {
-    // The peer has the snapshot, but the log was compacted past it in the meantime. It needs a newer
-    // snapshot.
+    // The peer has installed the snapshot, but the leader's log was compacted further in the meantime, so the
+    // peer needs a newer snapshot.
     progress.probe(matched + 1);
   }
   if (advanced) maybeCommit(state, leader);
 }
 
-/** Lowers the next index to just after the last entry that may match (`agreesAtMost` has an example). */
+/**
+ * Handles a rejected append: moves the peer's next index back to just after the last entry at which the logs
+ * could still match. `Log.agreesAtMost` has an example.
+ */
 function onAppendReject(state: State, progress: Progress, { rejected, hint }: AppendReject): void {
   if (progress.state === 'snapshot' || rejected <= progress.match) return;
   // While probing, ignore the rejection of any append other than the current probe.
@@ -63,8 +66,8 @@ function onHeartbeatAck(state: State, leader: Leader, progress: Progress, ack: H
   if (progress.state === 'replicate') {
     if (ack.missing) progress.probe(progress.match + 1);
   } else if (progress.awaiting !== null && ack.round > progress.awaiting) {
-    // This heartbeat was sent after the outstanding probe or chunk, so that message has been acknowledged
-    // already or was lost. Sending may resume.
+    // The peer has acknowledged a heartbeat that was sent after the outstanding probe or snapshot chunk. The
+    // probe or chunk has therefore either been handled or been lost, and the leader can send again.
     progress.awaiting = null;
   }
 }
@@ -79,8 +82,9 @@ function onSnapshotAck(progress: Progress, { index, stored }: SnapshotAck): void
 }
 
 /**
- * Advances the leader's timers by one tick. `missed` ticks count toward the heartbeat interval, but not
- * toward the quorum check.
+ * Advances the leader's timers by one tick. The `missed` ticks, during which this node was stalled, count
+ * toward the heartbeat interval. They do not count toward the quorum check, so a stall does not make the
+ * leader step down.
  */
 export function tickLeader(state: State, leader: Leader, missed: number): void {
   leader.heartbeatElapsed += 1 + missed;
@@ -95,7 +99,10 @@ export function tickLeader(state: State, leader: Leader, missed: number): void {
   if (leader.heartbeatElapsed >= state.timing.heartbeatTicks) broadcastHeartbeat(state, leader);
 }
 
-/** Whether a quorum has responded since the previous check (etcd's CheckQuorum). Starts a new interval. */
+/**
+ * Returns whether a quorum has responded since the previous call (etcd's CheckQuorum), and resets the peers'
+ * activity flags for the next call.
+ */
 function checkQuorum(state: State, leader: Leader): boolean {
   const result = countVotes(
     state.configuration,

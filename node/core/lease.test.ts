@@ -33,7 +33,8 @@ class Node {
   }
 
   /**
-   * Steps one input, completes the resulting writes, and returns the sent messages and the released reads.
+   * Passes one input to the node and completes the resulting disk writes. Returns the messages that the node
+   * sent and the reads that it may now serve.
    */
   act(input: Input): { sent: Message[]; reads: readonly number[] } {
     this.raft.step(input, this.nowMs);

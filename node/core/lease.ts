@@ -1,19 +1,22 @@
 /**
- * Leader leases (thesis §6.4.1). While a quorum is bound not to vote for another node, the leader serves
- * reads without a heartbeat round. A lease starts when the leader sends a heartbeat. A voter that receives
- * the heartbeat refuses to vote for the minimum election timeout.
+ * Leader leases (thesis §6.4.1). A voter that receives a heartbeat refuses to vote for the minimum election
+ * timeout. Once a quorum has acknowledged a heartbeat, no other leader can be elected for that long, so the
+ * leader can serve reads without another heartbeat round. The lease is measured from when the heartbeat was
+ * sent.
  *
- * Leases assume bounded clock drift: during one lease, no clock may gain on another by more than the minimum
- * election timeout minus the lease duration. Otherwise a read may be stale, but nothing else is affected.
+ * Leases assume bounded clock drift: during one lease, two clocks must not drift apart by more than the
+ * minimum election timeout minus the lease duration. Larger drift can cause a stale read, but affects nothing
+ * else.
  */
 import { quorumValue } from './quorum.ts';
 import type { Leader, State } from './state.ts';
 
-/** Number of heartbeat rounds whose start time is remembered. A lease spans fewer rounds than this. */
+/** Number of recent heartbeat rounds whose start time is kept. A lease expires within fewer rounds. */
 const maxRounds = 64;
 
 /**
- * Records the start of a heartbeat round. `nowMs` may lag behind the clock, which only shortens the lease.
+ * Records when a heartbeat round starts, because the lease is measured from that time. `state.nowMs` can be
+ * slightly behind the real clock, which is safe: the lease then only expires earlier.
  */
 export function recordRoundStart(state: State, leader: Leader): void {
   if (state.leaseMs === 0) return;
@@ -30,14 +33,18 @@ export function confirmedRound(state: State, leader: Leader): number {
 
 /** Whether the leader has a valid lease. */
 export function holdsLease(state: State, leader: Leader): boolean {
-  // The target of a leadership transfer may be elected despite the lease, however late TimeoutNow arrives.
+  // After TimeoutNow is sent, the lease no longer prevents an election: the transfer's target can win one
+  // whenever that message arrives, however late.
   if (state.leaseMs === 0 || leader.hasHandedOver) return false;
   const confirmed = confirmedRound(state, leader);
   const begun = leader.roundsBegun.findLast(({ round }) => round <= confirmed);
   return begun !== undefined && state.nowMs - begun.atMs < state.leaseMs;
 }
 
-/** Whether this node must refuse votes because a leader may hold a lease, possibly from before a restart. */
+/**
+ * Whether this node must refuse to vote because a leader could still hold a lease. That includes a lease that
+ * this node acknowledged before it restarted.
+ */
 export function isBoundByLease({ leaseMs, leaderSilence, timing }: State): boolean {
   return leaseMs > 0 && leaderSilence < timing.electionTicksMin;
 }

@@ -1,4 +1,4 @@
-/** The in-memory log: the entries after the snapshot, and which of them were submitted to storage. */
+/** The in-memory log. It holds the entries after the snapshot, and tracks which were submitted to storage. */
 import { assert } from './assert.ts';
 import type { Entry, Payload, Position } from './entry.ts';
 import type { LogIndex, Term } from './ids.ts';
@@ -17,7 +17,7 @@ export class Log {
   #truncateFrom: LogIndex | null = null;
 
   /**
-   * @param base the position of the snapshot, or index 0 and term 0 without one.
+   * @param base the last index and term of the snapshot, or index 0 and term 0 if there is no snapshot.
    * @param entries the persisted entries after `base`.
    */
   constructor(base: Position, entries: readonly Entry[]) {
@@ -35,7 +35,7 @@ export class Log {
     }
   }
 
-  /** The position just before the first entry. */
+  /** The index and term of the entry just before the first entry in this log. */
   get base(): Position {
     return this.#base;
   }
@@ -65,8 +65,8 @@ export class Log {
   }
 
   /**
-   * Returns the entries from `from` to `upTo` inclusive. `maxBytes` limits their size, but never excludes the
-   * first entry.
+   * Returns the entries from index `from` to index `upTo` inclusive, stopping early at a total size of
+   * `maxBytes`. The first entry is always included, even if it is larger than `maxBytes`.
    */
   slice(from: LogIndex, upTo: LogIndex, maxBytes: number): readonly Entry[] {
     assert(from > this.#base.index, `entry ${from} is not compacted (base ${this.#base.index})`);
@@ -114,7 +114,9 @@ export class Log {
     this.#base = { index, term };
   }
 
-  /** Discards the whole log and restarts it after `base`, the position of an installed snapshot. */
+  /**
+   * Discards the whole log and restarts it after `base`, the last index and term of an installed snapshot.
+   */
   restore(base: Position): void {
     this.#base = base;
     this.#entries = [];
@@ -123,11 +125,11 @@ export class Log {
   }
 
   /**
-   * Returns the last index at or below `index` whose term is at most `term`. A log that has `term` at `index`
-   * cannot match this log beyond that point. Skipping whole terms lets leader and follower find their common
-   * prefix in a few messages (Raft §5.3; `findConflictByTerm` in etcd).
+   * Returns the last index at or below `index` whose term is at most `term`. Another log that has `term` at
+   * `index` cannot match this log beyond the returned index. Skipping whole terms in this way lets leader and
+   * follower find their common prefix in a few messages (Raft §5.3; `findConflictByTerm` in etcd).
    *
-   * Example, with the terms of two logs from figure 7:
+   * Example, with the terms of two logs from figure 7, and entries written as index@term:
    *
    *     index       1 2 3 4 5 6 7 8 9 10
    *     leader      1 1 1 4 4 5 5 6 6 6

@@ -75,7 +75,8 @@ export function tickMembership(state: State, leader: Leader): void {
 }
 
 /**
- * Advances a pending membership change or leadership transfer if possible. Called at the end of every turn.
+ * Moves a pending membership change or leadership transfer to its next stage, if it is ready. Called on every
+ * `takeEffects` call of a leader.
  */
 export function advanceMembership(state: State, leader: Leader): void {
   if (leader.lastChange <= state.commit) {
@@ -133,7 +134,7 @@ function isReady(state: State, leader: Leader, target: Membership): boolean {
 
 /** Steps down after this leader's removal, and tells the best successor to campaign (Raft §6). */
 function stepDownAfterRemoval(state: State, leader: Leader): void {
-  // Send the commit index first, because the cluster is about to be without a leader.
+  // Send the new commit index first, because the followers will have no leader to learn it from afterwards.
   replicate(state, leader);
   const successor = bestSuccessor(state, leader);
   if (successor !== undefined) state.outbox.send(successor, { kind: 'timeout-now', term: state.term });

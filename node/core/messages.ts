@@ -3,28 +3,32 @@ import type { Configuration } from './configuration.ts';
 import type { Entry, Position } from './entry.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 
-/** RequestVote. With `pre`, it only checks whether a vote would be granted in `term` (thesis §9.6). */
+/**
+ * RequestVote. If `pre` is true, this is a pre-vote request, which only checks whether the receiver would
+ * vote for the sender in `term` (thesis §9.6).
+ */
 export interface VoteRequest {
   readonly kind: 'vote-request';
   readonly term: Term;
   readonly pre: boolean;
   readonly last: Position;
   /**
-   * The candidate's last committed entry. It lets a voter commit a configuration change that it has missed
-   * (etcd#12359).
+   * The index and term of the candidate's last committed entry. From this, a voter can learn that a
+   * configuration change in its log has been committed (etcd#12359).
    */
   readonly committed: Position;
-  /** Set in a leadership transfer: voters then vote even if they have a live leader (thesis §3.10). */
+  /** True in a leadership transfer. Voters then vote even if they have a live leader (thesis §3.10). */
   readonly transfer: boolean;
 }
 
 /**
- * The RequestVote response. `term` is the requested term in a granted pre-vote, otherwise the voter's term.
+ * The RequestVote response. `term` is normally the voter's current term. In a granted pre-vote, it is the
+ * future term that the candidate requested.
  */
 export interface Vote {
   readonly kind: 'vote';
   readonly term: Term;
-  /** The voter's current term, also in a granted pre-vote. */
+  /** The voter's current term. It differs from `term` only in a granted pre-vote. */
   readonly voterTerm: Term;
   readonly pre: boolean;
   readonly granted: boolean;
@@ -50,8 +54,8 @@ export interface AppendAck {
 }
 
 /**
- * Rejects an append whose previous entry, at index `rejected`, is not in the sender's log. The logs match at
- * most up to `hint`.
+ * The response to an append that failed the consistency check. `rejected` is the append's `prevLogIndex`.
+ * `hint` is the last entry at which the two logs could still match.
  */
 export interface AppendReject {
   readonly kind: 'append-reject';
@@ -61,17 +65,21 @@ export interface AppendReject {
 }
 
 /**
- * Asserts leadership. The acknowledgement confirms that the receiver still follows this leader in this round.
+ * The leader's periodic heartbeat. An acknowledgement confirms that the receiver still followed this leader
+ * when it received this round of heartbeats.
  */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly term: Term;
-  /** Increases with each broadcast in a term, so that an old acknowledgement cannot confirm a newer read. */
+  /**
+   * Numbers the leader's heartbeat broadcasts within a term, so that an old acknowledgement cannot confirm
+   * leadership for a newer read.
+   */
   readonly round: number;
   readonly commit: LogIndex;
   /**
-   * The last entry sent to the receiver so far, which lets the receiver detect lost appends. Its term is 0 if
-   * the leader has compacted the entry.
+   * The index and term of the last entry sent to the receiver so far, from which the receiver can detect lost
+   * appends. `sent.term` is 0 if the leader has compacted that entry.
    */
   readonly sent: Position;
 }
@@ -80,7 +88,10 @@ export interface HeartbeatAck {
   readonly kind: 'heartbeat-ack';
   readonly term: Term;
   readonly round: number;
-  /** The same as `AppendAck.matched`, so that the leader recovers from a lost acknowledgement. */
+  /**
+   * The index up to which the sender's log is persisted and matches the leader's. Repeating it here lets the
+   * leader recover from a lost `AppendAck`.
+   */
   readonly matched: LogIndex;
   /** Whether entries that the leader has sent did not arrive. */
   readonly missing: boolean;
@@ -132,20 +143,20 @@ export interface Forward extends Attempt {
   readonly command: Uint8Array;
 }
 
-/** Reports that this attempt to forward a command was not appended and never will be. */
+/** The response to a `Forward` whose command the receiver did not append and never will. */
 export interface ForwardRefused extends Attempt {
   readonly kind: 'forward-refused';
   readonly reason: RefusalReason;
 }
 
-/** Requests a read index from the leader (thesis §6.4). One request covers all reads of a turn. */
+/** Requests a read index from the leader (thesis §6.4). One request covers a whole batch of client reads. */
 export interface ReadIndex extends Attempt {
   readonly kind: 'read-index';
 }
 
 /**
- * The read index: a read is linearizable once the log is applied up to `index`. The leader of `term` has
- * committed that index.
+ * The leader's response to `ReadIndex`. The reads are linearizable once the requester has applied its log up
+ * to `index`, which the leader of `term` has committed.
  */
 export interface ReadIndexResponse extends Attempt {
   readonly kind: 'read-index-answer';
@@ -167,7 +178,7 @@ export type PeerResponse = AppendAck | AppendReject | HeartbeatAck | SnapshotAck
 export type TermMessage = VoteRequest | Vote | LeaderMessage | PeerResponse | TimeoutNow | Stale;
 /**
  * Messages that a node sends on behalf of its clients, and their responses. They carry the sender's term, but
- * are handled in any term.
+ * the receiver handles them even if its own term differs.
  */
 export type ServiceMessage = Forward | ForwardRefused | ReadIndex | ReadIndexResponse | ReadIndexRefused;
 

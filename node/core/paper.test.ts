@@ -1,7 +1,7 @@
 /**
- * One short scenario for each guarantee of the Raft paper and thesis, by section. Longer scenarios are the
- * scripts in `testdata/`, which `golden.test.ts` runs. `rules.test.ts` shows what happens when a rule is
- * violated. `docs/raft.md` maps each section to its code and tests.
+ * One short test for each guarantee of the Raft paper and thesis, ordered by section. Longer scenarios are in
+ * `testdata/`, and `golden.test.ts` runs them. `rules.test.ts` shows what happens when a rule is violated.
+ * `docs/raft.md` maps each section to its code and tests.
  */
 import { describe, expect, test } from '@jest/globals';
 import { ScriptedCluster } from '../testing/script.ts';

@@ -8,8 +8,8 @@ interface InFlight {
 }
 
 /**
- * Flow control: the maximum number and size of appends in flight to one peer. They bound the cost of a slow
- * peer.
+ * Flow control: the maximum number and total size of unacknowledged appends to one peer. These limits bound
+ * the memory and bandwidth that a slow peer can tie up.
  */
 const maxInFlightMessages = 64;
 const maxInFlightBytes = 2 ** 21;
@@ -25,11 +25,14 @@ export class Progress {
    * `snapshot`: the next entry is compacted, so send a snapshot instead.
    */
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** In `probe` and `snapshot`: the heartbeat round in which the unacknowledged message was sent, if any. */
+  /**
+   * The heartbeat round during which the outstanding probe or snapshot chunk was sent, or null if none is
+   * outstanding. Unused in the `replicate` state.
+   */
   awaiting: number | null = null;
-  /** In `snapshot`: the snapshot being sent, and how many of its bytes the peer has acknowledged. */
+  /** The snapshot being sent, and how many bytes the peer has acknowledged. Only in the `snapshot` state. */
   sending: { readonly snapshot: Snapshot; stored: number } | null = null;
-  /** The commit index in the last append sent. */
+  /** The commit index carried by the last append to this peer. */
   sentCommit: LogIndex = 0;
   /** The highest heartbeat round that the peer has acknowledged. */
   ackedRound = 0;
@@ -49,7 +52,7 @@ export class Progress {
     return this.active || this.#wasActive;
   }
 
-  /** Starts a new interval after a quorum check. */
+  /** Clears `active` after a quorum check, so that the peer must respond again before the next check. */
   startQuorumInterval(): void {
     this.#wasActive = this.active;
     this.active = false;

@@ -22,7 +22,7 @@ export function propose(state: State, request: RequestId, command: Uint8Array): 
   }
 }
 
-/** Appends or refuses a forwarded command. It is never forwarded a second time. */
+/** Handles a command that another node forwarded: appends or refuses it, but never forwards it further. */
 export function onForward(state: State, from: NodeId, { incarnation, attempt, command }: Forward): void {
   const reason = refusal(state);
   if (reason === null) append(state, command);

@@ -4,16 +4,17 @@ import { halves } from './configuration.ts';
 import type { NodeId } from './ids.ts';
 
 /**
- * Returns the highest value that a quorum has reached, or 0 if there are no voters. For match indexes, this
- * is the highest replicated index. For heartbeat rounds, it is the latest confirmed round.
+ * Returns the highest value v such that a quorum of voters has a value of at least v, or 0 if there are no
+ * voters. For match indexes, this is the highest replicated index. For heartbeat rounds, it is the latest
+ * round that a quorum has acknowledged.
  */
 export function quorumValue(configuration: Configuration, valueOf: (voter: NodeId) => number): number {
   let reached = Infinity;
   for (const voters of halves(configuration)) {
     if (voters.length === 0) return 0;
     const values = voters.map(valueOf).sort((a, b) => b - a);
-    // In descending order, the value at floor(n/2) is reached by floor(n/2) + 1 voters, the smallest
-    // majority.
+    // The values are in descending order, so floor(n/2) + 1 voters, the smallest majority, have at least the
+    // value at position floor(n/2).
     reached = Math.min(reached, values[Math.floor(voters.length / 2)] ?? 0);
   }
   return reached;

@@ -34,19 +34,19 @@ export class Raft {
     commitTo(this.#state, options.recovered.hardState.commit);
   }
 
-  /** A consistent view of the node's state. It reports the persisted term. */
+  /** The node's current status. Its term is the persisted term, which can lag behind the in-memory term. */
   get status(): RaftStatus {
     return statusOf(this.#state);
   }
 
-  /** Index of the latest snapshot. The log on disk may not refer to it yet. */
+  /** Index of the latest saved snapshot, even if the log on disk does not refer to that snapshot yet. */
   get latestSnapshotIndex(): LogIndex {
     return this.#state.snapshot?.base.index ?? 0;
   }
 
   /**
-   * The position and configuration for a snapshot of the applied state. Valid right after the driver has
-   * performed the effects.
+   * The last index, term and configuration to store in a snapshot of the applied state. Read this right after
+   * the effects have been performed, when the state machine has applied all committed entries.
    */
   get snapshotPoint(): Omit<Snapshot, 'data'> {
     const { applied, log, configuration } = this.#state;
@@ -111,7 +111,7 @@ export class Raft {
     }
   }
 
-  /** Returns the effects of all inputs since the previous call. Each call ends one "turn". */
+  /** Returns the effects of all inputs since the previous call, as one batch. */
   takeEffects(): Effects {
     const state = this.#state;
     if (state.role.kind === 'leader') advanceMembership(state, state.role);
@@ -132,7 +132,10 @@ export class Raft {
   }
 }
 
-/** Refuses the client requests behind an unsent message. Raft retransmits all other messages by itself. */
+/**
+ * Handles a message that the transport could not send. If it was sent for a client request, that request is
+ * refused so that it can be retried. Raft retransmits all other messages by itself.
+ */
 function onUndelivered(state: State, { message }: Outgoing): void {
   if (message.kind === 'forward') state.refused.push({ request: message.attempt, reason: 'not-leader' });
   else if (message.kind === 'read-index') {

@@ -11,13 +11,20 @@ import type { ReadIndex, ReadIndexResponse, ReadIndexRefused } from './messages.
 import { broadcastHeartbeat } from './sending.ts';
 import type { Leader, Reader, State } from './state.ts';
 
-/** Maximum number of unconfirmed heartbeat rounds for reads. Further reads wait and share the next round. */
+/**
+ * Maximum number of heartbeat rounds that reads can have in flight. Further reads wait, and then share one
+ * round.
+ */
 const maxReadRounds = 4;
-/** Maximum number of pending ReadIndex requests to the leader. Beyond it, the oldest is refused. */
+/**
+ * Maximum number of a follower's pending ReadIndex requests. Above it, the oldest request's reads are
+ * refused.
+ */
 const maxPendingReadIndexes = 1_000;
 
 /**
- * Starts this turn's reads: a leader starts a heartbeat round, and a follower sends ReadIndex to its leader.
+ * Starts the newly received reads: a leader starts a heartbeat round, and a follower sends ReadIndex to its
+ * leader.
  */
 export function startReads(state: State): void {
   const requests = state.newReads;
@@ -54,7 +61,8 @@ function refuse(state: State, requests: readonly RequestId[]): void {
 }
 
 /**
- * Starts one heartbeat round for all waiting reads. With a valid lease, releases them immediately instead.
+ * Starts one heartbeat round to confirm leadership for all waiting reads. If the leader has a valid lease,
+ * the reads proceed immediately instead.
  */
 function beginRound(state: State, leader: Leader): void {
   const { readers } = leader;
@@ -71,7 +79,7 @@ function beginRound(state: State, leader: Leader): void {
   confirmRounds(state, leader);
 }
 
-/** Releases the reads of every round that a quorum has acknowledged. */
+/** Lets the reads proceed whose heartbeat round a quorum has now acknowledged. */
 function confirmRounds(state: State, leader: Leader): void {
   if (leader.rounds.length === 0) return;
   const confirmed = confirmedRound(state, leader);
@@ -111,7 +119,8 @@ export function onReadIndexResponse(state: State, message: ReadIndexResponse): v
   if (requests === undefined) return;
   state.pendingReadIndexes.delete(message.attempt);
   state.awaitingCommit.push({ index: message.index, requests });
-  // The read index is committed at the leader, so commit as much of it as is known to match the leader's log.
+  // The leader has committed the read index, so this follower can commit up to it, as far as its log is known
+  // to match the leader's.
   if (state.role.kind === 'follower' && message.term === state.term) {
     commitTo(state, Math.min(message.index, state.role.verified));
   }

@@ -79,13 +79,14 @@ function checkTerm(state: State, from: NodeId, message: TermMessage): boolean {
   if (message.term === state.term) return true;
   switch (message.kind) {
     case 'vote-request':
-      // A pre-vote request carries a future term, which must not be adopted.
+      // A pre-vote request carries the term of a future election, so this node must not move to that term.
       if (message.pre) return true;
       if (hearsLeader(state) && !message.transfer) return false;
       becomeFollower(state, message.term, null);
       return true;
     case 'vote':
-      // A granted pre-vote echoes the future term of the request, which must not be adopted.
+      // A granted pre-vote echoes the term of the future election, so this node must not move to that term
+      // yet.
       if (message.pre && message.granted) return true;
       becomeFollower(state, message.term, null);
       return false;

@@ -31,8 +31,8 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
     state.term = term;
     state.votedFor = null;
   }
-  // The verified prefix is valid only within one term. In a new term, only committed entries are known to
-  // match.
+  // `verified` is the index up to which the log is known to match the leader's, so it holds only within one
+  // term. In a new term, only the committed entries are known to match.
   const verified =
     sameTerm && state.role.kind === 'follower' ? Math.max(state.role.verified, state.commit) : state.commit;
   const follower: Follower = { kind: 'follower', verified, owesAck: false };
@@ -42,7 +42,10 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
   return follower;
 }
 
-/** Refuses all reads that depend on the previous leader. They can be retried. */
+/**
+ * Refuses all reads that are still waiting for a read index, because the leader is changing. They can be
+ * retried.
+ */
 export function dropReads(state: State): void {
   const dropped = [...state.pendingReadIndexes.values()].flat();
   state.pendingReadIndexes.clear();

@@ -1,6 +1,6 @@
 /**
- * Shows why each rule is needed: a scenario ends well with the correct node, and badly with a mutant that
- * violates the rule. Mutants that need more than a short scenario are caught by the simulator
+ * Shows why each rule is needed: in each scenario the correct node behaves correctly, and a mutant that
+ * violates the rule does not. Mutants that need more than a short scenario are caught by the simulator
  * (`docs/mutants.md`).
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -19,7 +19,10 @@ import type { Composition } from '../runtime/composition.ts';
 import { referenceComposition } from '../runtime/composition.ts';
 import { ScriptedCluster } from '../testing/script.ts';
 
-/** Output that appears only with the correct node, or only with the mutant. At least one must be given. */
+/**
+ * Text that must appear only in the correct node's output, or only in the mutant's. At least one of the two
+ * fields must be set.
+ */
 interface Expected {
   readonly onlyCorrect?: string;
   readonly onlyMutant?: string | RegExp;
@@ -54,8 +57,9 @@ function golden(file: string, expected: Expected): Case {
 }
 
 /**
- * A scenario with one follower of n2 in a three-node cluster, whose log is `held`. It receives `messages`
- * from n2, then `ticks` ticks. The output lists its messages and actions.
+ * Builds a scenario with a single node: n1, a follower of n2 in a three-node cluster. n1 starts with the log
+ * `held`, receives `messages` from n2, and then runs for `ticks` ticks. The output lists n1's messages and
+ * actions.
  */
 function follower(
   messages: readonly Message[],
@@ -287,8 +291,8 @@ const cases: Readonly<Record<string, Case>> = {
      deliver n1>n3`,
     { onlyCorrect: 'n3 > n1 stale term 2', onlyMutant: /^election-safety:.*term 2\b.*n2.*n1/ },
   ),
-  // n1 loses x in a crash and is re-elected. Its ReadIndex response is the first message of term 2 to reach
-  // n2.
+  // n1 crashes before it has persisted x, and is re-elected without x. n2 still has x. The first message of
+  // term 2 to reach n2 is a ReadIndex response, which must not make n2 commit x.
   'commits-across-terms': script(
     `cluster n1 n2 n3
      elect n1
@@ -330,7 +334,7 @@ const cases: Readonly<Record<string, Case>> = {
     onlyCorrect: 'n1 refuses 4: not-leader',
     onlyMutant: 'n1 serves read 4',
   }),
-  // Both followers acknowledge heartbeats, but their slow disks delay the no-op entry.
+  // Both followers acknowledge heartbeats, but their slow disks delay the commit of n1's no-op entry.
   'reads-too-early': script(
     `cluster n1 n2 n3
      tick n1 20
@@ -344,7 +348,7 @@ const cases: Readonly<Record<string, Case>> = {
      settle`,
     { onlyMutant: 'n1 serves read 1' },
   ),
-  // The acknowledgements of round 1 arrive after n1 has been deposed and has received a read.
+  // The acknowledgements of heartbeat round 1 arrive after n1 has been deposed and has received a read.
   'reads-by-earlier-round': script(
     `cluster n1 n2 n3
      elect n1
@@ -470,7 +474,7 @@ const cases: Readonly<Record<string, Case>> = {
     0,
     [1, 2, 3, 4, 5, 6].map((index) => noOp(index, 1)),
   ),
-  // n1 compacted its log before n4 was added.
+  // n1's snapshot was taken before n4 was added, so the snapshot's configuration does not include n4.
   'installs-snapshots-of-others': script(
     `cluster n1 n2 n3
      elect n1

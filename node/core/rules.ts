@@ -1,6 +1,7 @@
 /**
- * The rules of Raft as small functions, collected on one page. The core calls them wherever they apply. A
- * mutant (`node/mutants/`) replaces one rule, and its test shows why the rule is needed.
+ * The rules of Raft as small functions, collected in one file. The core calls them wherever they apply. A
+ * mutant (`node/mutants/`) replaces one rule with a faulty version, and its test shows why the rule is
+ * needed.
  */
 import type { Configuration } from './configuration.ts';
 import { isJoint, isMember, isVoter, mayFollow, towards } from './configuration.ts';
@@ -23,12 +24,16 @@ export const raftRules = {
   countVotes,
 
   /**
-   * A node ignores vote requests within the minimum election timeout of its last leader contact (Raft §6).
+   * Leader stickiness: after a message from the leader, a node ignores vote requests for the minimum election
+   * timeout (Raft §6).
    */
   hearsLeader: (ticksOfSilence: number, electionTicksMin: number): boolean =>
     ticksOfSilence < electionTicksMin,
 
-  /** Any voter, old or new, may campaign, unless it is installing a snapshot (Raft §6, §7). */
+  /**
+   * Any voter may campaign, unless it is installing a snapshot. In a joint configuration, that includes both
+   * the old and the new voters (Raft §6, §7).
+   */
   mayCampaign: (configuration: Configuration, node: NodeId, installing: boolean): boolean =>
     isVoter(configuration, node) && !installing,
 
@@ -64,7 +69,8 @@ export const raftRules = {
   // Membership changes and leadership transfer
 
   /**
-   * A new leader must commit an entry before it changes the configuration (the single-server bug of 2015).
+   * A new leader must commit an entry of its own term before it changes the configuration. This rule fixes
+   * the bug in single-server membership changes that was found in 2015.
    */
   firstChangeAfter: (firstOfTerm: LogIndex): LogIndex => firstOfTerm,
 
@@ -76,11 +82,12 @@ export const raftRules = {
   towards,
 
   /**
-   * Every node checks in the same way that a committed configuration may follow the previous one (raft#80).
+   * A committed configuration takes effect only if it is a safe successor of the previous one. Every node
+   * runs this same check (raft#80).
    */
   mayFollow,
 
-  /** A leader leaves a joint configuration even if an earlier leader entered it (Raft §6). */
+  /** A leader completes a joint configuration change even if an earlier leader started it (Raft §6). */
   leavesJoint: (_enteredHere: boolean): boolean => true,
 
   /**
@@ -92,7 +99,7 @@ export const raftRules = {
   mustLeave: (configuration: Configuration, leader: NodeId): boolean =>
     !isJoint(configuration) && !isVoter(configuration, leader),
 
-  /** A leader sends TimeoutNow only once the target has its whole log (thesis §3.10). */
+  /** A leader sends TimeoutNow only once the transfer's target has all of the leader's log (thesis §3.10). */
   mayHandOver: (held: LogIndex, last: LogIndex): boolean => held === last,
 
   // Snapshots
@@ -102,8 +109,8 @@ export const raftRules = {
     base.index > commit && held !== base.term,
 
   /**
-   * A snapshot is sent only to members of its configuration. Any other node would install it and find that it
-   * is not a member (Raft §7).
+   * A snapshot is sent only to nodes that are members of the snapshot's configuration. Any other node would
+   * conclude from the snapshot that it is not part of the cluster (Raft §7).
    */
   isFor: isMember,
 };

@@ -28,7 +28,8 @@ export function broadcastHeartbeat(state: State, leader: Leader): void {
 }
 
 /**
- * Sends each peer as many entries as flow control allows, or only the new commit index if it has them all.
+ * Sends each peer as many entries as flow control allows. A peer that has been sent all entries gets only the
+ * new commit index.
  */
 export function replicate(state: State, leader: Leader): void {
   for (const [peer, progress] of leader.progress) {
@@ -88,8 +89,9 @@ function sendSnapshot(state: State, leader: Leader, peer: NodeId, progress: Prog
 }
 
 /**
- * Returns the index up to which the log may be compacted after a snapshot at `index`. It retains
- * `keptEntries` entries, and all entries after a snapshot that is being sent to an active peer.
+ * Returns the index up to which the log can be compacted after a snapshot at `index`. The last `keptEntries`
+ * entries before the snapshot are retained. While an active peer is receiving a snapshot, the entries after
+ * that snapshot are retained too, because the peer needs them next.
  */
 export function compactionLimit(state: State, index: LogIndex): LogIndex {
   let limit = index - state.keptEntries;

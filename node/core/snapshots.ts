@@ -74,7 +74,8 @@ function install(state: State, incoming: Incoming): void {
 }
 
 /**
- * Replaces the log with the leader's snapshot once that is durable, unless the log has caught up meanwhile.
+ * Replaces the log with the leader's snapshot, which has just become durable. Does nothing if the commit
+ * index has reached the snapshot's index in the meantime.
  */
 export function onSnapshotStored(state: State, snapshot: Snapshot): void {
   const { base } = snapshot;

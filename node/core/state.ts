@@ -10,19 +10,19 @@ import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
 import type { Message, Outgoing } from './messages.ts';
 
-/** Durations in ticks. The election timeout is randomized within its range at every reset. */
+/** Durations in ticks. Each reset of the election timer picks a random timeout between the two limits. */
 export interface Timing {
   readonly heartbeatTicks: number;
   readonly electionTicksMin: number;
   readonly electionTicksMax: number;
-  /** How long new voters may take to catch up. */
+  /** The time limit for new voters to catch up with the leader's log. */
   readonly catchUpTicks: number;
 }
 
 /** The persisted state from which a node starts. */
 export interface RecoveredState {
   readonly hardState: HardState;
-  /** The position just before `entries`: the snapshot's, or index 0 and term 0 without a snapshot. */
+  /** The index and term just before `entries`. They come from the snapshot, or are 0 if there is none. */
   readonly base: Position;
   readonly entries: readonly Entry[];
   /** The configuration at `base`. */
@@ -44,13 +44,15 @@ export interface Incoming {
 
 export interface RaftOptions {
   readonly id: NodeId;
-  /** A random ID for this start of the node, which identifies responses meant for an earlier incarnation. */
+  /**
+   * A random ID that changes at every restart, so that responses to an earlier incarnation can be ignored.
+   */
   readonly incarnation: number;
   readonly timing: Timing;
   readonly recovered: RecoveredState;
   /**
-   * Number of entries retained in memory before a snapshot, so that a slightly lagging follower needs no
-   * snapshot.
+   * Number of entries to keep in memory although a snapshot covers them, so that a slightly lagging follower
+   * can catch up without a snapshot.
    */
   readonly keptEntries: number;
   /** Size of a snapshot chunk. The default is 128 KiB; tests lower it to get many chunks. */
@@ -88,7 +90,7 @@ export interface Follower {
   readonly kind: 'follower';
   /** The log is known to match the current leader's up to this index. */
   verified: LogIndex;
-  /** Whether an acknowledgement must be sent to the leader at the end of this turn. */
+  /** Whether the next `takeEffects` call must send an acknowledgement to the leader. */
   owesAck: boolean;
 }
 export interface Candidate {
@@ -110,7 +112,8 @@ export interface Leader {
   /** Whether this leader has sent TimeoutNow in this term. */
   hasHandedOver: boolean;
   /**
-   * The last index that may hold a configuration entry. No new one is proposed until this index is committed.
+   * The highest log index that could hold a configuration entry. The leader proposes no new configuration
+   * until this index is committed.
    */
   lastChange: LogIndex;
   change: Change | null;
@@ -159,16 +162,16 @@ export interface State extends Required<Omit<RaftOptions, 'recovered'>> {
   storageFull: boolean;
   /** The latest durable snapshot. */
   snapshot: Snapshot | null;
-  /** A new log base that has not been submitted to storage yet. */
+  /** The log's new starting point after a snapshot, until that change is submitted to storage. */
   unsavedBase: LogBase | null;
   incoming: Incoming | null;
   install: Snapshot | null;
   restore: Snapshot | null;
   snapshotWanted: boolean;
   snapshotsInstalled: number;
-  /** Reads received in this turn, for which no read index has been requested yet. */
+  /** Newly received reads, for which no read index has been requested yet. */
   newReads: RequestId[];
-  /** The reads of each pending ReadIndex request to the leader, by attempt. */
+  /** The client reads that are waiting for each pending ReadIndex request, keyed by its `attempt` number. */
   readonly pendingReadIndexes: Map<number, readonly RequestId[]>;
   /** Reads whose read index is known, but not yet committed on this node. */
   awaitingCommit: { readonly index: LogIndex; readonly requests: readonly RequestId[] }[];
@@ -205,8 +208,8 @@ export function createState(options: RaftOptions): State {
     electionElapsed: 0,
     electionTimeout: 0,
     nowMs: 0,
-    // A node may vote right after it starts, unless leases are on: it may have granted one before the
-    // restart.
+    // Without leases, a node can vote right after it starts. With leases it must wait, because it might have
+    // acknowledged a leader's lease just before the restart.
     leaderSilence: leaseMs > 0 ? 0 : options.timing.electionTicksMax,
     storageFull: false,
     snapshot: recovered.snapshot,
@@ -227,7 +230,7 @@ export function createState(options: RaftOptions): State {
   };
 }
 
-/** The outgoing messages of one turn, separated by whether they must wait for a write. */
+/** Collects outgoing messages, separated by whether they must wait until a disk write is durable. */
 class Outbox {
   #send: Outgoing[] = [];
   #then: Outgoing[] = [];

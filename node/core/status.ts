@@ -1,4 +1,4 @@
-/** A consistent view of a node's state. */
+/** A node's role, term, indexes and membership, as reported to the rest of the program. */
 import { isVoter, type Participants } from './configuration.ts';
 import type { LogIndex, NodeId, Term } from './ids.ts';
 import type { State } from './state.ts';
@@ -17,7 +17,9 @@ export interface RaftStatus extends Participants {
   readonly leader: NodeId | null;
   readonly commitIndex: LogIndex;
   readonly lastLogIndex: LogIndex;
-  /** Index of the persisted snapshot, so it never decreases across a restart. */
+  /**
+   * Index of the snapshot that a restart would recover from. It therefore never decreases across a restart.
+   */
   readonly snapshotIndex: LogIndex;
   readonly configIndex: LogIndex;
   readonly electionsStarted: number;
@@ -26,7 +28,8 @@ export interface RaftStatus extends Participants {
 
 export function statusOf(state: State): RaftStatus {
   const { configuration, durability } = state;
-  // Until a new term is persisted, the old term is reported, so the new term's leader must not be.
+  // Until a new term is persisted, the status reports the old term. It must then hide the new term's leader,
+  // who would otherwise appear to be the leader of the old term.
   const settled = durability.term === state.term;
   return {
     id: state.id,

@@ -44,7 +44,8 @@ export function onVoteRequest(state: State, from: NodeId, request: VoteRequest):
 }
 
 /**
- * Whether this node is the leader or had recent contact with one, so that no election is needed (Raft §6).
+ * Whether this node is the leader or was recently in contact with one. If so, it does not support an election
+ * (leader stickiness, Raft §6).
  */
 export function hearsLeader(state: State): boolean {
   if (state.role.kind === 'leader' || isBoundByLease(state)) return true;
@@ -52,9 +53,11 @@ export function hearsLeader(state: State): boolean {
 }
 
 /**
- * Whether the candidate was removed and may not know it (thesis §4.2.3). If the candidate has committed this
- * node's configuration and still campaigns, it was added again by a change that this node missed, and it may
- * need this node's vote.
+ * Whether the vote request comes from a removed node that has not learned of its removal (thesis §4.2.3).
+ *
+ * The result is false if the candidate's commit index has reached this node's configuration. Such a candidate
+ * knows that it was removed, so it campaigns only because a later change, which this node missed, added it
+ * again. It could need this node's vote to win.
  */
 export function isFromRemoved({ configuration }: State, from: NodeId, { committed }: VoteRequest): boolean {
   return configuration.removed.includes(from) && committed.index < configuration.index;
@@ -65,8 +68,9 @@ export function committedPosition({ commit, log }: State): Position {
 }
 
 /**
- * Adopts another node's commit index if this log contains that entry. This lets a node with a long log but an
- * old commit index apply a configuration change that it missed (etcd#12359).
+ * Advances the commit index to an entry that another node has committed, if this node's log contains that
+ * entry. A node with a long log but an old commit index thereby learns that a configuration change is
+ * committed (etcd#12359).
  */
 export function learnCommitted(state: State, committed: Position): void {
   if (committed.index <= state.commit || state.log.termAt(committed.index) !== committed.term) return;

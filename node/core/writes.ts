@@ -5,10 +5,11 @@ import type { Outgoing } from './messages.ts';
 import type { State } from './state.ts';
 
 /**
- * Returns the next write, with the messages that must wait until it is durable, and the messages that can be
- * sent immediately. Any state that a message reports must survive a crash.
+ * Returns the next write to storage (`append`) and the messages that can be sent immediately (`send`). The
+ * other messages are attached to the write and are sent once it is durable, because any state that a message
+ * reports must survive a crash.
  *
- * Example from `testdata/slow-disk.txt`. n2 follows n1 in term 1, and its log is durable up to the bar:
+ * Example from `testdata/slow-disk.txt`. n2 follows n1 in term 1, and its log is durable up to the `|`:
  *
  *     event                          log of n2    sent immediately           sent after the write
  *     n1 sends entry 4               1 2 3|4                                 append-ack, matched 4

@@ -9,8 +9,8 @@ export class MalformedBytes extends Error {
 export const maxUint48 = 2 ** 48 - 1;
 
 /**
- * Size of the pool from which small arrays are cut. Allocating a separate buffer for each would take longer
- * than filling it.
+ * Size of the shared buffer from which small arrays are allocated. Allocating a separate buffer for each
+ * small array would take longer than filling the array.
  */
 const sharedBytes = 2 ** 13;
 const smallBytesMax = sharedBytes / 2;
@@ -176,7 +176,9 @@ export class ByteReader {
     return value;
   }
 
-  /** Returns a copy, so that retaining the result does not keep the whole message in memory. */
+  /**
+   * Reads a length-prefixed byte array. It is copied, so that it does not keep the whole message in memory.
+   */
   bytes(): Uint8Array {
     const length = this.u32();
     const at = this.#advance(length);

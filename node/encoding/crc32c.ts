@@ -12,7 +12,8 @@ const t0 = Uint32Array.from({ length: 256 }, (_, byte) => {
   return remainder;
 });
 /**
- * Derives the next table by appending a zero byte. For example, `t3` is for a byte followed by three others.
+ * Derives the next slicing-by-8 lookup table from the previous one. Table `tN` holds the CRC remainder of
+ * each byte value followed by N zero bytes.
  */
 const shifted = (table: Uint32Array): Uint32Array =>
   table.map((remainder) => (t0[remainder & 0xff] ?? 0) ^ (remainder >>> 8));

@@ -22,7 +22,10 @@ const payloadFormat = oneOf<Payload>('an entry', {
   configuration: { configuration: configurationFormat },
 });
 
-/** Written without `record` for speed, because every entry is encoded and decoded many times. */
+/**
+ * The format of a log entry. It is handwritten instead of using the `record` combinator for speed, because
+ * every entry is encoded and decoded many times.
+ */
 export const entryFormat: Format<Entry> = {
   write(writer, { index, term, payload }) {
     writer.u48(index);

@@ -15,7 +15,7 @@ export const bytes: Format<Uint8Array> = {
   read: (from) => from.bytes(),
 };
 
-/** An enumeration, encoded as the value's index in `values`. `what` names it in error messages. */
+/** An enumeration, encoded as the value's index in `values`. `what` describes it in error messages. */
 export function among<Value>(what: string, values: readonly Value[]): Format<Value> {
   return {
     write: (writer, value) => writer.u8(values.indexOf(value)),
@@ -41,7 +41,9 @@ export function optional<Value>(format: Format<Value>): Format<Value | null> {
 }
 
 /**
- * @param bytesMin minimum encoded size of an item, so that a corrupt count cannot cause a huge allocation.
+ * A list, encoded as its length followed by its items.
+ * @param bytesMin the minimum encoded size of an item. The decoder uses it to reject a corrupt length before
+ * that causes a huge allocation.
  */
 export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<readonly Item[]> {
   return {

@@ -69,7 +69,7 @@ function requireToken({ headers }: HttpRequest, token: string): void {
   );
 }
 
-/** Compares in constant time, so that the timing does not reveal which character of a guess is wrong. */
+/** Compares in constant time, so that the response time does not reveal how much of a guess is correct. */
 function isSame(guess: string, secret: string): boolean {
   let difference = guess.length ^ secret.length;
   for (let at = 0; at < secret.length; at += 1) difference |= guess.charCodeAt(at) ^ secret.charCodeAt(at);
@@ -114,7 +114,7 @@ function ifMatch({ headers }: HttpRequest): number {
   return Number(digits);
 }
 
-/** @param index the index of the current configuration. */
+/** Converts a failed membership change to an error response. `index` is the current configuration's index. */
 function refusalOf(outcome: Exclude<ChangeOutcome, 'done'>, leader: string | null, index: number): Problem {
   switch (outcome) {
     case 'not-leader':

@@ -7,8 +7,8 @@ import { TestCluster, until } from '../testing/processes.ts';
 
 const connections = 3_000;
 /**
- * Well above what idle connections need (about 10 KiB each), and well below what buffering a body for each
- * would need.
+ * Limit on the node's memory growth. It is well above what the idle connections need (about 10 KiB each), and
+ * well below what preallocating a request body for each connection would need.
  */
 const maxGrowthKiB = 200 * 1_024;
 

@@ -17,7 +17,10 @@ export interface HttpResponse {
   readonly body: string;
 }
 
-/** @param key the register name from the path, still percent-encoded. Empty for other routes. */
+/**
+ * Handles one route. `key` is the register name from the path, still percent-encoded, or empty if the route
+ * has none.
+ */
 export type Handler = (request: HttpRequest, key: string) => HttpResponse | Promise<HttpResponse>;
 
 /** The handlers of one path, by method. HEAD uses the GET handler. */

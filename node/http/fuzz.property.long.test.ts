@@ -105,7 +105,8 @@ function bodies(operation: Operation): fc.Arbitrary<string> {
   const fields = Object.keys(schema.properties ?? { value: {} });
   const value = fc.oneof(
     leaf,
-    // An oversized value, generated often enough that some requests pass every check before the size check.
+    // An oversized value. It is generated often, so that some requests with it are otherwise valid and reach
+    // the size check.
     fc.constant('x'.repeat(70_000)),
     fc.constantFrom<unknown>(['n1'], ['n2'], []),
     fc.array(leaf, { maxLength: 3 }),
@@ -173,7 +174,8 @@ describe('the node', () => {
       }),
       { numRuns: 4_000 },
     );
-    // Make sure that the requests reached every validation step, and were not all rejected by the first.
+    // Every one of these statuses must occur. Otherwise an early check may have rejected all requests, and
+    // the later checks were never exercised.
     for (const status of [200, 202, 400, 401, 404, 405, 413, 415, 428]) expect(seen).toContain(status);
   });
 

@@ -10,7 +10,8 @@ import type { Respond } from './routes.ts';
 const serverOptions = {
   noDelay: true,
   /**
-   * Longer than the idle timeout of client connection pools, so that the client closes the connection first.
+   * Keep idle connections open longer than client connection pools do, so that the client is the one to close
+   * them.
    */
   keepAliveTimeout: 75_000,
   headersTimeout: 10_000,
@@ -19,14 +20,16 @@ const serverOptions = {
 const maxConnections = 4_096;
 /** How long a closing server waits for pending responses to be sent. */
 const closeLimitMs = 1_000;
-/** Enough for a compare-and-set with two 64 KiB values in which every byte is escaped. */
+/** Maximum size of a request body. It fits a compare-and-set with two fully JSON-escaped 64 KiB values. */
 const maxBodyBytes = 2 ** 20;
 const noBody = new Uint8Array();
 
 export interface HttpServerOptions {
   readonly listen: Address;
   readonly respond: Respond;
-  /** Called when the server stops accepting connections. Pending requests should be completed now. */
+  /**
+   * Called when the server stops accepting connections. The callback should complete all pending requests.
+   */
   readonly onClosing: () => void;
 }
 
@@ -60,7 +63,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<AsyncD
 
 async function responseFor(request: Request, respond: Respond): Promise<HttpResponse> {
   const { method, path } = request;
-  // Only `set-cookie` can be an array, and no route reads it.
+  // The cast is safe: only the `set-cookie` header can be an array, and no route reads that header.
   const headers = request.headers as Readonly<Record<string, string | undefined>>;
   if (method === 'GET' || method === 'HEAD') return respond({ method, path, headers, body: noBody });
   const body = await readBody(request);
@@ -86,13 +89,14 @@ function readBody(request: Request): Promise<Uint8Array | Problem> {
     // A client that disconnects in the middle of the body is not an error of this node.
     request.once('error', () => resolve(new Problem('bad-request', 'The body ended early.')));
     request.once('close', () => {
-      // `close` fires for every request, and creating an Error is expensive, so check first.
+      // `close` also fires for complete requests. Creating a `Problem` (an Error) is expensive, so skip it
+      // for those.
       if (!request.readableEnded) resolve(new Problem('bad-request', 'The body ended early.'));
     });
   });
 }
 
-/** Closes the connection after the response, instead of reading the rest of the body. */
+/** Returns the 413 error. It closes the connection, so that the rest of the body need not be read. */
 function tooLarge(): Problem {
   const headers = { connection: 'close' };
   return new Problem('too-large', `Expected a body of at most ${maxBodyBytes} bytes.`, { headers });

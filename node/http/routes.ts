@@ -1,6 +1,6 @@
 /**
- * The HTTP API of the node contract. Every response either states a definite outcome or says that the outcome
- * is unknown.
+ * The node's HTTP API (`docs/contract.md`). Every response states either a definite outcome or that the
+ * outcome is unknown.
  */
 import { clusterRoutes, type ClusterServices } from './cluster-routes.ts';
 import type { Handler, HttpRequest, HttpResponse, Route } from './exchange.ts';

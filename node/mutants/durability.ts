@@ -8,7 +8,7 @@ import type { StorageOptions } from '../storage/storage.ts';
 import type { ChangeParts, Mutations } from './mutant.ts';
 import { rewriteEffects } from './interceptors.ts';
 
-/** Sends these kinds of messages immediately instead of waiting for the write. */
+/** Makes the node send messages of these kinds immediately, instead of waiting until its write is durable. */
 const sendsEarly = (...kinds: readonly Message['kind'][]): ChangeParts =>
   rewriteEffects((effects) => {
     const { append, send } = effects;
@@ -19,7 +19,8 @@ const sendsEarly = (...kinds: readonly Message['kind'][]): ChangeParts =>
   });
 
 /**
- * In this role, treats its own writes as durable as soon as they start. Messages still wait for the write.
+ * Makes a node in the given role treat its own disk writes as durable as soon as they start. Its outgoing
+ * messages still wait for the write to complete.
  */
 const countsEarly = (role: RoleName): ChangeParts =>
   rewriteEffects((effects, node) => {
@@ -29,7 +30,7 @@ const countsEarly = (role: RoleName): ChangeParts =>
     return effects;
   });
 
-/** Starts from `change(recovered)` instead of the state on disk. */
+/** Makes the node start from `change(recovered)` instead of the state that it recovered from disk. */
 export const recoversWith =
   (change: (recovered: RecoveredState, options: StorageOptions) => RecoveredState): ChangeParts =>
   ({ openStorage }) => ({
@@ -44,7 +45,7 @@ export const recoversWith =
     },
   });
 
-/** Recovers only the first `count(held)` entries of its log. */
+/** Makes the node recover only a prefix of its log. `count` maps the log's length to the prefix's length. */
 const keepsEntries = (count: (held: number) => number): ChangeParts =>
   recoversWith(({ entries: held, hardState, ...recovered }) => {
     const entries = held.slice(0, count(held.length));

@@ -23,7 +23,8 @@ export const elections: Mutations = {
   'heeds-removed': {
     parts: rewriteIncoming((message, { status }) => {
       if (message.kind !== 'vote-request' || message.committed.index >= status.configIndex) return message;
-      // Treat the candidate as if it knew of its removal and had been added again.
+      // Raise the candidate's commit index, so that the core assumes that the candidate was added again after
+      // its removal, and handles the request.
       return { ...message, committed: { index: status.configIndex, term: 0 } };
     }),
   },

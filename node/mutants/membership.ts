@@ -9,13 +9,13 @@ import { Raft } from '../core/raft.ts';
 import type { Mutations } from './mutant.ts';
 import { rewriteHardState, rewriteOutgoing, withCore } from './interceptors.ts';
 
-/** Switches directly to the target, without a joint configuration, however many voters change. */
+/** Returns the target configuration directly, skipping joint consensus however many voters change. */
 function atOnce(current: Configuration, target: Membership): Configuration {
   const removed = members(current).filter((node) => ![...target.voters, ...target.learners].includes(node));
   return { ...votersOnly(target.voters), learners: [...target.learners].sort(), removed };
 }
 
-/** Refuses commands while the target of its leadership transfer is not a voter. */
+/** A leader that refuses commands as long as the target of its leadership transfer is not a voter. */
 class Refuser extends Raft {
   #successor: NodeId | null = null;
   #refused: RequestId[] = [];

@@ -1,6 +1,6 @@
 /**
- * A mutant is the reference node with one deliberate bug. It runs the same way as a process and in the
- * simulator. `lab/support/mutants.json` describes each bug and cites the source that forbids it.
+ * A mutant is the reference node with one deliberate bug. The same mutant runs both as a process and in the
+ * simulator. `lab/support/mutants.json` describes each bug and cites the source of the rule that it violates.
  */
 import type { Rules } from '../core/rules.ts';
 import type { Composition } from '../runtime/composition.ts';
@@ -21,7 +21,7 @@ export interface Mutant extends Mutation {
 
 export type ChangeParts = (reference: Composition) => Partial<Omit<Composition, 'rules'>>;
 
-/** Returns the `reference` composition with the mutation applied. */
+/** Returns the components of the `reference` node, with the mutant's replacements applied. */
 export function compose({ rules, parts }: Mutant, reference: Composition): Composition {
   return { ...reference, ...parts?.(reference), rules: { ...reference.rules, ...rules } };
 }

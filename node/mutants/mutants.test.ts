@@ -1,6 +1,6 @@
 /**
- * Runs mutants as real processes, in scenarios that expose their bug and that the reference node passes.
- * Mutants of the core are tested in `core/rules.test.ts`.
+ * Runs mutants as real processes. Each scenario exposes one mutant's bug, and also runs against the reference
+ * node, which must pass. Mutants of the Raft core are tested in `core/rules.test.ts`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

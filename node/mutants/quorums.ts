@@ -15,7 +15,10 @@ const union = (configuration: Configuration): Configuration => ({
 
 export const majorityOf = (voters: readonly NodeId[]): number => Math.floor(voters.length / 2) + 1;
 
-/** Builds a `replicatedIndex` rule that takes the minimum of `heldIn` over the old and the new voters. */
+/**
+ * Builds a `replicatedIndex` rule from `heldIn`, which returns the replicated index for one set of voters. In
+ * a joint configuration, the rule takes the lower result of the old and the new voters.
+ */
 export const inEachHalf =
   (
     heldIn: (voters: readonly NodeId[], matchOf: (voter: NodeId) => LogIndex) => LogIndex,

@@ -15,7 +15,9 @@ const nothing: Effects = {
   changes: [],
 };
 
-/** Performs the named effect before all others. */
+/**
+ * Makes the driver perform one kind of effect (serving reads or applying entries) before all other effects.
+ */
 function doesFirst(name: 'reads' | 'apply'): ChangeParts {
   class WrongOrder extends Driver {
     protected override carryOut(effects: Effects): void {

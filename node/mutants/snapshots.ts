@@ -1,4 +1,4 @@
-/** Mutants that take incomplete snapshots, or install snapshots that they must reject (Raft §7). */
+/** Mutants that create incomplete snapshots, or install snapshots that they should reject (Raft §7). */
 import { votersOnly } from '../core/configuration.ts';
 import type { Effects, Input } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
@@ -11,7 +11,7 @@ import { rewriteOutgoing, withCore } from './interceptors.ts';
 
 /** Ignores chunk offsets, and treats every chunk as the next one. */
 class ChunksInAnyOrder extends Raft {
-  /** The snapshot index and byte count of the last acknowledgement. */
+  /** The snapshot's index and the number of bytes stored, as last acknowledged to the leader. */
   #index = 0;
   #stored = 0;
 

@@ -28,7 +28,7 @@ const overrideFiles = (
     },
   }));
 
-/** Returns before the write completes, and ignores its errors. */
+/** Makes `write` return before the data is written, and ignore write errors. */
 const writesLater = (file: DiskFile, disk: Disk): Partial<DiskFile> => ({
   write(bytes, position) {
     file.write(bytes, position).catch(() => undefined);

@@ -1,6 +1,6 @@
 /**
- * Mutants for a blind test, written without knowledge of how the lab identifies the violated rule. The lab
- * was therefore not tuned to achieve their figures in `docs/mutants.md`.
+ * Held-out mutants for a blind test. They were written without knowledge of how the lab identifies the
+ * violated rule, so the lab was not tuned to them. `docs/mutants.md` reports the results.
  */
 import type { Effects, Input } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
@@ -17,7 +17,7 @@ import type { Mutations } from './mutant.ts';
 import { inEachHalf, majorityOf } from './quorums.ts';
 import { rewriteEffects, overrideRules, rewriteIncoming, withCore } from './interceptors.ts';
 
-/** After it is deposed, resends its last appends with the new term. */
+/** A leader that, after it is deposed, resends its last appends labelled with the new term. */
 class SendsLate extends Raft {
   #last: readonly Outgoing[] = [];
   #ledTerm = 0;
@@ -53,7 +53,7 @@ class SavesAsFollower extends Raft {
     this.#unsaved = isLeader ? entries : [];
     const [first] = this.#unsaved;
     if (first === undefined) return { ...effects, append: { ...append, entries } };
-    // The persisted commit index must not exceed the persisted log.
+    // The persisted commit index must not exceed the last persisted entry.
     const commit = Math.min(hardState.commit, first.index - 1);
     return { ...effects, append: { ...append, entries: [], hardState: { ...hardState, commit } } };
   }
@@ -109,7 +109,10 @@ class CountsAcks extends Raft {
   }
 }
 
-/** Does not reapply a retried compare-and-set, but recomputes its response from the current value. */
+/**
+ * Correctly skips a retried compare-and-set, but recomputes the response from the register's current value
+ * instead of returning the cached response.
+ */
 class RecomputesResults extends Registers {
   override apply(entry: Entry): AppliedCommand | null {
     if (entry.payload.kind !== 'command') return super.apply(entry);

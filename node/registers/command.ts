@@ -5,7 +5,7 @@ export type Operation =
   | { readonly kind: 'write'; readonly key: string; readonly value: string }
   | { readonly kind: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
-/** An idempotency key, `<client>/<n>`. */
+/** An idempotency key, `<client>/<n>`: the client's name and its request number. */
 export interface SessionKey {
   readonly client: string;
   readonly number: number;
@@ -13,8 +13,8 @@ export interface SessionKey {
 
 export interface Command {
   /**
-   * The incarnation of the node that received the request. That node recognizes the entry by this and
-   * `request`.
+   * The incarnation of the node that received the request. When that node applies the entry, it uses
+   * `incarnation` and `request` to find the waiting client.
    */
   readonly incarnation: number;
   readonly request: number;

@@ -13,8 +13,9 @@ import type { OperationResult, SessionLimits } from './sessions.ts';
 import { Sessions } from './sessions.ts';
 
 /**
- * An applied command and its result. `superseded` means that the client has since sent a later request: the
- * command had no effect now, and it is no longer known whether it had one before.
+ * An applied command and its result. The result is `superseded` if a later request of the same client has
+ * already been applied. The command is then skipped, and it is unknown whether an earlier copy of it took
+ * effect.
  */
 export interface AppliedCommand {
   readonly command: Command;

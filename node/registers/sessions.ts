@@ -33,7 +33,9 @@ export interface SessionLimits {
 
 export const sessionLimits: SessionLimits = { maxClients: 65_536, maxBytes: 2 ** 26 };
 
-/** Estimated size of a session without its strings. It is a constant so that all nodes evict identically. */
+/**
+ * Estimated size of a session without its strings. A fixed estimate makes all nodes evict the same sessions.
+ */
 const overheadBytes = 64;
 
 export class Sessions {

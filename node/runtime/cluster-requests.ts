@@ -30,7 +30,7 @@ export class ClusterRequests {
     this.#options = options;
   }
 
-  /** Requests a membership change, provided that the current configuration has the index `onTopOf`. */
+  /** Requests a membership change. It is refused unless `onTopOf` is the current configuration's index. */
   change(target: Membership, onTopOf: number): Promise<ChangeOutcome> {
     return new Promise((resolve) => {
       this.#lastNumber += 1;

@@ -1,24 +1,28 @@
 /**
- * Defers commit notifications, the empty appends with which a leader announces a new commit index. Unless a
- * client is waiting for it, a notification is held until the next message to that peer or the next tick. To
- * the core this looks like network delay, and it saves each follower one wake-up per write.
+ * Defers commit notifications, the empty appends with which a leader announces a new commit index. A
+ * notification is held back until the next message to that peer or the next tick, unless a client of that
+ * peer is waiting for it. Deferring saves each follower one wake-up per write, and is safe because Raft
+ * tolerates delayed messages.
  */
 import type { LogIndex, NodeId } from '../core/ids.ts';
 import type { Append, Message, Outgoing } from '../core/messages.ts';
 
 export class CommitNotifications {
-  /** For each peer, the highest index that its clients are waiting for. */
+  /** For each peer, the highest log index whose commit a client of that peer is waiting for. */
   readonly #awaited = new Map<NodeId, LogIndex>();
   /** The latest deferred notification for each peer. */
   readonly #waiting = new Map<NodeId, Outgoing>();
 
-  /** Records that a peer forwarded a client command, after which the log ended at `lastIndex`. */
+  /**
+   * Records that a peer forwarded a client command. `lastIndex` is the log's last index after handling it.
+   */
   forwarded(peer: NodeId, lastIndex: LogIndex): void {
     this.#awaited.set(peer, lastIndex);
   }
 
   /**
-   * Returns the messages to send now, plus the deferred notifications for the same peers. Defers the rest.
+   * Holds back the commit notifications in `outgoing` that no client is waiting for, and returns the other
+   * messages. A peer that gets one of those messages also gets its deferred notification.
    */
   pass(outgoing: readonly Outgoing[]): readonly Outgoing[] {
     const now: Outgoing[] = [];

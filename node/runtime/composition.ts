@@ -10,7 +10,7 @@ import { Driver, type Core, type DriverOptions, type StateMachine } from './driv
 import type { AcknowledgeAt, AtDeadline } from './requests.ts';
 
 export interface Composition {
-  /** Creates the core. A subclass can intercept its inputs and effects. */
+  /** Creates the Raft core. A mutant can return a subclass that intercepts the core's inputs and effects. */
   readonly createRaft: (options: RaftOptions) => Core;
   readonly rules: Rules;
   readonly openStorage: OpenStorage;
@@ -20,7 +20,7 @@ export interface Composition {
   readonly atDeadline: AtDeadline;
 }
 
-/** A user-defined composition. Omitted components default to those of the reference node. */
+/** The components that a user replaces in the node. Omitted components default to the reference node's. */
 export type OwnComposition = Partial<Composition>;
 
 export const referenceComposition: Composition = {

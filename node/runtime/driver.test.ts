@@ -11,7 +11,8 @@ import { Requests } from './requests.ts';
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /**
- * Returns a follower whose actions are recorded, and whose writes complete only when the test completes them.
+ * Returns a follower that records its actions. Its disk writes stay pending until the test calls their
+ * callbacks in `writes`.
  */
 function follower() {
   const actions: string[] = [];
@@ -87,7 +88,7 @@ test('stops all work after an invariant violation, including messages that were 
     expect(actions).toEqual(['writes']);
     expect(writes).toHaveLength(1);
   }
-  // A second leader in the same term.
+  // n3 claims to be a second leader of the same term, which violates election safety.
   broken.receive('n3', append(0));
   expect(broken.failures).toEqual([expect.any(InvariantViolation)]);
   for (const { driver, receive, writes } of [healthy, broken]) {

@@ -1,7 +1,7 @@
 /**
- * Drives the core. It steps all inputs of one event loop turn, then performs the resulting effects as a
- * batch. Messages that depend on a write are sent once it is durable, and reads are served after the
- * committed entries are applied.
+ * Connects the Raft core to storage, the network and the state machine. The driver passes all inputs of one
+ * event loop iteration to the core, then performs the resulting effects as a batch. Messages that depend on a
+ * write are sent once the write is durable, and reads are served after the committed entries are applied.
  */
 import { assert } from '../core/assert.ts';
 import type { AppendEffect, ChangeResult, Effects, Input } from '../core/effects.ts';
@@ -14,9 +14,9 @@ import type { Transport } from '../transport/transport.ts';
 import { CommitNotifications } from './commit-notifications.ts';
 import type { Requests } from './requests.ts';
 
-/** The public interface of the core, which a wrapper can also implement. */
+/** The public members of `Raft` as a structural type, so that a wrapper can be used in its place. */
 export type Core = Pick<Raft, keyof Raft>;
-/** The public interface of the registers, which a wrapper can also implement. */
+/** The public members of `Registers` as a structural type, so that a wrapper can be used in its place. */
 export type StateMachine = Pick<Registers, keyof Registers>;
 
 export interface DriverOptions {
@@ -27,7 +27,7 @@ export interface DriverOptions {
   readonly transport: Pick<Transport, 'send'>;
   /** A monotonic clock. */
   readonly nowMs: () => number;
-  /** Schedules `run` after the events of the current event loop turn. */
+  /** Schedules `run` for the end of the current event loop iteration, like `setImmediate`. */
   readonly nextTurn: (run: () => void) => void;
   /** Number of applied entries between snapshots. */
   readonly snapshotEntries: number;
@@ -56,7 +56,7 @@ export class Driver {
     this.#options = options;
   }
 
-  /** Passes an input to the core. Its effects are performed at the end of this turn. */
+  /** Passes an input to the core. Its effects are performed at the end of this event loop iteration. */
   step(input: Input): void {
     if (this.#stopped) return;
     this.#guard(() => this.#options.raft.step(input, this.#options.nowMs()));
@@ -117,7 +117,7 @@ export class Driver {
     if (effects.snapshotWanted || this.#snapshotRequested || this.#isLong()) this.#takeSnapshot();
   }
 
-  /** Takes a snapshot at the end of this turn, regardless of the log's length. */
+  /** Takes a snapshot at the end of this event loop iteration, regardless of the log's length. */
   askForSnapshot(): void {
     this.#snapshotRequested = true;
     this.#schedule();
@@ -193,7 +193,8 @@ export class Driver {
   }
 
   #undelivered(outgoing: Outgoing): void {
-    // Raft retransmits its own messages. Only client requests need to be told about the failure.
+    // Raft retransmits protocol messages by itself. The core needs to know only about unsent client requests,
+    // so that they can be retried.
     const { kind } = outgoing.message;
     if (kind === 'forward' || kind === 'read-index') this.step({ kind: 'undelivered', outgoing });
   }

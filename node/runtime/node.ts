@@ -32,7 +32,7 @@ export interface NodeOptions extends Pick<DriverOptions, 'transport' | 'nowMs' |
   readonly onError: (what: string, error: unknown) => void;
 }
 
-/** How long new voters may take to catch up before the membership change is rolled back. */
+/** The time limit for new voters to catch up. After it, the membership change is rolled back. */
 const catchUpMs = 28_000;
 
 export class Node {
@@ -120,7 +120,7 @@ export class Node {
     this.#driver.begin();
   }
 
-  /** Advances time by one tick. Returns whether that alone completed a request. */
+  /** Advances time by one tick. Returns whether the tick completed a request, for example by a timeout. */
   tick(missed: number): boolean {
     this.#driver.step({ kind: 'tick', missed });
     const completed = this.#requests.beat();
@@ -149,7 +149,7 @@ export class Node {
     this.#driver.step({ kind: 'transfer', to: null });
   }
 
-  /** Completes all pending requests as refused or of unknown outcome. */
+  /** Completes all pending requests, each as either refused or "outcome unknown". */
   completeAllRequests(): void {
     this.#requests.close();
     this.cluster.close();
@@ -166,6 +166,7 @@ export class Node {
 const leaseShare = 0.8;
 
 function leaseMsFor(electionMsMin: number, tickMs: number): number {
-  // Subtract one tick: voters count whole ticks, and the first may come right after the heartbeat.
+  // Subtract one tick: voters measure the election timeout in whole ticks, and their first tick can come
+  // right after the heartbeat arrives.
   return Math.max(0, Math.floor(electionMsMin / tickMs) - 1) * tickMs * leaseShare;
 }

@@ -22,8 +22,8 @@ export type ReadResult =
 /** How long a request waits for a leader to become available. */
 const leaderLimitMs = 700;
 /**
- * Overall timeout of a request. It is below the client's timeout of 2 s, so that the client receives the
- * reason.
+ * Overall timeout of a request. It is below the client's timeout of 2 s, so that the client gets an error
+ * response with a reason instead of timing out itself.
  */
 const responseLimitMs = 1_500;
 
@@ -31,15 +31,15 @@ const responseLimitMs = 1_500;
 export type AcknowledgeAt = 'applied' | 'appended';
 
 /**
- * The result of a proposed write that times out. The reference node uses `maybe`; only mutants use the
- * others.
+ * How a write is reported if it times out after it was proposed. The reference node uses `maybe` (outcome
+ * unknown). Only mutants use `refused` or `silent` (no response).
  */
 export type AtDeadline = 'maybe' | 'refused' | 'silent';
 
 interface WaitingRequest {
   readonly request: number;
   readonly since: number;
-  /** The attempt in flight, or null while the request is waiting for a leader. */
+  /** The ID of the attempt that the core is working on, or null while the request is waiting for a leader. */
   attempt: number | null;
 }
 interface WaitingWrite extends WaitingRequest {
@@ -59,7 +59,7 @@ export interface RequestsOptions {
   readonly acknowledgeAt: AcknowledgeAt;
   readonly atDeadline: AtDeadline;
   readonly nowMs: () => number;
-  /** Proposes a command to the core. `attempt` is never reused. */
+  /** Proposes a command to the core. `attempt` identifies this proposal, and a retry gets a new number. */
   readonly propose: (attempt: number, command: Uint8Array) => void;
   readonly read: (attempt: number) => void;
   readonly role: () => 'leader' | 'led' | 'alone';
@@ -67,7 +67,7 @@ export interface RequestsOptions {
 
 export class Requests {
   readonly #options: RequestsOptions;
-  /** In order of arrival, and therefore of deadline. */
+  /** The pending requests by ID, in order of arrival. */
   readonly #waiting = new Map<number, WaitingWrite | WaitingRead>();
   readonly #attempts = new Map<number, WaitingWrite | WaitingRead>();
   #lastNumber = 0;
@@ -93,8 +93,8 @@ export class Requests {
   }
 
   /**
-   * Completes the write that an applied command belongs to, if this node received it. It does not matter
-   * which leader committed the entry.
+   * Responds to the client that is waiting for this applied command, if the client sent it to this node. It
+   * does not matter which leader committed the entry.
    */
   applied({ command, answer }: AppliedCommand): void {
     if (command.incarnation !== this.#options.incarnation) return;
@@ -104,7 +104,7 @@ export class Requests {
     waiting.resolve(answer.kind === 'superseded' ? { kind: 'maybe' } : { kind: 'done', answer });
   }
 
-  /** Completes a read that the core has released. */
+  /** Completes a read that the core has confirmed as safe to serve. */
   readable(attempt: number, valueOf: (key: string) => string | null): void {
     const waiting = this.#attempts.get(attempt);
     if (waiting?.kind !== 'read') return;
@@ -112,7 +112,10 @@ export class Requests {
     waiting.resolve({ kind: 'done', value: valueOf(waiting.key) });
   }
 
-  /** Handles an attempt that had no effect. The next `beat` retries it, unless the leader's disk is full. */
+  /**
+   * Handles an attempt that the core refused, and which therefore had no effect. The request is retried on
+   * the next tick, except that a write fails immediately if the leader's disk is full.
+   */
   refused(attempt: number, reason: RefusalReason): void {
     const waiting = this.#attempts.get(attempt);
     if (waiting === undefined) return;

@@ -9,11 +9,13 @@ import { startNode } from './start-node.ts';
 import { traced, type TraceLine } from './trace.ts';
 
 const exitCodes = { stopped: 0, failed: 1, usage: 64 } as const;
-/** A node must exit within 5 s of SIGTERM, so it abandons unfinished work after this time. */
+/**
+ * Time limit for a graceful shutdown. A node must exit within 5 s of SIGTERM, so it then abandons its work.
+ */
 const stopLimitMs = 4_000;
 /**
- * How long a stopping leader waits for its leadership transfer. That takes milliseconds, but never completes
- * without a quorum.
+ * How long a leader that is shutting down waits for its leadership transfer. A transfer normally takes
+ * milliseconds, but never completes without a quorum.
  */
 const handOverLimitMs = 1_500;
 const handOverPollMs = 5;

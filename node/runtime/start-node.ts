@@ -15,19 +15,21 @@ import { Node } from './node.ts';
 
 export interface RunningNode {
   readonly node: Node;
-  /** Disposing these stops serving, completes pending requests, and waits for pending writes. */
+  /**
+   * Disposing this shuts the node down: it stops serving, completes pending requests and awaits disk writes.
+   */
   readonly resources: AsyncDisposable;
   /** Resolves with the error when the node fails fatally. */
   readonly failure: Promise<unknown>;
 }
 
 /**
- * The default tick length. Each tick wakes the process, so it is shortened only for short heartbeat
- * intervals.
+ * The default tick length. Each tick wakes the process and costs CPU time, so a shorter tick is used only if
+ * the heartbeat interval requires it.
  */
 const tickMsMax = 20;
 const ticksPerHeartbeat = 5;
-/** Upper limit for the number of missed ticks that is reported after a stall. */
+/** Upper limit on the number of missed ticks reported to the node after the process was stalled. */
 const maxMissed = 10_000;
 
 /** Starts a node, and resolves once it serves `GET /status`. */
@@ -107,7 +109,7 @@ export async function startNode(
 
 /**
  * Calls `onTick` about every `tickMs`. After this process was stalled, `onTick` is called only once, with the
- * number of missed ticks, so that the stall is not mistaken for a silent peer.
+ * number of missed ticks. A burst of ticks would make the node treat its own stall as a peer's silence.
  */
 function startTicks(tickMs: number, onTick: (missed: number) => void): Disposable {
   let lastMs = performance.now();

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Composition } from './composition.ts';
 import { traced, type TraceLine } from './trace.ts';
 
-/** A fake core. Each input is a patch to its status. */
+/** A fake Raft core. `step` takes changes to the status instead of real inputs. */
 class FakeCore {
   status = {
     ...{ role: 'leader', term: 3, commitIndex: 0, lastLogIndex: 5 },

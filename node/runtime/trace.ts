@@ -1,6 +1,7 @@
 /**
- * Emits the node's trace (`docs/trace.md`), from which the lab identifies violated Raft rules. New state is
- * traced after it is durable and before any message reveals it. A truncation is traced before it happens.
+ * Emits the node's trace (`docs/trace.md`): a stream of events from which the lab identifies violated Raft
+ * rules. A state change is traced after it is durable and before any message reveals it. A log truncation is
+ * traced before it happens.
  */
 import type { AppendEffect, Effects } from '../core/effects.ts';
 import type { Entry, Position } from '../core/entry.ts';
@@ -12,7 +13,7 @@ import { decodeCommand } from '../registers/command.ts';
 import type { Composition } from './composition.ts';
 import type { Core } from './driver.ts';
 
-/** `raft` is the event type. `docs/trace.md` defines the other fields. */
+/** One event of the trace. The field `raft` holds the event type, and `docs/trace.md` defines the others. */
 export interface TraceLine {
   readonly raft: string;
   readonly [field: string]: unknown;
@@ -65,7 +66,7 @@ export function traced(parts: Composition, emit: (lines: readonly TraceLine[]) =
   };
 }
 
-/** A write in flight, which is traced once it is durable. */
+/** A disk write in flight. Its trace events are emitted once it is durable. */
 interface PendingWrite {
   readonly write: AppendEffect;
   /** The log's last index if this write installs a snapshot from the leader, otherwise null. */
@@ -104,14 +105,15 @@ class Trace {
   }
 
   /**
-   * Traces a leader's last commits under its own term, even if it learns of a higher term in the same turn.
+   * Traces a leader's last commits when it steps down. Waiting for the next batch of effects would attribute
+   * them to the higher term that deposed the leader.
    */
   onStepDown(before: Core['status']): void {
     const lines = this.#statusLines(before, before.term);
     if (lines.length > 0) this.#emit(lines);
   }
 
-  /** Traces the core's effects before they are performed. */
+  /** Emits the trace events for a batch of the core's effects, before the driver performs those effects. */
   onEffects({ send, append, restore }: Effects, status: Core['status']): void {
     this.#nextTerm = append?.hardState?.term ?? this.#nextTerm;
     if (append !== null) {
@@ -124,7 +126,7 @@ class Trace {
     if (lines.length > 0) this.#emit(lines);
   }
 
-  /** Returns the lines for a newly won election, a new commit index and a new configuration. */
+  /** Returns the trace events for a newly won election, a new commit index and a new configuration. */
   #statusLines(status: Core['status'], coreTerm: Term): TraceLine[] {
     const { term, role, commitIndex, configIndex, voters, outgoing } = status;
     const lines: TraceLine[] = [];
@@ -162,8 +164,8 @@ class Trace {
     const entries = write.entries.filter(({ index }) => index < lostFrom);
     const lines: TraceLine[] = [];
     if (base !== null && last !== null) lines.push({ raft: 'install', ...base.position, last });
-    // Trace entries of earlier terms before the vote, which was based on them, and those of its term after
-    // it.
+    // Order matters: entries of earlier terms are traced before the vote, because the vote was based on them.
+    // Entries of the vote's own term are traced after the vote.
     lines.push(...entries.filter((entry) => entry.term < term).map(appended));
     if (hardState !== null && (term !== this.#term || hardState.votedFor !== this.#votedFor)) {
       this.#term = term;
@@ -194,10 +196,12 @@ function appended(entry: Entry): TraceLine {
   return { ...line, voters, outgoing };
 }
 
-/** Longer values are truncated in the trace and followed by a checksum. */
+/** Register values longer than this are truncated in the trace and followed by a checksum. */
 const valueLengthMax = 40;
 
-/** Describes an entry's command. Equal commands, and only those, have equal descriptions. */
+/**
+ * Describes an entry's command for the trace, where descriptions are compared to detect differing commands.
+ */
 function commandOf({ payload }: Entry): string {
   switch (payload.kind) {
     case 'no-op':

@@ -8,9 +8,9 @@ import { createServer } from 'node:net';
 import { StorageError } from './storage.ts';
 
 /**
- * Locks the directory until the lock is disposed or the process exits, even by SIGKILL. The lock is a name in
- * Linux's abstract socket namespace, so it leaves no stale file behind, and it is visible to every process in
- * the same network namespace. On other systems this does not lock anything.
+ * Locks the directory until the lock is disposed or the process exits, even by SIGKILL. The lock is a socket
+ * in Linux's abstract namespace, so it leaves no stale file behind, and it is visible to every process in the
+ * same network namespace. On systems other than Linux, this function does not lock anything.
  * @throws StorageError `in-use` if another process holds the lock, or `unreadable` if the directory is
  * missing.
  */

@@ -17,7 +17,7 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>;
   /** Removes a file if it exists. */
   remove(path: string): Promise<void>;
-  /** Resolves once the directory's created, renamed and removed entries are durable (fsync). */
+  /** Resolves once all file creations, renames and removals in the directory are durable (fsync). */
   flushDirectory(path: string): Promise<void>;
   sleep(ms: number): Promise<void>;
 }

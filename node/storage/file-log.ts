@@ -15,8 +15,8 @@ import { type LogStorage, type OpenedStorage, StorageError, type StorageOptions 
 
 const defaultFileBytesMax = 2 ** 24;
 /**
- * After a compaction, the log starts a new file already at this fraction of the maximum file size, so that
- * the file with the compacted entries can be deleted sooner.
+ * After a compaction, the current log file counts as full at this fraction of the maximum file size. Starting
+ * a new file early lets the file with the compacted entries be deleted sooner.
  */
 const compactedShare = 1 / 64;
 /** Retry interval for a write that failed because the disk is full. */
@@ -87,7 +87,7 @@ export async function openFileLog(options: StorageOptions): Promise<OpenedStorag
 
 interface LogFile {
   readonly number: number;
-  /** The offset of the end of its last durable record. */
+  /** The offset at which the file's last durable record ends. */
   length: number;
   /** The highest entry index in the file, or 0 if it has no entries. */
   lastIndex: LogIndex;
@@ -101,7 +101,9 @@ class FileLog implements LogStorage {
   /** The files before the current one, oldest first. */
   readonly #fullFiles: LogFile[];
   #file: LogFile;
-  /** The latest base and hard state, which are repeated at the start of each new file. */
+  /**
+   * The latest log base (snapshot position) and hard state. Both are repeated at the start of each new file.
+   */
   #base: LogBase;
   #hardState: HardState;
   #queue: QueuedWrite[] = [];
@@ -173,7 +175,8 @@ class FileLog implements LogStorage {
     if (this.#file.length >= limit && !(await this.#nextFile())) return;
     if (!compacted) return;
     const { index } = this.#base.position;
-    // Remove only a prefix of the files, because a later file may truncate entries of an earlier one.
+    // Remove files only from the oldest onward. A later file can contain a truncation of entries in an
+    // earlier one, and removing only the later file would bring those entries back.
     for (let file = this.#fullFiles[0]; file !== undefined; file = this.#fullFiles[0]) {
       if (file.lastIndex > index) break;
       await disk.remove(`${this.#directory}/${fileName(file.number)}`);
@@ -224,7 +227,8 @@ class FileLog implements LogStorage {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const flushing = this.#flushing;
-    // Queued writes still reach the disk, unless the disk is full.
+    // Give queued writes time to reach the disk. The wait is limited, because a full disk would block
+    // forever.
     if (flushing !== null) {
       await Promise.race([flushing, this.#options.disk.sleep(4 * fullRetryMs)]);
     }
@@ -265,7 +269,7 @@ function fileName(number: number): string {
 
 async function logFiles(disk: Disk, directory: string): Promise<string[]> {
   const names = await disk.list(directory);
-  // An unfinished file contains nothing that was acknowledged.
+  // A `.new` file is left over from an interrupted file creation, and holds no acknowledged data.
   for (const name of names) if (name.endsWith('.new')) await disk.remove(`${directory}/${name}`);
   return names.filter((name) => /^\d{10}\.log$/.test(name)).sort();
 }

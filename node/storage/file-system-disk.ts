@@ -6,12 +6,13 @@ import { promisify } from 'node:util';
 import type { Disk } from './disk.ts';
 
 /**
- * On Linux, O_DSYNC makes each write include `fdatasync`. That saves a round trip to the thread pool, a third
- * of the time of a single write. On other systems the flag is weaker or missing.
+ * The `open` flag that makes every write durable. On Linux, O_DSYNC includes an `fdatasync` in each write.
+ * That saves a round trip to the thread pool, which is a third of the time of a single write. On other
+ * systems O_DSYNC is weaker or missing, so it is not used.
  */
 const flushOnWrite = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
-/** Allocates fewer promises per write than `FileHandle.write`. */
+/** `fs.write` as a promise. It allocates fewer promises per write than `FileHandle.write`. */
 const writeAt = promisify(write);
 
 export const fileSystemDisk: Disk = {

@@ -45,8 +45,8 @@ describe('a node on a full disk', () => {
       const ballast = join(disk.path, 'ballast');
       await fill(ballast);
 
-      // Writes that start before the node detects the full disk have an unknown outcome. Later ones are
-      // refused.
+      // Writes that start before the node detects the full disk have an unknown outcome, so retry until a
+      // write is definitely refused.
       const value = 'v'.repeat(8_192);
       await until('writes are refused', async () => {
         const { status, body } = await cluster.try('n1', 'PUT', '/registers/y', { value });

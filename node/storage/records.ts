@@ -14,7 +14,9 @@ import { StorageError } from './storage.ts';
 export type LogRecord =
   /** The first record of every file: the format version and the node that owns the log. */
   | { readonly kind: 'file'; readonly version: number; readonly node: NodeId }
-  /** The log starts after this position, with this configuration. Entries up to it are obsolete. */
+  /**
+   * The log now starts after the entry `base`, with this configuration. A snapshot covers earlier entries.
+   */
   | { readonly kind: 'base'; readonly base: Position; readonly configuration: Configuration }
   | { readonly kind: 'entry'; readonly entry: Entry }
   | { readonly kind: 'truncate'; readonly from: LogIndex }
@@ -50,14 +52,14 @@ export interface FileContent {
   readonly records: readonly LogRecord[];
   /** The offset of the end of the last complete write. Every write ends with a hard state record. */
   readonly length: number;
-  /** Whether an incomplete write follows that offset. */
+  /** Whether the file continues after `length` with an incomplete (torn) write. */
   readonly torn: boolean;
 }
 
 /**
- * Reads the records of a file. A torn write was never acknowledged and is dropped entirely, so entries are
- * never recovered without the commit index written with them. A complete record with a bad checksum may have
- * been acknowledged, so it is an error.
+ * Reads the records of a log file. A torn write was never acknowledged, so all of its records are dropped.
+ * Entries are therefore never recovered without the commit index that was written with them. A complete
+ * record with a bad checksum could have been acknowledged, so it is reported as corruption instead.
  * @throws StorageError `damaged`, naming the file and the offset.
  */
 export function readRecords(file: string, bytes: Uint8Array): FileContent {
@@ -90,9 +92,9 @@ export function readRecords(file: string, bytes: Uint8Array): FileContent {
 }
 
 /**
- * Whether a sector of the record between `from` and `to` was never written. In a power loss, a file can grow
- * while only some of its sectors reach the disk, in any order. A missing sector reads as zeros from the start
- * of the record or sector to the end of the sector.
+ * Whether the record between the offsets `from` and `to` includes a sector that was never written. In a power
+ * loss, a file can grow while only some of its sectors reach the disk, in any order. A missing sector reads
+ * as zeros, except for any bytes before `from`, which an earlier write stored.
  */
 function hasMissingSector(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to;) {

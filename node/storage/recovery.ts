@@ -30,8 +30,8 @@ export class Recovery {
           this.#base = { position: record.base, configuration: record.configuration };
           break;
         case 'entry':
-          // A gap means that earlier files were deleted. `result` checks that the snapshot covers their
-          // entries.
+          // A gap in the indexes means that earlier log files were deleted. `result` later checks that the
+          // snapshot covers the missing entries.
           if (record.entry.index !== (this.#entries.at(-1)?.index ?? NaN) + 1) this.#entries = [];
           this.#entries.push(record.entry);
           break;

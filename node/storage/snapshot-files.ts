@@ -29,8 +29,8 @@ export class SnapshotFiles {
   /** Resolves once the snapshot is durable. */
   async save(snapshot: Snapshot): Promise<void> {
     const name = nameOf(snapshot.base);
-    // Use a unique temporary name, because a local snapshot and one from the leader may have the same
-    // position.
+    // Use a unique temporary name, because a local snapshot and one from the leader can be saved concurrently
+    // with the same index and term.
     this.#saves += 1;
     const unfinished = `${name}.${this.#saves}.new`;
     const file = await createAtomically(this.#disk, this.#directory, name, fileOf(snapshot), unfinished);
@@ -54,13 +54,17 @@ export class SnapshotFiles {
   }
 
   /**
-   * Removes the snapshots before `base`. Later ones are kept, because one may be about to become the base.
+   * Removes the snapshots that are older than `base`, where the log now starts. Newer snapshots are kept,
+   * because the log may be about to be compacted to one of them.
    */
   async removeBefore(base: Position): Promise<void> {
     await this.#remove((name) => Number.parseInt(name, 10) < base.index);
   }
 
-  /** Removes all other snapshots and temporary files. Must not be called while a snapshot is being saved. */
+  /**
+   * Removes all snapshots except the one at `base`, and all temporary files. Must not be called while a
+   * snapshot is being saved.
+   */
   async keepOnly(base: Position): Promise<void> {
     const kept = nameOf(base);
     await this.#remove((name) => name !== kept);

@@ -13,7 +13,8 @@ export interface LogStorage extends AsyncDisposable {
    */
   append(write: LogWrite, done: () => void): void;
   /**
-   * Resolves once the snapshot is durable. Recovery uses it only after a write has made it the log's base.
+   * Saves a snapshot, and resolves once it is durable. Recovery ignores the snapshot until a log write refers
+   * to it in `LogWrite.base`.
    */
   saveSnapshot(snapshot: Snapshot): Promise<void>;
 }
@@ -25,7 +26,8 @@ export interface StorageOptions {
   /** The initial configuration, used only if the directory is empty. */
   readonly firstConfiguration: Configuration;
   /**
-   * Called with true when the disk fills up, and with false when space is free again. Writes wait in between.
+   * Called with true when the disk fills up, and with false when space is free again. Writes are blocked
+   * while the disk is full.
    */
   readonly onFull: (full: boolean) => void;
   /** Called when the disk fails. Durability can no longer be guaranteed, so the node must stop. */

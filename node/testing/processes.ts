@@ -12,9 +12,10 @@ import type { NodeStatus } from '../runtime/node-status.ts';
 import type { Address } from '../transport/transport.ts';
 
 /**
- * The port range lies below the ports of lab runs and below the ephemeral range, where a connection to a
- * closed port can connect to itself. It contains no port that `fetch` blocks, such as 6566. Each cluster
- * reserves a block by listening on its first port, so that no other cluster takes the ports of stopped nodes.
+ * The port range for test clusters. It lies below the ports that lab runs use, and below the ephemeral range,
+ * in which a socket that dials a closed port can connect to itself. It contains no port that `fetch` blocks,
+ * such as 6566. Each cluster reserves a block of ports by listening on the block's first port, so that no
+ * other cluster takes the ports of a node that is down.
  */
 const [lowestPort, highestPort, blockPorts] = [6_720, 10_064, 16];
 const portTries = 50;
@@ -23,7 +24,7 @@ const defaultTimeoutMs = 60_000;
 /** A node needs almost a second of CPU time to start, which takes much longer on a busy machine. */
 const startTimeoutMs = 120_000;
 const pollMs = 25;
-/** Timeout of a single request that is retried on failure. */
+/** Timeout of one attempt of a request that is retried until it succeeds. */
 const tryMs = 5_000;
 /** The cluster token, with which peers and administrative requests authenticate. */
 export const clusterToken = 'test-token';

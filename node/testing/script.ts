@@ -1,7 +1,7 @@
 /**
- * A cluster of cores that runs a script and prints every action, like etcd's interaction tests. The script
- * decides when messages are delivered and when writes become durable. Its output both tests and documents the
- * protocol.
+ * A cluster of in-memory Raft cores that runs a script and prints every action, like etcd's interaction
+ * tests. The script decides when messages are delivered and when writes become durable. The output both tests
+ * and documents the protocol.
  */
 import { votersOnly } from '../core/configuration.ts';
 import {
@@ -22,7 +22,7 @@ import { referenceComposition } from '../runtime/composition.ts';
 
 /** Maximum number of messages that one `settle` delivers. More than that indicates a livelock. */
 const maxDeliveries = 10_000;
-/** Size of a large command, which exceeds the batch limit and so needs an append of its own. */
+/** Size of a `propose-large` command. It exceeds the batch limit, so it is sent in an append of its own. */
 const largeBytes = 2 ** 19;
 const tick: Input = { kind: 'tick', missed: 0 };
 const timing = { heartbeatTicks: 2, electionTicksMin: 10, electionTicksMax: 20, catchUpTicks: 40 };
@@ -126,8 +126,9 @@ export class ScriptedCluster {
   }
 
   /**
-   * Ticks the other nodes (all, or those in `named`) until their leader contact expires but they do not yet
-   * campaign. Then ticks `id` until it campaigns.
+   * Makes node `id` campaign. First ticks the other nodes (those in `named`, or all if it is empty) until
+   * they are willing to vote, but not so long that they campaign themselves. Then ticks `id` until it
+   * campaigns.
    */
   #campaign(id: NodeId, named: readonly NodeId[]): void {
     for (const [other, { raft }] of this.#nodes) {
@@ -264,7 +265,10 @@ export class ScriptedCluster {
     }
   }
 
-  /** Handles `change n1 voters n1 n2 learners n3`, based on n1's current configuration. */
+  /**
+   * Runs a script command such as `change n1 voters n1 n2 learners n3`, which sends a membership change to
+   * n1.
+   */
   #change(id: NodeId, words: readonly string[]): void {
     const { raft } = this.#node(id);
     const boundary = words.indexOf('learners');

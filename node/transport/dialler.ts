@@ -4,8 +4,8 @@ import { MalformedBytes } from '../encoding/bytes.ts';
 import type { Address } from './transport.ts';
 
 /**
- * The transport measures time in beats of this length. Unlike a clock, beats do not advance while the process
- * is stalled.
+ * Length of a beat, the timer tick in which the transport counts its timeouts. Unlike a clock, the beat count
+ * does not advance while the process is stalled.
  */
 export const beatMs = 50;
 const connectBeats = 10;
@@ -29,10 +29,14 @@ export class Dialler {
   #socket: Socket | null = null;
   #isOpen = false;
   /**
-   * Whether the peer has sent data on this connection. If so, it is redialled without delay when it closes.
+   * Whether the peer has sent data on this connection. If it has, the peer is redialled without delay when
+   * the connection closes.
    */
   #isAlive = false;
-  /** Without a socket, the beats until the next dial. While connecting, the beats since the dial. */
+  /**
+   * A timer in units of `beatMs`. Without a socket, it counts down to the next dial. While connecting, it
+   * counts up toward the connect timeout.
+   */
   #beats = 0;
   #closed = false;
 
@@ -46,7 +50,7 @@ export class Dialler {
     return this.#isOpen ? this.#socket : null;
   }
 
-  /** Advances the redial and connect timers by one beat. */
+  /** Advances the redial and connect timers. Called every `beatMs`. */
   beat(): void {
     if (this.#socket === null) {
       this.#beats -= 1;
@@ -57,7 +61,7 @@ export class Dialler {
     }
   }
 
-  /** Closes the connection. The next beat dials a new one. */
+  /** Closes the connection. The next `beat` call dials a new one. */
   replace(): void {
     if (this.#socket !== null) this.#drop(this.#socket, 0);
   }

@@ -6,7 +6,10 @@
 import { MalformedBytes } from '../encoding/bytes.ts';
 import { crc32c } from '../encoding/crc32c.ts';
 
-/** Header layout, four bytes each: length, sequence number, content checksum, checksum of the first three. */
+/**
+ * Size of a frame header. It has four 4-byte fields: length, sequence number, content checksum, and a
+ * checksum of those three fields.
+ */
 const headerBytes = 16;
 /** Maximum size of a frame. It is far above any append, and limits the memory that one connection can use. */
 const maxFrameBytes = 2 ** 23;

@@ -89,7 +89,7 @@ describe('the peer port', () => {
         return bytes.subarray(0, at % bytes.length);
       }),
       fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })).map(([at, flip]) => {
-        // Corrupt only the greeting, because the peer is trusted after it.
+        // Corrupt only the greeting (handshake), because messages that follow a valid greeting are delivered.
         const bytes = frames([greeting()]);
         const offset = at % bytes.length;
         bytes.writeUInt8(bytes.readUInt8(offset) ^ flip, offset);
@@ -111,7 +111,7 @@ describe('the peer port', () => {
       fc.asyncProperty(
         fc.array(fc.uint8Array({ maxLength: 60 }), { minLength: 1, maxLength: 4 }),
         async (contents) => {
-          // 255 is not a valid kind, so the random bytes cannot form a message by chance.
+          // 255 is not a valid kind of frame or message, so the random bytes cannot be valid by chance.
           await closed(frames([greeting(), ...contents.map((content) => Buffer.from([255, ...content]))]));
           await closed(frames([greeting(), ...contents.map((content) => Buffer.from([1, 255, ...content]))]));
           expect(received).toEqual([]);

@@ -19,10 +19,16 @@ import {
 } from '../encoding/formats.ts';
 import { messageFormat } from './messages.ts';
 
-/** Identifies both ends of a connection. Messages flow only from the dialler, and only pongs flow back. */
+/**
+ * The handshake that identifies both ends of a connection. After it, messages flow only from the node that
+ * dialled, and only keepalive pongs flow back.
+ */
 export interface Greeting {
   readonly from: NodeId;
-  /** The dialler's incarnation. Within one incarnation, a higher `connection` number replaces a lower one. */
+  /**
+   * The sender's incarnation. Within one incarnation, a connection replaces those with a lower `connection`
+   * number.
+   */
   readonly incarnation: number;
   readonly connection: number;
   readonly to: NodeId;
@@ -34,7 +40,9 @@ export type Parcel =
   | { readonly kind: 'ping' }
   | { readonly kind: 'pong' };
 
-/** Once a parcel reaches this size, further messages go into a new parcel. */
+/**
+ * Once the encoded messages of one frame (a parcel) reach this size, further messages go into a new frame.
+ */
 const fullParcelBytes = 2 ** 20;
 
 const greetingFormat = versioned(
@@ -74,7 +82,9 @@ export function encodeParcel(parcel: Exclude<Parcel, { kind: 'messages' }>): Uin
   return encode(parcelFormat, parcel);
 }
 
-/** Encodes messages into as few parcels as their size allows, usually one. */
+/**
+ * Encodes messages into frame contents (parcels). There is usually only one, unless the messages are large.
+ */
 export function encodeMessages(messages: readonly Message[]): Uint8Array[] {
   const parcels: ByteWriter[] = [];
   for (const message of messages) {

@@ -10,7 +10,7 @@ import { FrameReader, FrameWriter } from './frames.ts';
 import { decodeParcel, encodeMessages, encodeParcel, type Parcel, proofOf } from './parcels.ts';
 import type { Address, TransportOptions } from './transport.ts';
 
-/** The ping interval and the pong timeout, in beats. */
+/** The ping interval and the pong timeout, in units of `beatMs`. */
 const pingBeats = 3;
 const stallBeats = 20;
 
@@ -45,7 +45,7 @@ export class PeerLink {
     return true;
   }
 
-  /** Advances the ping, pong and redial timers by one beat. */
+  /** Advances the ping, pong and redial timers. Called every `beatMs`. */
   beat(): void {
     const { socket } = this.#dialler;
     if (socket === null) {

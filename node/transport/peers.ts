@@ -1,6 +1,7 @@
 /**
  * The connection handling that both peer protocols share: an outgoing link to each peer, and one listener for
- * incoming connections. Unidentified connections are limited, so that they cannot lock out peers.
+ * incoming connections. The number of connections that have not identified themselves is limited, so that
+ * they cannot lock out real peers.
  */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
@@ -19,7 +20,7 @@ const noteEveryMs = 5_000;
 interface Link {
   /** Returns false if the messages were not sent. */
   send(messages: readonly Message[]): boolean;
-  /** Advances the link's timers by one beat. */
+  /** Advances the link's timers. Called every `beatMs`. */
   beat(): void;
   close(): void;
 }

@@ -105,12 +105,13 @@ async function until(condition: () => boolean): Promise<void> {
 
 const stale = (term: number): Message => ({ kind: 'stale', term });
 
-/** Number of polls of `until` after which undelivered messages are resent. */
+/** Undelivered messages are resent after this many polls of the `until` helper. */
 const resendPolls = 100;
 
 /**
- * Resends the messages, as Raft would, until they all arrive consecutively. On a busy machine a connection
- * can be silent for a second, after which it is replaced and its messages are lost.
+ * Resends the messages, as Raft would, until they all arrive consecutively. Resending is needed because on a
+ * busy machine a connection can be silent for a second. The transport then replaces the connection, and the
+ * messages in flight are lost.
  */
 async function deliver(
   sender: Peer,

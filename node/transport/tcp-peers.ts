@@ -1,7 +1,7 @@
 /**
  * The transport for this node's own binary peer protocol. Each node dials one connection per peer for its
- * outgoing messages (`peer-link.ts`), and listens for incoming connections. A connection is closed unless it
- * promptly sends a valid greeting.
+ * outgoing messages (`peer-link.ts`), and listens for incoming connections. An incoming connection is closed
+ * unless it promptly sends a valid greeting (handshake).
  */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../core/ids.ts';
@@ -13,7 +13,8 @@ import { type Accept, openPeers } from './peers.ts';
 import type { Transport, TransportOptions } from './transport.ts';
 
 /**
- * Deadline for the greeting, measured from the start of the connection so that slow bytes cannot extend it.
+ * Deadline for the greeting (handshake). It is measured from the start of the connection, so that a sender
+ * cannot extend it by trickling bytes.
  */
 const greetingLimitMs = 2_000;
 /** Idle timeout after the greeting. A healthy peer pings several times per second. */

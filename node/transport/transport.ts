@@ -3,8 +3,8 @@ import type { NodeId } from '../core/ids.ts';
 import type { Message } from '../core/messages.ts';
 
 /**
- * Messages may be lost, and across reconnections they may be duplicated or reordered. They are never
- * corrupted.
+ * Sends messages to peers. Messages can be lost, and across reconnections they can be duplicated or
+ * reordered, but they are never corrupted.
  */
 export interface Transport extends AsyncDisposable {
   /** Returns false if the messages were not sent and never will be. */

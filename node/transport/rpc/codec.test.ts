@@ -127,7 +127,8 @@ describe('responses', () => {
     expect(
       decodeResponse({ kind: 'vote-request', term: 5, pre: true, ...vote }, { term: 2, voteGranted: true }),
     ).toEqual([{ kind: 'vote', term: 5, voterTerm: 2, pre: true, granted: true, committed }]);
-    // Some voters respond with the term that they had when the request arrived.
+    // Some implementations grant a vote but respond with the older term that they had when the request
+    // arrived.
     expect(
       decodeResponse({ kind: 'vote-request', term: 5, pre: false, ...vote }, { term: 2, voteGranted: true }),
     ).toEqual([{ kind: 'vote', term: 5, voterTerm: 2, pre: false, granted: true, committed }]);

@@ -15,9 +15,12 @@ interface OpenRequest {
 type ResponseFields = Omit<RpcResponse, 're' | 'term'>;
 
 export class IncomingCalls {
-  /** In order of arrival. */
+  /** The requests that have no response yet, in order of arrival. */
   #openRequests: OpenRequest[] = [];
-  /** Numbers the requests. Used as `round` or `attempt`, it matches a core message to exactly one request. */
+  /**
+   * Counts the requests. The count is passed to the core as a message's `round` or `attempt`, and the core
+   * echoes it, so that the core's response can be matched to exactly one request.
+   */
   #requestCount = 0;
 
   /** Decodes a request from the peer into core messages. */
@@ -52,7 +55,8 @@ export class IncomingCalls {
         const commit = fields.count('leaderCommit');
         const append: Append = { kind: 'append', term, previous, entries, commit };
         if (entries.length > 0) return [remember(append)];
-        // The append runs the consistency check, but may get no response. The heartbeat always gets one.
+        // An empty AppendEntries becomes two core messages. The append runs the consistency check, but the
+        // core does not always respond to an empty append. The heartbeat guarantees a response.
         return [append, remember({ kind: 'heartbeat', term, round: attempt, commit, sent: previous })];
       }
       case 'InstallSnapshot':
@@ -86,8 +90,8 @@ export class IncomingCalls {
   }
 
   /**
-   * Returns the responses to all pending requests that a core message completes. There may be none or
-   * several.
+   * Converts an outgoing core message to RPC responses, one for each pending request that it completes. It
+   * can complete any number of requests, including none.
    */
   responses(message: Message): readonly RpcResponse[] {
     const { term } = message;
@@ -95,8 +99,9 @@ export class IncomingCalls {
       case 'vote': {
         const { pre, granted, committed, voterTerm } = message;
         const response = { voteGranted: granted, committed };
-        // Every pre-vote gets its own response. A real vote request may be ignored while there is a live
-        // leader, so a later response to the same candidate in the same term completes it too.
+        // The core responds to every pre-vote request, so a pre-vote completes exactly one request. The core
+        // can ignore a real vote request while it has a live leader, so a real vote also completes the
+        // candidate's earlier vote requests.
         if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
         return this.#settle(term, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;
@@ -122,14 +127,15 @@ export class IncomingCalls {
       case 'heartbeat-ack':
         return this.#settle(term, (open) => {
           if (open.kind !== 'heartbeat' || open.round !== message.round) return false;
-          // `matched` is below the request's index if the remaining entries are not durable yet.
+          // `matched` is below the request's `prevLogIndex` if some entries up to there are not durable yet.
           return message.missing ? { success: false } : success(message.matched, open.sent.index);
         });
       case 'snapshot-ack':
         return this.#settleFirst(term, (open) => {
           if (open.kind !== 'snapshot-chunk' || open.base.index !== message.index) return false;
           if (endOf(open) !== message.stored) return { nextOffset: message.stored };
-          // The response to the last chunk waits for the `append-ack` that follows the installation.
+          // The last chunk gets its response later, when the core has installed the snapshot and sends an
+          // `append-ack`.
           return !open.isLast && {};
         });
       case 'stale':

@@ -1,5 +1,6 @@
 /**
- * The lines of `docs/rpc.md` as this node sends them. "Extension" marks what this node adds to the protocol.
+ * The JSON messages of `docs/rpc.md` as this node sends them, one per line. A comment that starts with
+ * "Extension" marks a field or request that this node adds to the protocol.
  */
 import type { Position } from '../../core/entry.ts';
 import type { LogIndex, NodeId, Term } from '../../core/ids.ts';
@@ -15,7 +16,7 @@ export interface RpcConfiguration {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly joint: { readonly outgoing: readonly NodeId[] } | null;
-  /** Extension: see `core/configuration.ts`. */
+  /** Extension to `docs/rpc.md`: `learnersNext` and `removed` are explained in `core/configuration.ts`. */
   readonly learnersNext?: readonly NodeId[];
   readonly removed?: readonly NodeId[];
 }
@@ -35,7 +36,7 @@ export type RpcRequest = RequestHead &
         readonly lastLogTerm: Term;
         readonly preVote?: boolean;
         readonly transfer?: boolean;
-        /** Extension: the candidate's last committed entry. */
+        /** Extension to `docs/rpc.md`: the index and term of the candidate's last committed entry. */
         readonly committed?: Position;
       }
     | {
@@ -56,8 +57,8 @@ export type RpcRequest = RequestHead &
       }
     | { readonly type: 'TimeoutNow' | 'ReadIndex' }
     /**
-     * Extension: forwards a client command to the leader. There is no response; a refusal is a separate
-     * request.
+     * Extension to `docs/rpc.md`: forwards a client command to the leader. This request has no response. To
+     * refuse it, the receiver sends a `ForwardRefused` request.
      */
     | {
         readonly type: 'Forward';
@@ -83,9 +84,11 @@ export interface RpcResponse {
   readonly matchIndex?: LogIndex;
   readonly nextOffset?: number;
   readonly index?: LogIndex | null;
-  /** Extension, in a rejected AppendEntries: the logs match at most up to this position. */
+  /**
+   * Extension to `docs/rpc.md`: when AppendEntries is rejected, the last entry at which the logs could match.
+   */
   readonly hint?: Position;
-  /** Extension, in a vote: the voter's last committed entry. */
+  /** Extension to `docs/rpc.md`: in a RequestVote response, the voter's last committed entry. */
   readonly committed?: Position;
 }
 

@@ -91,7 +91,8 @@ export class OutgoingCalls {
         const { pre } = request;
         const granted = fields.flag('voteGranted');
         const committed = readPosition(fields, 'committed');
-        // A granted vote is for the requested term, even if the voter responds with its previous term.
+        // A granted vote counts for the term that was requested, even if the voter's response carries the
+        // older term that it had before.
         const votedIn = granted ? request.term : term;
         return [{ kind: 'vote', term: votedIn, voterTerm: term, pre, granted, committed }];
       }
@@ -108,8 +109,8 @@ export class OutgoingCalls {
       }
       case 'heartbeat': {
         const { round, sent } = request;
-        // If the last sent entry was compacted, its term is unknown and the heartbeat could not refer to it.
-        // The response then proves nothing about the peer's log.
+        // If the leader had compacted the last entry that it sent, the heartbeat used `prevLogIndex` 0. A
+        // successful response then proves nothing about the peer's log.
         const missing = !fields.flag('success') || (sent.index > 0 && sent.term === 0);
         const matched = missing ? 0 : readMatched(fields, previousOf(request).index);
         return [{ kind: 'heartbeat-ack', term, round, matched, missing }];

@@ -1,18 +1,18 @@
-/** Helpers for both requests and responses: log positions, and snapshot bytes as text. */
+/** Helpers that RPC requests and responses share: log indexes and terms, and snapshot bytes as text. */
 import type { Position } from '../../core/entry.ts';
 import type { LogIndex } from '../../core/ids.ts';
 import type { Append, Heartbeat, SnapshotChunk } from '../../core/messages.ts';
 import { type Fields, MalformedLine } from './fields.ts';
 
 /**
- * Maximum number of pending requests per peer and direction. Some never get a response, so the oldest is
- * evicted.
+ * Maximum number of pending requests per peer and direction. Some requests never get a response, so the
+ * oldest request is dropped when this limit is exceeded.
  */
 export const maxRemembered = 1_024;
 
 /**
- * Returns the `prevLogIndex` and `prevLogTerm` of a message. A heartbeat uses the last sent entry, or index 0
- * if that entry is compacted.
+ * Returns the `prevLogIndex` and `prevLogTerm` of a message. For a heartbeat, they refer to the last entry
+ * sent to the peer, or are 0 if the leader has compacted that entry.
  */
 export function previousOf(message: Append | Heartbeat): Position {
   if (message.kind === 'append') return message.previous;

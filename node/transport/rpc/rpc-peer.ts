@@ -1,4 +1,7 @@
-/** One peer in the protocol of `docs/rpc.md`. Each side dials its own connection for its requests. */
+/**
+ * The connections to one peer in the protocol of `docs/rpc.md`. Each side dials its own connection for its
+ * requests.
+ */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../../core/ids.ts';
 import type { Message } from '../../core/messages.ts';
@@ -10,8 +13,9 @@ import { LineReader } from './line-reader.ts';
 import type { RpcLine } from './lines.ts';
 
 /**
- * A faulty link can drop bytes without closing, so a connection is replaced after this many beats without any
- * response. The limit is generous, because a peer may respond late or skip some requests.
+ * Response timeout, in units of `beatMs`. A faulty link can drop bytes without closing, so a connection that
+ * delivers no response for this long is replaced. The limit is generous, because a correct peer can respond
+ * late or skip some requests.
  */
 const silentBeats = 60;
 
@@ -23,8 +27,8 @@ export class RpcPeer {
   /** The latest incoming connection from the peer. */
   #peerSocket: Socket | null = null;
   /**
-   * Beats since the first request that was sent after the last received data. Null if no response is
-   * expected.
+   * How long this node has been waiting for a response without receiving any data, in units of `beatMs`. Null
+   * if no response is expected.
    */
   #beatsOfSilence: number | null = null;
 
@@ -46,7 +50,8 @@ export class RpcPeer {
   }
 
   /**
-   * Returns false if the requests among the messages could not be sent. Either all of them are sent or none.
+   * Sends messages as requests and responses. Returns false if the requests could not be sent, in which case
+   * none of them was sent.
    */
   send(messages: readonly Message[]): boolean {
     const requests: RpcLine[] = [];
@@ -62,7 +67,7 @@ export class RpcPeer {
     return true;
   }
 
-  /** Advances the redial and response timers by one beat. */
+  /** Advances the redial and response timers. Called every `beatMs`. */
   beat(): void {
     if (this.#dialler.socket === null) this.#dialler.beat();
     else if (this.#beatsOfSilence !== null) {
@@ -77,8 +82,8 @@ export class RpcPeer {
    */
   request(socket: Socket, fields: Fields): void {
     if (this.#peerSocket !== socket) {
-      // A peer sends requests on one connection at a time, so responses on its previous connection would be
-      // lost.
+      // The peer has reconnected. It uses one connection at a time, so it would never read responses on the
+      // previous connection. Close that connection and forget its requests.
       this.#peerSocket?.destroy();
       this.#peerSocket = socket;
       this.#codec.incomingCalls.ended();

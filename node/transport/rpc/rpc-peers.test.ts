@@ -32,7 +32,7 @@ async function listening(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Returns a live array of the parsed lines that the socket receives. */
+/** Returns an array to which each line that the socket receives is appended as parsed JSON. */
 function linesOf(socket: Socket): unknown[] {
   const lines: unknown[] = [];
   const reader = new LineReader();
