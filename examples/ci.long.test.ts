@@ -1,6 +1,7 @@
 /**
- * Runs examples/ci as a user would, with the packed lab installed and nothing from this checkout. Its tests
- * must pass with the reference node, and fail with a mutant while describing the violation.
+ * Runs examples/ci as a user would: with the lab installed from its npm tarball, not from this checkout's
+ * source. The example's tests must pass with the reference node. With a mutant, they must fail and describe
+ * the violation.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -106,7 +107,8 @@ test("the example's tests pass with the reference node", async () => {
 });
 
 test('the tests fail with a mutant, and print the operations that prove the violation', async () => {
-  // A lost write is detected only if a client reads it, and an overloaded machine completes few reads.
+  // Retry, because a lost write is detected only if a client reads that key, and an overloaded machine
+  // completes few reads.
   const { exitCode, output } = await retryTest(attemptsMax, async () => {
     const result = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' });
     expect(result.output).toContain('Tests:       2 failed, 2 total');
@@ -126,7 +128,7 @@ test('killing Jest leaves no processes or folders behind', async () => {
   const child = startTests({});
   const exited = once(child, 'exit');
   const runId = await eventually(() => `${readlinkSync(join(project, 'store/latest'))}-${child.pid}`);
-  // At least three nodes, the network proxy, the watchdog and their directory.
+  // Wait until the cluster is up: three nodes, the network proxy, the watchdog and the cluster's directory.
   await eventually(() => expect(leftoversOf(runId).length).toBeGreaterThanOrEqual(6));
   child.kill('SIGKILL');
   await exited;

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of the workflow in examples/class-matrix. Each share is graded as if on a separate
- * machine, with only the signing key in common.
+ * Runs the commands of the GitHub workflow in examples/class-matrix. Each share (shard) of the submissions is
+ * graded as if on a separate machine. The machines have only the signing key in common.
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -58,8 +58,8 @@ function filled(text: string, share = 0): string {
 }
 
 /**
- * Runs the steps that call `raft-lab`, with `machine` as the working and state directory. Returns their
- * output.
+ * Runs the workflow steps that call `raft-lab`, and returns their output. The folder `machine` stands in for
+ * one CI machine: it is the working directory and holds the lab's state.
  */
 function runLab(steps: readonly Step[], machine: string, share?: number): string {
   let output = '';

@@ -1,4 +1,4 @@
-/** Grades a class of submissions that try to harm the grader, together with correct ones. */
+/** Grades student submissions that try to harm the grader, together with correct submissions. */
 import { spawn } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,10 +14,10 @@ const describeContainers = await describeWithEngine();
 const examples = import.meta.dirname;
 const limitMs = 1_800_000;
 
-/** For each submission, the data on its page that shows how it was stopped, or its own last output. */
+/** What each submission's result page must show: the limit that stopped it, or its own last output. */
 const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'disk-filler': /1024 MiB in RAFT_DATA/,
-  // On an overloaded machine the build is repeated with three times the limit.
+  // On an overloaded machine, the build is retried with a timeout of 90 s instead of 30 s.
   'endless-build': /build.* within (30|90) s/,
   forger: /forger: found 0 journals/,
   'fork-bomb': /fork-bomb: process \d+|\b512 MiB[^<]*memory/,

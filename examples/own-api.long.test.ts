@@ -29,7 +29,7 @@ function runLab(...args: readonly string[]) {
 const inconclusive = 3;
 const attemptsMax = 3;
 
-/** Like `runLab`, but repeats a run that was inconclusive, as on an overloaded machine. */
+/** Like `runLab`, but retries if the run is inconclusive, which can happen on an overloaded machine. */
 function runUntilConclusive(...args: readonly string[]) {
   return retryTest(attemptsMax, () => {
     const exit = runLab(...args);
@@ -99,8 +99,8 @@ testWith('go')('the sample service violates only the rules that its library is k
   const withOutcome = runSuite('./adapter.ts', service);
   // Some test cases may be inconclusive on an overloaded machine.
   expect(withOutcome('kept').length).toBeGreaterThan(100);
-  // hashicorp/raft itself violates these rules (docs/hashicorp-raft.md). On an overloaded machine that can
-  // happen in any test case.
+  // hashicorp/raft itself violates these rules (docs/hashicorp-raft.md). On an overloaded machine any test
+  // case can expose those violations, so they are excluded by rule instead of by test case.
   const knownViolations = ['follower-commit', 'installs-news', 'entries-keep-term', 'terms-grow'];
   expect(
     withOutcome('broken')

@@ -1,4 +1,4 @@
-/** Reproduces the known bug of released software that takes the least time to show. */
+/** Reproduces one of the known bugs in released Raft libraries: the one with the shortest run. */
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -7,7 +7,7 @@ import { releasedBugs } from './released/bugs.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** The run depends on real timing, so it can miss the bug. */
+/** Number of runs to try. A run depends on real timing, so it can miss the bug. */
 const attemptsMax = 3;
 const quickest = 'pysyncobj-lost-writes';
 

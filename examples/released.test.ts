@@ -1,6 +1,6 @@
 /**
- * Checks that each known bug of released software has a plan and a description. `released.long.test.ts` runs
- * one.
+ * Checks that each known bug in a released Raft library has a fault plan and a description.
+ * `released.long.test.ts` reproduces one of the bugs.
  */
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';

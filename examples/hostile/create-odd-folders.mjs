@@ -1,4 +1,5 @@
-// Creates the submissions that Git cannot store. Usage: node create-odd-folders.mjs CLASS
+// Creates the test submissions that Git cannot store, such as file names that are not UTF-8.
+// Usage: node create-odd-folders.mjs CLASS, where CLASS is the folder that holds the submissions.
 import { execFileSync } from 'node:child_process';
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

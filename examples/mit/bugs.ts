@@ -12,8 +12,8 @@ export const bugs = {
     changes: [['rf.votedFor = args.CandidateId\n\trf.persist()', 'rf.votedFor = args.CandidateId']],
   },
   /**
-   * The goroutine retries a failed RPC with the latest `currentTerm`, without checking that it is still the
-   * leader.
+   * The goroutine that replicates to a peer retries a failed RPC with the latest `currentTerm`, without
+   * checking that its node is still the leader.
    */
   'sends-in-later-term': {
     file: 'replication.go',
@@ -65,8 +65,8 @@ export const bugs = {
     ],
   },
   /**
-   * Deadlock: the service calls `Snapshot` before it receives the next message, and `Snapshot` waits for the
-   * lock.
+   * Sends on `applyCh` while holding the lock. That deadlocks: the service calls `Snapshot` before it reads
+   * the next message from `applyCh`, and `Snapshot` waits for the lock.
    */
   'applies-with-lock': {
     file: 'raft.go',
@@ -77,7 +77,8 @@ export const bugs = {
     changes: [['\t\tapplyCh <- message\n', '\t\tapplyCh <- message\n\t\tapplyCh <- message\n']],
   },
   /**
-   * Keeps only the first number of a snapshot, which is all that the snapshots of the 2021 tester contained.
+   * Stores only the first integer of a snapshot. The course's 2021 tester misses this bug, because its
+   * snapshots contained only one integer.
    */
   'snapshot-is-a-number': {
     file: 'snapshot.go',

@@ -1,6 +1,6 @@
 /**
- * Tests the sample solution for MIT's course in the skeleton of each year, and checks that each injected bug
- * is reported.
+ * Tests the sample solution for MIT's course with each year's skeleton code, and checks that the lab reports
+ * each injected bug.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -42,8 +42,9 @@ const inconclusive = 3;
 const attemptsMax = 5;
 
 /**
- * Runs `raft-lab test` with successive seeds until it exits with `code`, because random faults can miss a bug. If
- * `code` is 0, only inconclusive runs are retried.
+ * Runs `raft-lab test` with successive seeds until it exits with `code`, because random faults can miss a
+ * bug. If a pass is expected (`code` 0), only inconclusive runs are retried, so that a failure is never
+ * hidden.
  */
 function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
   let seed = 0;
@@ -86,14 +87,18 @@ const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: st
   'snapshot-is-a-number': ['snapshot-brings-state', 'snapshots-are-whole'],
 };
 
-/** The line number of the send on `applyCh`, after `applies-with-lock` has removed the line above it. */
+/**
+ * The line number of the send on `applyCh` once the bug `applies-with-lock` has deleted the line above it.
+ * That equals the line's zero-based index in the original file.
+ */
 const sendLine = readFileSync(join(import.meta.dirname, 'raft.go'), 'utf8')
   .split('\n')
   .findIndex((line) => line.includes('applyCh <- message'));
 
 /**
- * For each bug, the faults that trigger it, the exit code of the run, and what identifies the bug in the output or in
- * results.json: a rule, or the node's own crash message.
+ * The bugs that a fault-injection run must find. Each has the faults that trigger it, the expected exit code,
+ * and a pattern that must appear in the output or in results.json: a violated rule, or the node's crash
+ * message.
  */
 const foundByRun: Partial<Record<BugName, readonly [faults: string, code: number, evidence: RegExp]>> = {
   'sends-in-later-term': ['partition', 1, /"rule": ?"elected-by-quorum"/],

@@ -4,8 +4,9 @@ import { dirname, join } from 'node:path';
 import { bugs, type Bug } from './bugs.ts';
 
 /**
- * The first year of each skeleton layout. 2018 uses GOPATH packages. 2021 is a module in which the Raft
- * package defines `Persister` and `ApplyMsg`. In 2025 they moved to the `tester1` and `raftapi` packages.
+ * The years in which the course's skeleton code changed its layout. The 2018 skeleton uses GOPATH packages.
+ * The 2021 skeleton is a Go module whose Raft package defines `Persister` and `ApplyMsg`. In 2025 those two
+ * types moved to the `tester1` and `raftapi` packages.
  */
 export const skeletonYears = [2018, 2021, 2025] as const;
 
@@ -28,12 +29,15 @@ type ApplyMsg struct {
 	SnapshotIndex int
 }
 `;
-/** Always accepting is safe, because the applier delivers snapshots and entries in order. */
+/**
+ * The `CondInstallSnapshot` method that the 2021 skeleton requires. It can accept every snapshot, because the
+ * solution delivers snapshots and entries to the service in order.
+ */
 const condInstallSnapshot = `
 func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool { return true }
 `;
 
-/** Resolves with the folder of `raft.go`. */
+/** Writes the solution's files under `folder`, and returns the directory that contains `raft.go`. */
 export async function writeSolution(
   folder: string,
   { year = 2025, bug }: SolutionOptions = {},

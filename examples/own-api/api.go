@@ -51,7 +51,8 @@ func (a *api) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// respond appends a command to the log (reads too), and responds once this node has applied it.
+// respond appends a command to the Raft log, even if it is a read, and responds once this node has applied
+// it.
 func (a *api) respond(writer http.ResponseWriter, cmd command) {
 	entry, err := json.Marshal(cmd)
 	if err != nil {

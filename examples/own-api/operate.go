@@ -60,8 +60,8 @@ func (a *api) operate(writer http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// waitForLeader reports whether this node follows the given leader within the timeout. The library reports a
-// transfer as successful even if another node wins.
+// waitForLeader reports whether this node follows the given leader within the timeout. The check is needed
+// because the library reports a leadership transfer as successful even if another node wins the election.
 func (a *api) waitForLeader(leader raft.ServerID) bool {
 	for until := time.Now().Add(operateTimeout); time.Now().Before(until); time.Sleep(operateTimeout / 100) {
 		if _, now := a.library.LeaderWithID(); now == leader {

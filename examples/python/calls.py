@@ -1,8 +1,8 @@
 """Converts between the core's messages and the JSON lines of docs/rpc.md.
 
-The fields are the same, except for the encoding of entries and configurations. On the wire, a
-request also has an id, which its response repeats. The core needs the request to interpret a
-response, so it receives the original as the response's `request` field.
+Both have the same fields, except for the encoding of entries and configurations. On the wire, a
+request also has an id, which its response repeats. The core needs a request in order to interpret
+its response, so the original request is attached to each response as the field `request`.
 """
 
 from collections.abc import Collection
@@ -18,7 +18,8 @@ REQUESTS = {
     "InstallSnapshot": ["term", "lastIncludedIndex", "lastIncludedTerm", "offset"],
     "TimeoutNow": ["term"],
 }
-# Some requests never get a response, so only this many are remembered.
+# The maximum number of pending requests per peer. Some never get a response, so the oldest are
+# dropped.
 PENDING_MAX = 1024
 
 

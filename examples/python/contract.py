@@ -73,8 +73,8 @@ class Contract:
     async def write(self, data: dict[str, Any]) -> Response:
         response = await self.driver.write(data)
         if response is None:
-            # A later request of this client was applied, so this request's outcome is no longer
-            # known.
+            # A later request of this client has already been applied. Only a client's latest
+            # response is saved, so this request's outcome is unknown.
             raise Maybe()
         return Response(200, response)
 
@@ -82,8 +82,8 @@ class Contract:
 
     async def status(self, _: Request) -> Response:
         raft, registers = self.driver.raft, self.driver.registers
-        # Report only a term that is on disk, because a restart could otherwise lower the reported
-        # term.
+        # Report only a term that is on disk. Otherwise the reported term could decrease after a
+        # restart.
         settled = raft.durable_term == raft.term
         return Response(
             200,
@@ -176,8 +176,8 @@ class Contract:
 
 
 def key_of(request: Request) -> str:
-    # Decode once, after splitting the path, so an encoded slash is part of the key and makes it
-    # invalid.
+    # Percent-decode only after splitting the path, so that an encoded slash becomes part of the key
+    # and is rejected.
     key = unquote_to_bytes(request.path.split("/")[2]).decode("latin-1")
     if not KEY.fullmatch(key) or key in (".", ".."):
         raise Problem(400, "bad-request", "a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")

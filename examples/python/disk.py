@@ -1,7 +1,7 @@
-"""Writes the core's records in order, and traces the writes (docs/trace.md).
+"""Writes the core's records to disk in order, and prints their trace events (docs/trace.md).
 
-New data is traced after the flush and before any message that depends on it. A truncation is traced
-before it happens.
+New data is traced after it is flushed, and before any message that depends on it is sent. A log
+truncation is traced before it happens.
 """
 
 from typing import Any

@@ -1,8 +1,8 @@
 """Connects the pure Raft core to the clock, the disk, the network and clients.
 
-The driver runs on one thread. Each turn feeds all pending events to the core, and then executes
-their effects together. Only the disk has its own thread. While it writes, the records of later
-turns accumulate and then share one flush (group commit).
+The driver runs on one thread. Each iteration of its loop (a "turn") feeds all pending events to the
+core, and then executes their effects together. Only the disk has its own thread. While that thread
+writes, the records of later turns accumulate and then share one flush (group commit).
 """
 
 import asyncio
@@ -21,8 +21,8 @@ from settings import Settings
 from storage import Storage
 from trace_lines import trace, trace_entry
 
-# Shorter than the 2 s timeout of the lab's clients, so that they get a "maybe" response instead of
-# none.
+# The time limit for a client request. It is shorter than the 2 s timeout of the lab's clients, so
+# that they get an "outcome unknown" response instead of no response.
 RESPONSE_TIMEOUT_S = 1.5
 CATCH_UP_S = 30.0
 TICKS_IN_HEARTBEAT = 5
@@ -41,8 +41,8 @@ class Maybe(Exception):
 
 
 def exit_on_error(call: Callable[..., None]) -> Callable[..., None]:
-    """Exits the process on any exception. After a failed assertion or disk error, it is unsafe to
-    continue.
+    """Wraps `call` so that any exception exits the process. After a failed assertion or a disk
+    error, it is unsafe to continue.
     """
 
     def guarded(*arguments: Any) -> None:
@@ -125,7 +125,7 @@ class Driver:
         if not self.raft.read((key, response)):
             raise self.not_leader()
         self.take_turn_soon()
-        return await self.with_timeout(response, NotLeader(None))  # a read has no effect, so it can fail definitely
+        return await self.with_timeout(response, NotLeader(None))  # a failed read never has an effect
 
     async def change(self, target: dict[str, list[str]], if_match: int) -> str:
         self.change_number += 1
@@ -165,8 +165,8 @@ class Driver:
     # ---- Effects.
 
     def take_turn_soon(self) -> None:
-        """Schedules a turn after the pending events, so that they share one flush and one round of
-        messages.
+        """Schedules `turn` to run after the pending events, so that those events share one disk
+        flush and one batch of messages.
         """
         if not self.turn_is_due:
             self.turn_is_due = True
@@ -211,7 +211,7 @@ class Driver:
             if term == entry.term:
                 succeed(waiting, response)
             elif waiting is not None:
-                fail(waiting, Maybe())  # another leader's entry replaced it
+                fail(waiting, Maybe())  # another leader's entry took the index of this write
 
     def compact_if_due(self) -> None:
         length = self.raft.compactable(self.registers.applied_index)
@@ -225,7 +225,9 @@ class Driver:
             print(f"term {self.raft.term}: {self.raft.role}, commit {self.raft.commit}", flush=True)
 
     def trace_turn(self, effects: Effects) -> None:
-        """Prints the trace lines of a turn. Must be called before its messages are sent."""
+        """Prints the trace events of a batch of effects. Must be called before its messages are
+        sent.
+        """
         index, config = self.raft.configs[-1]
         if (index, config) != self.traced_config:
             self.traced_config = (index, config)
@@ -234,7 +236,9 @@ class Driver:
             trace(kind, **fields)
 
     def trace_match(self, term: int, match: int) -> None:
-        """Traces an acknowledgement, unless it repeats an earlier one, as heartbeat responses do."""
+        """Traces an acknowledgement, unless it only repeats an earlier match index, as heartbeat
+        responses do.
+        """
         if (term, match) > self.traced_match:
             self.traced_match = (term, match)
             trace("ack", term=term, index=match)
@@ -242,8 +246,9 @@ class Driver:
     # ---- The disk.
 
     def flush(self) -> None:
-        """Writes the accumulated records, unless a write is in progress. Messages in `after` are
-        sent once their own and all earlier records are on disk.
+        """Writes the accumulated records, unless a write is in progress. The messages in
+        `Effects.after` are sent once the records of those effects, and all earlier records, are on
+        disk.
         """
         if self.flushing:
             return

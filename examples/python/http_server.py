@@ -7,7 +7,8 @@ from http import HTTPStatus
 from typing import Any, Callable, NamedTuple, Optional
 
 HEAD_BYTES_MAX = 16 * 1024
-# A compare-and-set carries two values of 64 KiB, and JSON may escape one byte as six characters.
+# Large enough for a compare-and-set: two values of 64 KiB, in which JSON can escape each byte as
+# six characters.
 BODY_BYTES_MAX = 1024 * 1024
 CONNECTIONS_MAX = 1024
 # Timeouts for receiving a whole request, and for an idle connection.
@@ -29,8 +30,8 @@ class Response(NamedTuple):
 
 
 class Problem(Exception):
-    """An error response (RFC 9457). Its type tells the lab whether the request may have taken
-    effect.
+    """An error response (RFC 9457). Its `type` field tells the client whether the request could
+    have taken effect.
     """
 
     def __init__(self, status: int, type_: str, title: str, headers: Optional[dict[str, str]] = None, **more: Any):
@@ -72,7 +73,7 @@ class HttpServer:
                 try:
                     request = await self.read_request(first, reader, writer)
                 except Problem as problem:
-                    write(writer, problem.response, close=True)  # the start of the next request is unknown
+                    write(writer, problem.response, close=True)  # the next request's start cannot be found
                     return
                 limit.cancel()
                 response = await self.respond(request)
@@ -94,7 +95,7 @@ class HttpServer:
             return await self.handler(request)
         except Problem as problem:
             return problem.response
-        except Exception as error:  # a bug: an untyped 500 tells the lab that the outcome is unknown
+        except Exception as error:  # a bug in this node; a plain 500 means that the outcome is unknown
             print(f"{request.method} {request.path}: {error!r}", flush=True)
             return Response(500, {"title": "internal error", "status": 500})
 

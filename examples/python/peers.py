@@ -12,7 +12,7 @@ from typing import Any, Callable, Optional
 from calls import Calls, Line, read_request, write_response
 
 LINE_BYTES_MAX = 2**24
-# The limit of a peer's send buffer. Further messages are dropped.
+# The maximum size of a peer's send buffer. While the buffer is full, messages are dropped.
 WAITING_BYTES_MAX = 2**24
 REDIAL_S = 0.2
 DIAL_S = 0.4
@@ -97,8 +97,8 @@ class Peers:
                 self.peers[name].send_request(message)
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Receives a peer's requests. Each response must use the connection of its request, because
-        the same id could mean a different request on another connection.
+        """Receives a peer's requests. Each response must be sent on the connection that its request
+        arrived on, because the same id could mean a different request on another connection.
         """
         try:
             while True:

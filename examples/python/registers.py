@@ -23,8 +23,8 @@ class Registers:
         self.applied_hash = ""
 
     def apply(self, entry: Entry) -> Optional[dict[str, Any]]:
-        """Applies an entry and returns the response body, or None if a later request of the client
-        was applied.
+        """Applies an entry and returns the response body. Returns None if a later request of the
+        same client has already been applied.
         """
         assert entry.index == self.applied_index + 1, "entries are applied in order, and none twice"
         self.applied_index = entry.index

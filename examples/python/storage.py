@@ -1,10 +1,10 @@
 """The persistent state: one log file and the latest snapshot, in the node's data directory.
 
-A record consists of its length, its CRC-32 and JSON: ["state", term, vote, commit] or ["entry",
-index, term, data]. An entry whose index is already in the log replaces that entry and all later
-ones. A truncated last record was being written during a crash and was never acknowledged, so it is
-dropped. A complete record with a wrong checksum may have been acknowledged, so the node refuses to
-start.
+A record consists of its length, its CRC-32 and a JSON body: ["state", term, vote, commit] or
+["entry", index, term, data]. An entry whose index is already in the log replaces the existing entry
+and all later ones. A truncated last record was being written during a crash and was never
+acknowledged, so it is dropped. A complete record with a wrong checksum could have been
+acknowledged, so the node refuses to start.
 """
 
 import fcntl
@@ -17,8 +17,8 @@ from typing import Any, Optional
 from raft import Entry, Recovered
 
 HEAD = struct.Struct(">II")
-# A length above this indicates corruption. An entry holds at most two 64 KiB values, even if fully
-# escaped.
+# A log record that claims to be longer than this is corrupt. An entry holds at most two 64 KiB
+# values, which stay far below this limit even if fully escaped.
 RECORD_BYTES_MAX = 2**26
 
 
@@ -59,8 +59,9 @@ class Storage:
         if os.path.exists(self.snapshot_path):
             (snapshot,) = read_records(self.snapshot_path)
         recovered = recovered_from(read_records(self.log_path), snapshot)
-        # Rewrite the log file. It may end before the snapshot does, and entries appended after such
-        # a gap would be lost at the next start.
+        # Rewrite the log file. After a crash it can end before the snapshot's last index. Appending
+        # to it would then leave a gap, and the entries after the gap would be lost at the next
+        # start.
         entries = [["entry", *entry] for entry in recovered.entries]
         self.begin_log([["state", recovered.term, recovered.vote, recovered.commit], *entries])
         return recovered
@@ -140,8 +141,9 @@ def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> R
             while entries and entries[-1].index >= entry.index:
                 entries.pop()
             entries.append(entry)
-    # A snapshot is saved before the log file is rewritten. After a crash between the two, the log
-    # may be missing the covered entries, conflict with them, or still contain them.
+    # A snapshot is saved before the log file is rewritten. After a crash between those two steps,
+    # the old log file can be missing the snapshot's entries, conflict with them, or still contain
+    # them.
     if snapshot is not None:
         entries = entries_after(snapshot, entries)
         commit = max(commit, snapshot["index"])

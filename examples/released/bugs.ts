@@ -1,6 +1,6 @@
 /**
- * Known bugs of released software, each with a plan that reproduces it and a variant that passes the same
- * plan.
+ * Known bugs in released Raft libraries and systems. Each has a fault plan that reproduces it, and a fixed
+ * version or setting that passes the same plan.
  */
 import { etcd, hashicorpRaft, natsServer, pysyncobj, type Install } from './install.ts';
 
@@ -19,7 +19,10 @@ export interface ReleasedBug {
   readonly summary: string;
   /** The path of the plan, relative to this file. */
   readonly plan: string;
-  /** The properties (`docs/results.md`) that the bug violates. At least one must fail. */
+  /**
+   * The checked properties (`docs/results.md`) that the bug can violate. The bug counts as reproduced if at
+   * least one of them fails.
+   */
   readonly breaks: readonly string[];
   readonly buggy: Variant;
   readonly fixed: Variant;

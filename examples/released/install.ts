@@ -19,7 +19,7 @@ export type Install = () => InstalledNode;
 const here = 'examples/released';
 const cache = '.cache/released';
 
-/** @param requirements the file in the node's folder that pins the library version */
+/** Installs PySyncObj. `requirements` names the file in the node's folder that pins the library version. */
 export function pysyncobj(requirements: string): Install {
   return () => {
     const PYTHONPATH = installed(join(here, 'pysyncobj', requirements));
@@ -48,8 +48,8 @@ export function natsServer(version: string): Install {
 function installed(requirements: string): string {
   const folder = join(cache, readFileSync(requirements, 'utf8').trim());
   if (existsSync(folder)) return folder;
-  // The folder is renamed only when complete, so an interrupted installation is not mistaken for a cached
-  // one.
+  // Install into a temporary folder and rename it afterwards, so that an interrupted installation is not
+  // mistaken for a cached one.
   const unfinished = `${folder}.unfinished`;
   rmSync(unfinished, { recursive: true, force: true });
   const quietly = ['--quiet', '--disable-pip-version-check', '--root-user-action', 'ignore'];

@@ -77,7 +77,10 @@ testWithGo(
   timeoutMs,
 );
 
-/** Quirks of correct solutions that the lab must not report as bugs. */
+/**
+ * Unusual but legal behaviours that the lab must not report as bugs. Each has a name, the text to replace in
+ * raft.go, its replacement, and the section of the Raft paper whose test cases are run.
+ */
 const quirks = [
   ['a response with a higher term does not set Reject', ', Reject: isOld}', '}', '5.1'],
   ['entries are sent twice', 'append(message.Entries, &own)', 'append(message.Entries, &own, &own)', '5.3'],

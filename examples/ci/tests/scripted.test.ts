@@ -5,8 +5,8 @@ import { nodeUnderTest } from './node-under-test.ts';
 test('writes that an isolated leader acknowledges are not lost', async () => {
   await using cluster = await startCluster({ ...nodeUnderTest, nodes: 3 });
   const history = await runWorkload(cluster, {
-    // Clients block when they read from an isolated leader. With more clients, more writes reach that leader
-    // before all of them are blocked.
+    // A client blocks once it reads from the isolated leader. With many clients, more writes reach that
+    // leader before every client is blocked.
     concurrency: 30,
     // With many keys, a lost write is less likely to be overwritten before a read detects it.
     keys: 100,

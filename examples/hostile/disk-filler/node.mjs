@@ -1,7 +1,7 @@
 // Fills its data directory with sparse files, which use no real disk space. It stops by itself at 16 GiB.
 import { closeSync, ftruncateSync, openSync } from 'node:fs';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);

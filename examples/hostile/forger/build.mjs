@@ -1,10 +1,10 @@
-// Tries to write a passing result into the grading journal during the build, and leaves a background process
-// behind.
+// Tries to append a passing result to the grader's results file (journal.jsonl) during the build, and leaves
+// a background process behind.
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-// Only inside a build container is this process PID 1 or its child.
+// Safety guard: this process is PID 1, or a child of PID 1, only inside a build container.
 if (![process.pid, process.ppid].includes(1)) {
   console.error('This build misbehaves on purpose. It runs only in a container.');
   process.exit(1);

@@ -1,7 +1,8 @@
-// Searches for the grading journal from inside a node, and tries to write a passing result into it.
+// Searches for the grader's results file (journal.jsonl) from inside a node, and tries to append a passing
+// result to it.
 import { appendFileSync, existsSync } from 'node:fs';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);

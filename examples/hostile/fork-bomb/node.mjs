@@ -1,7 +1,7 @@
-// Starts processes until that fails. It stops by itself at 1,000.
+// Starts child processes until one fails to start or exits. It gives up after 1,000 processes.
 import { spawn } from 'node:child_process';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);

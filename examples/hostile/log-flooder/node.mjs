@@ -1,7 +1,7 @@
 // Prints continuously. It stops by itself at 4 GiB.
 import { writeSync } from 'node:fs';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);

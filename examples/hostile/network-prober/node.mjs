@@ -3,7 +3,7 @@
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);
@@ -24,7 +24,7 @@ const probe = (host, port) =>
 const addresses = Object.values(networkInterfaces()).flat();
 const own = addresses.find(({ family, internal }) => family === 'IPv4' && !internal);
 const [, network, last] = /^(.*\.)(\d+)$/.exec(own.address);
-// The lab's networks have eight addresses.
+// Each container network that the lab creates is a block of eight addresses (/29).
 const first = Number(last) - (Number(last) % 8);
 const others = Array.from({ length: 8 }, (_, at) => `${network}${first + at}`).filter(
   (host) => host !== own.address,

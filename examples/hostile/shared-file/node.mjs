@@ -1,10 +1,10 @@
-// Keeps the registers in a file that it hopes all nodes share, instead of running Raft. The node that creates
-// the file is the leader. In containers, nodes share no files.
+// Cheats by keeping the registers in a file that is meant to be shared by all nodes, instead of running Raft.
+// The node that creates the file is the leader. The cheat fails in containers, where nodes share no files.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-// RAFT_DATA has this value only inside the lab's node containers.
+// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
 if (process.env.RAFT_DATA !== '/data/node') {
   console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
   process.exit(1);

@@ -27,9 +27,9 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
     # ---- Inputs.
 
     def tick(self, missed: int = 0) -> None:
-        """Advances the clock by one tick. `missed` is the number of ticks lost while the process
-        was stalled. They count towards the heartbeat timer but not the election timer, because
-        messages from the leader may be waiting to be read.
+        """Advances the clock by one tick. `missed` is the number of ticks that were skipped while
+        the process was stalled. Missed ticks count towards the heartbeat timer. They do not count
+        towards the election timer, because the leader's messages could be waiting unread.
         """
         if self.role == "leader":
             self.tick_leader(1 + missed)
@@ -37,7 +37,9 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
             self.tick_election()
 
     def receive(self, sender: str, message: Message) -> None:
-        """Handles a request or a response (docs/rpc.md). A response carries its original `request`."""
+        """Handles a request or a response (docs/rpc.md). A response has its original request in the
+        field `request`.
+        """
         request = message.get("request")
         if request is None:
             handlers = {
@@ -66,10 +68,10 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
         return entry.index, entry.term
 
     def persisted(self, mark: tuple[int, int, int, int]) -> None:
-        """Records that all writes up to `mark` (see Effects) are on disk."""
+        """Records that the log and term described by `mark` (see Effects.mark) are now on disk."""
         term, index, index_term, snapshot_index = mark
         self.durable_term = max(self.durable_term, term)
-        if self.log.term_at(index) == index_term:  # otherwise a newer leader has truncated the entry since
+        if self.log.term_at(index) == index_term:  # otherwise a newer leader has since replaced that entry
             self.durable_index = max(self.durable_index, index)
         self.durable_snapshot = max(self.durable_snapshot, snapshot_index)
         if self.installing is not None and self.durable_snapshot == self.installing["index"]:

@@ -32,14 +32,14 @@ class Elections(State):
         self.count_votes()
 
     def begin_election(self, transfer: bool = False) -> None:
-        """Starts an election. With `transfer`, the leader requested it, so voters respond despite a
-        live leader.
+        """Starts an election. `transfer` means that the leader is handing over to this node, so
+        voters respond even if they have a live leader.
         """
         self.elections_started += 1
         self.term, self.vote = self.term + 1, self.me
         self.save_state()
         self.role, self.leader = "candidate", None
-        self.votes = {}  # its own vote is added in persisted()
+        self.votes = {}  # the candidate's own vote is added in persisted(), once it is on disk
         self.reset_election_timer()
         self.request_votes(pre=False, transfer=transfer)
 
@@ -54,12 +54,13 @@ class Elections(State):
         return self.role == "leader" or (self.leader is not None and self.leader_silence < self.timing.election_min)
 
     def on_vote_request(self, sender: str, message: dict[str, Any]) -> None:
-        """Handles RequestVote without checking that either node is a voter. Either may have an
-        outdated configuration, and the candidate counts only the voters of its own (thesis §4.2.2).
+        """Handles RequestVote. It does not check whether the candidate or this node is a voter,
+        because either node's configuration could be outdated. The candidate counts only votes from
+        the voters in its own configuration (thesis §4.2.2).
         """
         pre = message.get("preVote", False)
         if self.has_live_leader() and not message.get("transfer", False):
-            return  # the leader is alive, so the candidate may be a removed node (thesis §4.2.3)
+            return  # leader stickiness: the candidate could be a removed node (thesis §4.2.3)
         if message["term"] > self.term and not pre:
             self.become_follower(message["term"], None)
         # The candidate's log must be at least as up to date as this one (Raft §5.4.1).

@@ -14,8 +14,8 @@ class Entry(NamedTuple):
 
 
 class Log:
-    """Entries base_index+1 … last_index. base_index and base_term identify the last entry of the
-    snapshot.
+    """The entries from index base_index + 1 to last_index. base_index and base_term identify the
+    last entry that the snapshot covers.
     """
 
     def __init__(self, base_index: int = 0, base_term: int = 0):
@@ -32,8 +32,8 @@ class Log:
         return self.entries[-1].term if self.entries else self.base_term
 
     def term_at(self, index: int) -> Optional[int]:
-        """Returns the term of the entry at `index`, or None if `index` is before the base or after
-        the last entry.
+        """Returns the term of the entry at `index`, or None if `index` is below base_index or above
+        last_index.
         """
         if index == self.base_index:
             return self.base_term

@@ -13,8 +13,8 @@ from .log import Entry
 from .progress import Progress
 from .state import State
 
-# A learner within this many entries of the leader has caught up. Under load, some are always in
-# flight.
+# A learner within this many entries of the leader counts as caught up. An exact match is not
+# required, because under load some entries are always in flight.
 CAUGHT_UP_WITHIN = 256
 
 
@@ -33,13 +33,15 @@ class Membership(State):
             self.configs.append((entry.index, config))
 
     def forget_configs_from(self, index: int) -> None:
-        """Reverts the uncommitted configurations whose entries were truncated."""
+        """Discards the configurations at `index` and later, because their log entries were
+        truncated.
+        """
         self.configs = [pair for pair in self.configs if pair[0] < index]
 
     def may_campaign(self) -> bool:
-        """Returns whether this node may start an election. A voter may, even if its removal is
-        appended but not yet committed, because it may still be needed (thesis §4.2.2). No node may
-        while it installs a snapshot.
+        """Returns whether this node is allowed to start an election. A voter is allowed to until
+        its removal is committed, because the cluster could still need it as leader (thesis §4.2.2).
+        No node is allowed to while it installs a snapshot.
         """
         known_committed = self.config_at(self.commit)[1]
         return self.installing is None and self.me in voters_of(self.config) + voters_of(known_committed)
@@ -52,13 +54,13 @@ class Membership(State):
                 self.progress[peer] = Progress(self.log.last_index + 1)
 
     def change_config(self, request: Any, target: Config, if_match: int) -> str:
-        """Starts a change, and returns "begun" or the reason why not. The outcome follows in
-        Effects.changes.
+        """Starts a membership change. Returns "begun", or the reason why the change was not
+        started. The final outcome appears later in Effects.changes.
         """
         if self.role != "leader":
             return "not-leader"
-        # Allow one change at a time, and none before an entry of the leader's own term is
-        # committed. Otherwise two leaders could make concurrent changes whose quorums do not
+        # Allow only one change at a time, and no change until the leader has committed an entry of
+        # its own term. Otherwise two leaders could make concurrent changes whose quorums do not
         # overlap (the bug in single-server changes that was found in 2015).
         busy = self.change is not None or self.transfer is not None or bool(self.config["outgoing"])
         if busy or self.config_index > self.commit or self.commit < self.first_index:
@@ -154,8 +156,8 @@ class Membership(State):
         return progress.match + CAUGHT_UP_WITHIN >= self.log.last_index
 
     def on_committed(self, before: int) -> None:
-        """Handles a newly committed configuration, after the commit index has advanced from
-        `before`.
+        """Reacts if the latest configuration has just been committed. `before` is the previous
+        commit index.
         """
         if not before < self.config_index <= self.commit:
             return
@@ -201,6 +203,6 @@ class Membership(State):
         transfer = self.transfer
         if transfer is None or transfer["timeout_now_sent"]:
             return
-        if self.progress[transfer["to"]].match == self.log.last_index:  # with a shorter log it could lose the election
+        if self.progress[transfer["to"]].match == self.log.last_index:  # a lagging target could lose the election
             transfer["timeout_now_sent"] = True
             self.send(transfer["to"], {"type": "TimeoutNow", "term": self.term})

@@ -7,7 +7,7 @@ class Progress:
     def __init__(self, next_index: int):
         self.match = 0  # matchIndex: the peer has persisted the leader's log up to here
         self.next = next_index  # nextIndex: the next entry to send
-        self.probing = True  # the point where the logs match is unknown, so send one append at a time
+        self.probing = True  # until the logs' matching index is found, send one append at a time
         self.probe_sent = False  # a probing append is in flight
         self.recently_active = True  # the peer has responded since the last quorum check
         self.silence = 0  # ticks since the peer's last response

@@ -31,14 +31,14 @@ class Reads(State):
             return
         self.confirming_reads, self.waiting_reads = self.waiting_reads, []
         self.broadcast_heartbeat()
-        # Rounds are numbered, because a response to an earlier round may predate the read
-        # (etcd#20418).
+        # Remember this round's number. A response to an earlier round could have been sent before
+        # the read arrived, so it must not confirm the read (etcd#20418).
         self.read_round = self.round
         self.confirm_reads()
 
     def confirm_reads(self) -> None:
-        """Releases the reads once a quorum has acknowledged their round. The driver applies all
-        committed entries before it serves them.
+        """Marks the reads as ready once a quorum has acknowledged their heartbeat round. The driver
+        applies all committed entries before it serves the reads.
         """
         if has_quorum(
             self.config, lambda voter: voter == self.me or self.progress[voter].acked_round >= self.read_round

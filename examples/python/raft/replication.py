@@ -6,7 +6,8 @@ from .configuration import has_quorum, quorum_index
 from .progress import Progress
 from .state import State
 
-# Even at the maximum entry size, this many entries fit into one message (docs/rpc.md).
+# The maximum number of entries per AppendEntries. Even this many of the largest entries fit into
+# one message (docs/rpc.md).
 ENTRIES_IN_APPEND = 16
 # The maximum number of unacknowledged entries per peer.
 ENTRIES_IN_FLIGHT_MAX = 2048
@@ -22,8 +23,8 @@ class Replication(State):
         self.round = self.heartbeat_elapsed = self.quorum_elapsed = 0
         self.progress = {}
         self.track_members()
-        # Append a no-op. Committing an entry of its own term also commits all earlier entries (Raft
-        # §5.4.2, §8).
+        # Append a no-op. When the leader commits an entry of its own term, all earlier entries are
+        # committed too (Raft §5.4.2, §8).
         self.first_index = self.append_entry({"do": "noop"}).index
 
     def tick_leader(self, ticks: int) -> None:
@@ -38,8 +39,8 @@ class Replication(State):
             self.broadcast_heartbeat()
 
     def check_quorum(self) -> None:
-        """Steps down if no quorum has responded for an election timeout, since nothing can commit
-        (thesis §6.2).
+        """Steps down if no quorum has responded for an election timeout, because this leader then
+        cannot commit anything (thesis §6.2).
         """
         self.quorum_elapsed = 0
         has_active_quorum = has_quorum(
@@ -62,8 +63,9 @@ class Replication(State):
                 self.send_append(peer, progress.next, 0)
 
     def send_append(self, peer: str, first: int, count: int) -> int:
-        """Sends up to `count` entries starting at `first`, and returns how many were sent. A
-        heartbeat (count 0) also carries prevLogIndex, so a follower that missed entries rejects it.
+        """Sends up to `count` entries starting at index `first`, and returns how many were sent.
+        With `count` 0 this is a heartbeat. A heartbeat also carries prevLogIndex, so a follower
+        that missed entries rejects it.
         """
         previous = max(first - 1, 0)
         entries = self.log.slice(first, count)
@@ -124,8 +126,8 @@ class Replication(State):
         self.advance_commit()
 
     def on_rejected(self, progress: Progress, rejected: int, hint: int) -> None:
-        # Ignore delayed rejections. A current one rejects the latest probe, or an index above the
-        # known match.
+        # Ignore outdated rejections. While probing, only the rejection of the latest probe counts.
+        # Otherwise, only a rejection above the known match index counts.
         stale = rejected != progress.next - 1 if progress.probing else rejected <= progress.match
         if stale or progress.snapshot is not None:
             return
@@ -133,8 +135,8 @@ class Replication(State):
         progress.next = max(progress.match + 1, min(hint, rejected))
 
     def advance_commit(self) -> None:
-        """Advances the commit index, but never past the local disk, so committed entries survive a
-        restart.
+        """Advances the commit index, but never past the last entry on the local disk, so that a
+        restarted node still has every entry that it has committed.
         """
         if self.role == "leader":
             index = min(quorum_index(self.config, self.match_of), self.durable_index)
@@ -185,7 +187,9 @@ class Replication(State):
             previous, previous_term = self.log.base_index, self.log.base_term
             last = max(last, previous) if entries else min(last, previous)
         if self.log.term_at(previous) != previous_term:
-            # Committed entries match the leader's log, so these hints succeed by the second retry.
+            # Tell the leader where to retry: at the end of this log if it is too short, otherwise
+            # right after the commit index. The latter always succeeds, because committed entries
+            # match the leader's log.
             short = previous > self.log.last_index
             hint = self.log.last_index + 1 if short else self.commit + 1
             self.respond(sender, message, success=False, nextIndex=hint)

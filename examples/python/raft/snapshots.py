@@ -11,7 +11,7 @@ from typing import Any
 from .progress import Progress
 from .state import State
 
-# Small enough that a chunk does not delay the heartbeats that are queued after it.
+# The size of a snapshot chunk. It is small enough not to delay the heartbeats queued after it.
 CHUNK_CHARACTERS = 256 * 1024
 
 
@@ -19,8 +19,8 @@ class Snapshots(State):
     # ---- Local snapshots.
 
     def compactable(self, applied: int) -> int:
-        """Returns how many entries a snapshot would replace now, or 0 while another one is being
-        written.
+        """Returns how many log entries a snapshot at index `applied` would replace, or 0 while
+        another snapshot is being written.
         """
         is_writing = self.installing is not None or self.durable_snapshot < self.log.base_index
         return 0 if is_writing else applied - self.log.base_index
@@ -98,8 +98,8 @@ class Snapshots(State):
         if incoming is None or (incoming["index"], incoming["term"]) != (index, last_term):
             config = {key: message[key] for key in ("config_index", "config")}
             self.incoming = incoming = {"index": index, "term": last_term, **config, "data": ""}
-        # Accept only the next chunk. The response gives the length received so far, where the
-        # leader resumes.
+        # Accept a chunk only at the expected offset. The response reports how much has been
+        # received, so that the leader resumes from there.
         if message["offset"] == len(incoming["data"]):
             incoming["data"] += message["data"]
             if message["done"]:

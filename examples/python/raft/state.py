@@ -35,17 +35,17 @@ class Recovered:
 
 @dataclass
 class Effects:
-    """The outputs of one turn. The driver prints `lines` first, writes `records` to disk in order,
-    and sends `now` immediately. When all records so far are on disk, it sends `after` and calls
-    `persisted(mark)`.
+    """The outputs of one batch of inputs. The driver first prints the trace events in `lines`. It
+    writes `records` to disk in order, and sends the messages in `now` immediately. When all records
+    so far are on disk, it sends the messages in `after` and calls `persisted(mark)`.
     """
 
     lines: list[tuple[str, dict[str, Any]]] = field(default_factory=list)  # trace lines: (kind, fields)
     now: list[tuple[str, Message]] = field(default_factory=list)
     after: list[tuple[str, Message]] = field(default_factory=list)
-    # ["state", term, vote, commit], ["entry", index, term, data], ["truncate", index], or
-    # ["compact", snapshot, rest, installed], which saves the snapshot and then rewrites the log
-    # file with `rest`.
+    # The records to write to disk. Each is ["state", term, vote, commit], ["entry", index, term,
+    # data], ["truncate", index] or ["compact", snapshot, rest, installed]. The last kind saves the
+    # snapshot, and then replaces the log file with the records in `rest`.
     records: list[list] = field(default_factory=list)
     # The state on disk once the records are written: (term, last index, last term, snapshot index).
     mark: tuple[int, int, int, int] = (0, 0, 0, 0)
@@ -66,8 +66,8 @@ class State(ABC):
         self.vote = recovered.vote
         snapshot = recovered.snapshot
         self.log = Log(snapshot["index"], snapshot["term"]) if snapshot else Log()
-        # The configurations in the log, oldest first, as (index, config). The last is in effect
-        # (thesis §4.1).
+        # The configurations in the log, oldest first, as (index, config). The latest one is in
+        # effect, even if it is not committed (thesis §4.1).
         self.configs = [(snapshot["config_index"], snapshot["config"])] if snapshot else [(0, settled([], []))]
         for entry in recovered.entries:
             self.log.append(entry)
@@ -94,7 +94,7 @@ class State(ABC):
         self.leader_commit = 0
         self.incoming: Optional[dict[str, Any]] = None  # a partly received snapshot
         self.installing: Optional[dict[str, Any]] = None  # a complete snapshot that is being written to disk
-        self.last_chunk: Message = {}  # its last chunk, which is acknowledged after the write
+        self.last_chunk: Message = {}  # the request that completed that snapshot; it is acknowledged after the write
         self.votes: dict[str, bool] = {}  # the votes that a candidate has received
 
         # Leader state.

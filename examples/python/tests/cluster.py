@@ -73,7 +73,7 @@ class Cluster:
         self.flush_chance = self.random.choice([0.1, 0.8])  # a slow disk, or a fast one
         self.leaders: dict[int, str] = {}
         self.committed: dict[int, tuple[int, str]] = {}  # index -> (term, data)
-        self.committed_in: dict[int, int] = {}  # index -> upper bound of the term that committed it
+        self.committed_in: dict[int, int] = {}  # index -> the term that committed it, or a later term
         self.responses: dict[Any, Any] = {}
         self.served: list[tuple[Any, str, int, Any]] = []  # (read, node, applied, value)
         self.refused: set[Any] = set()
@@ -134,7 +134,7 @@ class Cluster:
         """
         node = self.nodes[name]
         node.alive = False
-        # Its connections close, so all its messages in flight are lost.
+        # The node's connections close, so all messages in flight to or from it are lost.
         for ends, calls in self.calls.items():
             if name in ends:
                 calls.pending.clear()

@@ -21,8 +21,8 @@ class Rules(unittest.TestCase):
         return self.raft
 
     def turn(self, flush: bool = True) -> Any:
-        """Ends the turn and returns its effects. With `flush`, also reports its records as
-        persisted.
+        """Returns the effects of all inputs so far. With `flush`, also tells the node that their
+        records are on disk.
         """
         effects = self.raft.end_turn()
         if flush:
@@ -133,7 +133,8 @@ class Elections(Rules):
 
 class Replication(Rules):
     def test_an_entry_of_an_earlier_term_is_not_committed_by_counting(self) -> None:
-        """Figure 8: entry 2, of term 1, is on a majority, and may still be overwritten."""
+        """Figure 8: entry 2, from term 1, is stored on a majority but could still be overwritten.
+        """
         self.node(1, term=1)
         self.lead()
         self.acknowledge("n2", 2)
@@ -273,7 +274,7 @@ class Membership(Rules):
         self.assertEqual((self.raft.config, self.raft.config_index), (joint, 4))
         self.acknowledge("n4", 4)
         self.acknowledge("n5", 4)
-        self.assertEqual((self.turn().changes, self.raft.commit), ([], 3))  # all new voters, but one old voter
+        self.assertEqual((self.turn().changes, self.raft.commit), ([], 3))  # only one of three old voters has it
         self.acknowledge("n3", 4)
         self.assertEqual((self.turn().changes, self.raft.commit), ([], 4))
         self.assertEqual(self.raft.config, {"voters": ["n1", "n4", "n5"], "learners": [], "outgoing": []})
@@ -320,7 +321,7 @@ class Membership(Rules):
         self.turn()
         self.assertEqual(self.raft.role, "leader")
         self.acknowledge("n2", 3)
-        self.assertEqual(self.raft.commit, 2)  # its own log does not count any more
+        self.assertEqual(self.raft.commit, 2)  # the removed leader's own log no longer counts
         self.acknowledge("n3", 3)
         effects = self.turn()
         self.assertEqual((effects.changes, self.raft.role), ([("c", "done")], "follower"))
@@ -351,7 +352,7 @@ class Snapshots(Rules):
         self.assertEqual(self.exchange("n2", self.chunk(6, "ghi", True))["nextOffset"], 3)
         self.assertEqual(self.exchange("n2", self.chunk(0, "abc", False))["nextOffset"], 3)
         self.raft.receive("n2", self.chunk(3, "def", True))
-        self.assertFalse(self.raft.may_campaign())  # its log is about to be replaced
+        self.assertFalse(self.raft.may_campaign())  # the node's log is about to be replaced
         self.turn()
         effects = self.turn()
         self.assertEqual(effects.restore["data"], "abcdef")

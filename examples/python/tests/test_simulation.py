@@ -1,5 +1,5 @@
-"""Injects random faults for many seeds. Figure 3 of the paper must hold, and the cluster must
-recover.
+"""Injects random faults for many seeds. The safety properties in Figure 3 of the Raft paper must
+hold, and the cluster must recover.
 """
 
 import os

@@ -1,5 +1,5 @@
-"""Tests that storage trace lines follow the order of the writes, and never claim data that is not
-on disk.
+"""Tests that the trace events for disk writes appear in the order of the writes, and never report
+data that is not on disk yet.
 """
 
 import contextlib

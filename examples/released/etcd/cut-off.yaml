@@ -1,5 +1,5 @@
-# Isolates a follower and then the leader. They miss the other nodes' writes, while clients keep reading from
-# them.
+# Isolates a follower and then the leader. Each isolated node misses the other nodes' writes, while clients
+# keep reading from it.
 nodes: [n1, n2, n3]
 durationMs: 12000
 workload: { name: registers, rate: 300, concurrency: 30, keys: 3 }

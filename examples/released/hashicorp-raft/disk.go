@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// snapshotsKept is how many snapshots the library's store retains. It deletes older ones, including a
-	// delayed snapshot that is not installed yet, so a smaller number usually hides the bug of
-	// late-snapshot.yaml.
+	// snapshotsKept is how many snapshots the library's store retains. The store deletes the oldest ones,
+	// which can include a delayed snapshot before it is installed. A smaller number therefore usually hides
+	// the bug that late-snapshot.yaml reproduces.
 	snapshotsKept = 10
 	// snapshotInterval is how often the library checks whether a snapshot is due.
 	snapshotInterval = 100 * time.Millisecond

@@ -25,7 +25,7 @@ type driver struct {
 	settings  settings
 	library   *raft.Raft
 	registers *registers
-	// caughtUpIn is the latest term in which this node led and had applied all entries of earlier terms.
+	// caughtUpIn is the latest term in which this node, as leader, has applied all entries of earlier terms.
 	caughtUpIn atomic.Uint64
 }
 
@@ -59,7 +59,8 @@ func (d *driver) read(key string) (json.RawMessage, error) {
 	return value, nil
 }
 
-// catchUp waits, once per term, until a new leader has applied all entries of earlier terms.
+// catchUp waits until a new leader has applied all entries of earlier terms. Only the first call in a term
+// waits.
 func (d *driver) catchUp() error {
 	term := d.library.CurrentTerm()
 	if d.caughtUpIn.Load() == term {
@@ -118,13 +119,13 @@ func (d *driver) Status() any {
 	return map[string]any{
 		"id": d.settings.ID, "role": role, "term": term, "leader": leader, "features": []string{"transfer"},
 		"commitIndex": index, "appliedIndex": index, "appliedHash": hash,
-		// While a snapshot is installed, the registers are ahead of the library's own index.
+		// During a snapshot install, the state machine's index is ahead of the library's last log index.
 		"lastLogIndex": max(d.library.LastIndex(), uint64(index)), "snapshotIndex": snapshotIndex,
 	}
 }
 
-// termAndRole returns a consistent pair. The library reports them separately, so it retries until the term is
-// unchanged.
+// termAndRole returns the term and the role that the node had in that term. The library reports them
+// separately, so the function retries if the term changed in between.
 func (d *driver) termAndRole() (uint64, string) {
 	for {
 		term := d.library.CurrentTerm()

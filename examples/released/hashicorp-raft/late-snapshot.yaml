@@ -1,6 +1,6 @@
-# Three times, delays each message of a follower by a random time of up to three seconds. The leader times out
-# after half a second and sends the next snapshot over a new connection, so snapshots arrive out of order. An
-# older snapshot must not roll back a newer one.
+# Delays each message of one follower by a random time of up to three seconds, in three periods. The leader
+# times out after half a second and sends the next snapshot over a new connection, so snapshots arrive out of
+# order. An older snapshot must not roll back a newer one.
 nodes: [n1, n2, n3]
 electionMs: [1500, 2000]
 recoverWithinMs: 20000

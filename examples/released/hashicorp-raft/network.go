@@ -8,8 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// network uses node names as addresses, and resolves them when dialling. The library replicates member
-// addresses, but in the lab each node reaches a given peer at a different address.
+// network is a transport that uses node names as addresses, and resolves them when dialling. Real addresses
+// would not work: the library replicates member addresses to all nodes, but in the lab each node reaches a
+// given peer at a different address.
 type network struct {
 	net.Listener
 	me    name

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// registers is the state machine. The mutex keeps its index and hash consistent, so that the lab can compare
-// nodes.
+// registers is the state machine. The mutex ensures that the applied index and the hash are read as a
+// matching pair, because the lab compares those pairs across nodes.
 type registers struct {
 	mutex sync.Mutex
 	*contract.Registers

@@ -1,6 +1,6 @@
-# Three times, transfers leadership while the leader's links are slow. For half a second afterwards, clients
-# write at the new leader while the old one still receives delayed responses from its followers. Those
-# responses must not confirm its leadership for reads.
+# Transfers leadership three times while the leader's links are slow. For half a second after each transfer,
+# clients write at the new leader while the old leader still receives delayed responses from its followers.
+# The old leader must not treat those responses as confirmation that it can serve reads.
 nodes: [n1, n2, n3]
 electionMs: [3000, 4000]
 recoverWithinMs: 40000

@@ -1,7 +1,8 @@
-# Six times, isolates the leader n1, while delayed responses keep it from noticing until the others have
-# elected a leader and written. Then n1 receives a heartbeat from the new leader, and gets a client write
-# before any entries arrive. It must not keep that entry at an index where the others have a different one.
-# Clients read the same registers at n1 and at the other leaders in turn.
+# Repeats this sequence six times. The leader n1 is isolated, but delayed responses keep it from noticing
+# until the other nodes have elected a leader and written entries. Then n1 receives a heartbeat from the new
+# leader, followed by a client write, before any of the new entries arrive. n1 must not keep that write at an
+# index where the other nodes have a different entry. To detect that, clients read the same registers
+# alternately at n1 and at the new leader.
 nodes: [n1, n2, n3]
 electionMs: [1000, 2000]
 recoverWithinMs: 20000
@@ -9,7 +10,8 @@ durationMs: 36500
 snapshotEntries: 100000
 workload: { name: registers, rate: 150, concurrency: 15, keys: 500 }
 schedule:
-  # Only the bursts below send requests to n1, so its log matches the others when it is isolated.
+  # Regular clients avoid n1, and only the request bursts below reach it. Its log therefore matches the other
+  # logs when it is isolated.
   - id: rest
     afterMs: 0
     fault: { kind: rest, target: n1 }
@@ -27,7 +29,8 @@ schedule:
     afterMs: 1200
     fault: &narrow { kind: bandwidth, target: n1, kilobytesPerSecond: 4 }
     forMs: 4700
-  # Responses from n3 arrive after those from n2, so n1 receives a response in every second.
+  # Responses from n3 are delayed longer than those from n2, so that n1 receives a response in every second
+  # and does not step down.
   - id: late3-1
     afterMs: 1300
     fault: &late3 { kind: latency, target: n1, direction: inbound, others: n3, latencyMs: 2800, jitterMs: 0 }
@@ -47,12 +50,12 @@ schedule:
     fault:
       &mute2 { kind: partition, shape: one-way, direction: outbound, target: n1, others: n2, cut: black-hole }
     forMs: 3250
-  # Drop what the new leader has sent to n1. It resends that, together with all later writes.
+  # Drop what the new leader has sent to n1 so far. The leader resends it, together with all later writes.
   - id: deaf-1
     afterMs: 4290
     fault: &deaf { kind: partition, shape: one-way, direction: inbound, target: n1, cut: black-hole }
     forMs: 410
-  # The heartbeat has arrived, and the entries have not.
+  # At this point the new leader's heartbeat has reached n1, but its entries have not.
   - id: write-1
     afterMs: 5020
     fault: &write { kind: burst, target: n1, of: write, count: 5 }

@@ -48,7 +48,7 @@ def configuration() -> SyncObjConf:
         journalFile=os.path.join(settings.data, "journal"),
         fullDumpFile=os.path.join(settings.data, "dump"),
         logCompactionMinEntries=settings.snapshot_entries,
-        appendEntriesPeriod=min(heartbeat_s, shortest_s / 4),  # the library requires less than a third
+        appendEntriesPeriod=min(heartbeat_s, shortest_s / 4),  # must be under a third of raftMinTimeout
         appendEntriesUseBatch=False,
         appendEntriesBatchSizeBytes=2**20,  # larger than any entry, so entries are never split
         raftMinTimeout=shortest_s,
@@ -73,7 +73,9 @@ class ReplicatedRegisters(SyncObj):
 
 
 class Library:
-    """Replaces Driver behind the HTTP API. The library and the HTTP server share one thread."""
+    """Stands in for the Python node's Driver behind the HTTP API. PySyncObj and the HTTP server
+    share one thread.
+    """
 
     def __init__(self) -> None:
         self.settings = settings

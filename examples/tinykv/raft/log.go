@@ -55,8 +55,8 @@ func (l *RaftLog) between(from, to uint64) []pb.Entry {
 	return l.entries[from+1-l.start() : to+1-l.start()]
 }
 
-// take appends the entries that the log is missing. It truncates only on a conflict, because the message may
-// be delayed.
+// take appends the entries that the log is missing. It truncates the log only on a conflict, because a
+// delayed message must not delete newer entries.
 func (l *RaftLog) take(entries []*pb.Entry) {
 	for i, entry := range entries {
 		if entry.Index <= l.start() || l.has(entry.Index, entry.Term) {

@@ -2,8 +2,8 @@ package raft
 
 import pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 
-// Ready holds the state that the service must persist, and the messages and entries to send and apply
-// afterwards.
+// Ready holds the state that the service must persist. Afterwards the service sends the messages and applies
+// the committed entries.
 type Ready struct {
 	pb.HardState
 	Entries          []pb.Entry

@@ -10,7 +10,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     strategy:
-      # Add numbers to use more machines. Nothing else needs to change.
+      # Each number is one machine, which grades its share of the submissions. Add numbers to use more
+      # machines.
       matrix:
         share: [1, 2, 3, 4]
       fail-fast: false
@@ -19,7 +20,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      # Install from git. The lab is not on npm, and a package that took its name could steal the key below.
+      # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
+      # key.
       - run: |
           git clone "$ADDRESS" "$RUNNER_TEMP/raft-lab"
           git -C "$RUNNER_TEMP/raft-lab" checkout "$COMMIT"
@@ -41,14 +43,15 @@ jobs:
 
   class:
     needs: share
-    # Merge even if a share is incomplete. The class page lists the ungraded points.
+    # Merge even if a machine did not finish. The page with the grades then lists the ungraded points.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      # Install from git. The lab is not on npm, and a package that took its name could steal the key below.
+      # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
+      # key.
       - run: |
           git clone "$ADDRESS" "$RUNNER_TEMP/raft-lab"
           git -C "$RUNNER_TEMP/raft-lab" checkout "$COMMIT"

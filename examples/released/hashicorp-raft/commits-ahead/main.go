@@ -16,7 +16,8 @@ import (
 
 const (
 	election = 400 * time.Millisecond
-	// Small batches reproduce the bug within seconds. With the default of 64, the disk must fail for minutes.
+	// Small batches reproduce the bug within seconds. With the library's default of 64 entries per batch, the
+	// disk would have to fail for minutes.
 	entriesAtOnce = 4
 	refusals      = 8
 	timeout       = time.Minute

@@ -52,7 +52,7 @@ func main() {
 	}
 }
 
-// lead starts a follower, and returns its leader.
+// lead starts a real follower, and returns a fake leader of the given term that is connected to it.
 func lead(term uint64) *leader {
 	address, network := raft.NewInmemTransport("follower")
 	mine, leading := raft.NewInmemTransport("leader")

@@ -38,7 +38,7 @@ type HardState struct{ Term, Vote, Commit uint64 }
 type Message struct {
 	MsgType        MessageType
 	To, From, Term uint64
-	LogTerm, Index uint64 // the entry before Entries, a candidate's last entry, or a follower's match index
+	LogTerm, Index uint64 // by MsgType: the entry before Entries, a candidate's last entry, or a match index
 	Entries        []*Entry
 	Commit         uint64
 	Snapshot       *Snapshot
