@@ -1,4 +1,7 @@
-/** Builds real course folders with the installed Go, and runs Go's checks on the bridge. */
+/**
+ * Builds student-style raft.go folders with the installed Go. Also runs gofmt, go vet and go test on the
+ * lab's own Go code in `bridge/`.
+ */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -111,7 +114,7 @@ const minutes = 60_000;
         expect(await goCaches()).toMatchObject({
           GOCACHE: expect.stringContaining(join(tmpdir(), 'raft-lab-go-')),
         });
-        // An empty cache would take a minute to fill.
+        // Use the real build cache again, because the build would take a minute with an empty one.
         process.env.GOCACHE = GOCACHE;
         await expect(buildCourse(sample, program)).resolves.toBeUndefined();
         process.env.HOME = '/dev/null';

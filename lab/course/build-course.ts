@@ -1,6 +1,6 @@
 /**
- * Builds a node (docs/contract.md) from a student's Raft for MIT's course or TinyKV's, without changing the
- * student's folder.
+ * Builds a node (docs/contract.md) from a student's raft.go for MIT's course or for TinyKV, without changing
+ * the student's folder.
  */
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,8 @@ export interface BuildCourseOptions {
 }
 
 /**
- * Go 1.18 added `-buildvcs`. Unless it is turned off, the build fails in a repository owned by another user.
+ * The first minor version of Go with the `-buildvcs` flag. The lab sets that flag to false, because otherwise
+ * the build fails in a Git repository owned by another user.
  */
 const buildVcsSince = 18;
 const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };

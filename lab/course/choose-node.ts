@@ -16,13 +16,18 @@ import { buildCourse } from './build-course.ts';
 import type { Hints } from './overlay.ts';
 
 export interface ChosenNode extends ChosenCluster {
-  /** The reasons why the lab cannot read the messages of course code; empty if it can. */
+  /** The reasons why the lab cannot interpret the messages of a student's raft.go; empty if it can. */
   readonly unread: readonly string[];
-  /** True for course code, which uses the lab's `Persister`. It flushes every write before it returns. */
+  /**
+   * True for a student's raft.go. It saves its state through the lab's `Persister`, which flushes every
+   * write.
+   */
   readonly labSyncsWrites?: boolean;
 }
 
-/** The image to suggest. The program is static, so any image works. */
+/**
+ * The container image that the error message suggests. The built program is static, so any image would work.
+ */
 const suggestedImage = 'debian:trixie-slim';
 const progressIntervalMs = 10_000;
 
@@ -85,8 +90,8 @@ function requireImageIfNeeded({ cluster, image }: NodeChoice): void {
 }
 
 /**
- * Creates a folder that is removed however the lab exits. It is world-readable, because nodes may run as
- * other users.
+ * Creates a temporary folder, which a watchdog removes even if the lab is killed. The folder is
+ * world-readable, because nodes may run as other users.
  */
 async function createBuildFolder(): Promise<string> {
   const watchdog = await Watchdog.start();
@@ -113,8 +118,8 @@ function reportProgress(logLine: (line: string) => void, what: string): Disposab
 const hintsSchema = z.record(z.string().regex(/^\w+\.\w+$/), z.string().regex(/^\w+$/));
 
 /**
- * Reads the `--hint` file, which maps a student's message fields to Figure 2, as in `AppendEntriesArgs.Foo:
- * prevLogTerm`.
+ * Reads the `--hint` file, which maps a student's message fields to those of Figure 2 of the Raft paper.
+ * Example: `AppendEntriesArgs.Foo: prevLogTerm`.
  */
 async function readHints(file: string): Promise<Hints> {
   try {
@@ -131,9 +136,9 @@ const run = promisify(execFile);
 const timeoutMs = 20_000;
 
 /**
- * Runs a built course program to find out why the lab cannot read its messages. The result is empty if the
- * lab can read all of them. It is also empty if the program runs only in containers; the node's log then has
- * the reasons.
+ * Runs the program built from a student's raft.go, and returns the reasons why the lab cannot interpret its
+ * messages. The list is empty if there are none. It is also empty on systems other than Linux, where the
+ * program runs only in containers; the reasons then appear in the node's log.
  */
 export async function whyNotReadable(program: string): Promise<readonly string[]> {
   if (process.platform !== 'linux') return [];
@@ -146,7 +151,8 @@ export async function whyNotReadable(program: string): Promise<readonly string[]
     };
     return learned.Unread;
   } catch {
-    // If Make panics or hangs, the run itself reports that in more detail.
+    // The student's `Make` panicked or hung. Ignore that here, because the test run reports it in more
+    // detail.
     return [];
   } finally {
     await rm(data, { recursive: true, force: true });

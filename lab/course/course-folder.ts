@@ -13,11 +13,11 @@ export interface CourseFolder {
   /** The root folder of the Go module. */
   readonly root: string;
   readonly module: string;
-  /** True if there is no matching `go.mod`, so the lab generates one. */
+  /** True if the student has no matching `go.mod`, so that the lab has to generate one. */
   readonly isGenerated: boolean;
   /**
-   * The parent folder of `labrpc` and the other course packages, which need not exist. For TinyKV it holds
-   * only the lab's packages.
+   * The folder in which `labrpc` and the other course packages belong, whether or not they were submitted.
+   * For TinyKV, this is a folder that holds only the lab's packages.
    */
   readonly source: string;
   /** The name of the student's package. */
@@ -38,11 +38,12 @@ const skippedFolders = /^(?:\.|node_modules$|vendor$)/;
 
 /**
  * @param named the folder of `raft.go`, or a parent folder such as the course's repository
- * @param top the search for the module and the course packages stops at this folder
+ * @param top the highest folder in which to look for `go.mod` and the course packages
  */
 export async function readCourseFolder(named: string, top?: string): Promise<CourseFolder> {
   const found = await findRaft(resolve(named));
-  // A symlink may point into a module, or may itself be a package of one.
+  // If the folder is a symlink, it is resolved only if it is not inside a Go module already, since its target
+  // may then be inside one.
   const folder = top !== undefined || isInModule(found) ? found : await realpath(found);
   const limit = resolve(top ?? '/');
   const files = await sourcesIn(folder);
@@ -140,7 +141,8 @@ async function moduleOf(
       return { root, module, isGenerated: false, source: join(root, prefix.slice(module.length)) };
     if (root === top || root === dirname(root)) break;
   }
-  // A folder that was submitted without the course packages becomes its own module.
+  // There is no go.mod, so a module is generated. Its root is the parent folder if that contains the course's
+  // `labrpc`, and otherwise the student's folder itself.
   const above = folder === top ? folder : dirname(folder);
   const source = existsSync(join(above, 'labrpc')) ? above : folder;
   return { root: source, module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };

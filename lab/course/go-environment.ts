@@ -45,7 +45,7 @@ async function isUsableFolder(folder: string, mode: number): Promise<boolean> {
 export const missingModules =
   /missing go\.sum entry|module lookup disabled|no required module provides|: Get "https?:/;
 
-/** Matches errors in the code, which Go locates by file and line or by package. */
+/** Matches Go's output for errors in the code. Such errors name a file and line, or a package. */
 const codeError = /\.(?:go|mod):\d|^# |^package |found packages /m;
 const machineError =
   /no space left|quota exceeded|read-only file system|permission denied|too many open files|temporarily unavailable|cannot allocate memory|out of memory|signal: killed|does not match go tool version|C compiler .* not found|cannot find -l/i;
@@ -58,7 +58,8 @@ const machineError =
 export function whyGoFailed(output: string): string | undefined {
   if (missingModules.test(output))
     return `Modules that the code imports are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
-  // Compiler errors quote the student's code, which could contain text such as "out of memory".
+  // Compiler errors are excluded from the search for machine errors, because they quote the student's code,
+  // which could contain text such as "out of memory".
   const others = output.split('\n').filter((line) => !/\.go:\d+:\d+: (?!open |writing )/.test(line));
   const isCodeError = codeError.test(output) && !others.some((line) => machineError.test(line));
   return isCodeError || output.trim() === '' ? undefined : describeEnvironmentProblem(output);

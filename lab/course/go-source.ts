@@ -1,4 +1,4 @@
-/** A minimal Go parser for course folders. It recognises imports, constants and empty methods. */
+/** A minimal parser for students' Go files. It recognises imports, constants and empty methods. */
 
 export interface Import {
   readonly path: string;
@@ -57,8 +57,8 @@ export function packageOf(text: string): string {
 }
 
 /**
- * Returns a Go file with only the constants of `text`. Some students use the constants of the course's
- * tester.
+ * Returns a Go file with only the constants of `text`. This replaces the course's tester files, whose
+ * constants some students use in their own code.
  */
 export function constantsOf(text: string): string {
   const constants = withoutComments(text).match(/^const\s+(?:\([^]*?^\)|.*$)/gm) ?? [];
@@ -81,7 +81,7 @@ const persister =
 export function withoutPersister(text: string): string | undefined {
   if (!/^type Persister struct/m.test(text)) return undefined;
   const rest = text.replaceAll(persister, (declaration) => declaration.replaceAll(/[^\n]+/g, ''));
-  // Go rejects an unused import unless its alias is "_".
+  // Imports that only `Persister` used get the alias "_", because Go would otherwise reject them as unused.
   const code = withoutComments(rest);
   return importsOf(rest).reduceRight((changed, { path, at, alias }) => {
     const name = alias?.name ?? path.slice(path.lastIndexOf('/') + 1);

@@ -16,8 +16,8 @@ export type Hints = Readonly<Record<string, string>>;
 
 const bridge = join(import.meta.dirname, 'bridge');
 /**
- * Returns the `go.mod` for a folder that has none. The version matters: Go 1.22, which the course has used
- * since 2025, changed the scope of loop variables.
+ * Returns the `go.mod` for a folder that has none. Code for the course since 2025 (`isNew`) gets Go 1.22, and
+ * older code gets 1.20. The version matters, because Go 1.22 changed the scope of loop variables.
  */
 const goMod = (module: string, isNew: boolean): string =>
   `module ${module}\n\ngo ${isNew ? '1.22' : '1.20'}\n`;
@@ -62,13 +62,13 @@ export async function overlayFor(
 }
 
 /**
- * Leaves the student's packages unchanged, and adds a package that adapts their Raft to the API of MIT's
- * course.
+ * Computes the overlay for a TinyKV solution. It keeps the student's files, and adds a package that adapts
+ * the student's Raft to the API of MIT's course.
  */
 async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
   const { folder, root, source } = course;
   const overlay: Overlay = new Map();
-  // The initial voters are in an unexported field, so the setter must be in the student's package.
+  // Add a setter for the initial voters to the student's package, because `Config.peers` is unexported.
   overlay.set(
     join(folder, 'raft-lab.go'),
     'package raft\n\nfunc RaftLabPeers(config *Config, peers []uint64) { config.peers = peers }\n',
@@ -141,7 +141,8 @@ async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Pro
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {
-        // If the Raft folder was submitted alone, the overlay puts its sibling packages inside it.
+        // A relative import is also looked up in `source`. If only the Raft folder was submitted, the overlay
+        // puts packages such as labrpc inside that folder instead of next to it.
         const named = name.startsWith('.') ? [resolve(folder, name), join(source, basename(name))] : [];
         const target = [...named, join(source, name)].find(
           (candidate) => folders.includes(candidate) || places.has(candidate),

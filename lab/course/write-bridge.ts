@@ -15,12 +15,14 @@ import { overlayFor } from './overlay.ts';
 export const courseProgram = 'raft-lab-course';
 
 /**
- * Writes the files, and resolves with the shell command that builds the program. The command needs Go 1.18 or
- * newer.
- * @param copy must not contain symlinks, so that nothing outside it is read or written
+ * Writes the lab's Go files into the copy, and resolves with the shell command that builds the node program.
+ * The command needs Go 1.18 or newer.
+ * @param copy a copy of the student's folder. It must not contain symlinks, so that nothing outside it is
+ * read or written
  * @param folder the folder of `raft.go`, relative to the copy
  * @param buildsHere whether the current user runs the command on this machine, rather than in a container
- * @throws LabError `usage` if the folder has no course Raft; `environment` if Go does not work here
+ * @throws LabError `usage` if the folder has no raft.go for a supported course; `environment` if Go does not
+ * work here
  */
 export async function writeBridgeInto(
   copy: string,

@@ -7,8 +7,9 @@ import (
 	"bridge/eraftpb"
 )
 
-// Message carries the original TinyKV message between two student nodes, because some students add fields to
-// it. The Figure 2 fields of the RPC, which the lab reads, take precedence.
+// Message carries the original TinyKV message inside an RPC between two student nodes, because some students
+// add fields to that message. If a value is both in the message and in the RPC's Figure 2 fields, the
+// receiver uses the Figure 2 field, which is the one that the lab reads.
 type Message struct{ eraftpb.Message }
 
 func (m Message) GobEncode() ([]byte, error) { return json.Marshal(m.Message) }
@@ -34,8 +35,8 @@ type RequestVoteReply struct {
 	Message     Message
 }
 
-// AppendEntriesArgs also carries MsgHeartbeat, which has no log position. The lab sees a heartbeat as an
-// empty append at index 0.
+// AppendEntriesArgs is also used for TinyKV's MsgHeartbeat, which has no previous log index or term. The lab
+// therefore sees a heartbeat as an AppendEntries with no entries and prevLogIndex 0.
 type AppendEntriesArgs struct {
 	Term                      uint64
 	LeaderId                  int
@@ -66,8 +67,8 @@ type Other struct {
 	Message Message
 }
 
-// Deliver is used only between student nodes. Its return value keeps labrpc from treating it as a Figure 2
-// RPC.
+// Deliver handles messages that Figure 2 does not define, which only student nodes exchange. It has a return
+// value so that labrpc, which looks for handlers without one, does not try to map it to Figure 2.
 func (rf *Raft) Deliver(args, reply *Other) bool {
 	response := rf.step(uint64(args.From)+1, args.Message.Message)
 	if response != nil {
@@ -111,8 +112,9 @@ func isResponse(kind eraftpb.MessageType) bool {
 		kind == eraftpb.MessageType_MsgHeartbeatResponse
 }
 
-// agrees reports whether the response accepts a request of this term. A higher term counts as a rejection:
-// many solutions do not set Reject then, because the receiver checks the term first.
+// agrees reports whether the response accepts a request that was sent in the given term. A response with a
+// higher term counts as a rejection even if Reject is false. Many student solutions leave Reject unset in
+// that case, because the requester checks the term first.
 func agrees(response eraftpb.Message, term uint64) bool {
 	return !response.Reject && response.Term <= term
 }
@@ -121,13 +123,13 @@ func agrees(response eraftpb.Message, term uint64) bool {
 // response, it exits the handler's goroutine, so the peer receives nothing.
 func (rf *Raft) handleRequest(peer int, message eraftpb.Message) eraftpb.Message {
 	from := uint64(peer) + 1
-	if from == rf.me { // a model gets its own node's requests, and many Rafts ignore messages from themselves
+	if from == rf.me { // a model (labrpc/model.go) gets requests with its own id as the sender, which many Rafts would ignore
 		from = from%uint64(len(rf.peers)) + 1
 	}
 	if response := rf.step(from, message); response != nil {
 		return *response
 	}
-	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some solutions respond only to the next append, and Figure 2 needs just the term
+	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some solutions send no response to a snapshot; in Figure 2 that response has only the term
 		term, _ := rf.GetState()
 		return eraftpb.Message{Term: uint64(term)}
 	}
@@ -139,7 +141,7 @@ func (rf *Raft) step(from uint64, message eraftpb.Message) *eraftpb.Message {
 	rf.lock.Lock()
 	defer rf.lock.Unlock()
 	message.From, message.To = from, rf.me
-	rf.node.Step(message) // errors only concern client proposals
+	rf.node.Step(message) // the error is ignored, because Step fails only for client proposals
 	return rf.processReady(from)
 }
 
@@ -169,8 +171,8 @@ func (rf *Raft) send(message eraftpb.Message) {
 			before = 0
 		}
 		args := AppendEntriesArgs{message.Term, me, uint64(before), message.LogTerm, nil, message.Commit, whole}
-		// Some solutions send an entry twice, from disk and from memory. Remove the duplicates, because the
-		// lab derives an entry's index from its position in the list.
+		// Some student solutions send an entry twice, once from disk and once from memory. Remove such
+		// duplicates, because the lab derives an entry's log index from its offset in the list.
 		for _, entry := range message.Entries {
 			if at := int(entry.Index) - before - 1; at >= 0 && at < len(args.Entries) {
 				args.Entries[at] = entryOf(*entry)
@@ -198,7 +200,7 @@ func (rf *Raft) send(message eraftpb.Message) {
 func (rf *Raft) callFollower(to uint64, call string, args interface{}, kind eraftpb.MessageType, last uint64) {
 	var reply Reply
 	if rf.peers[to-1].Call(call, args, &reply) {
-		reply.Success = reply.Success || call == "Raft.InstallSnapshot" // in Figure 2 this response has only a term
+		reply.Success = reply.Success || call == "Raft.InstallSnapshot" // in Figure 2, the response to InstallSnapshot has no success field
 		rf.handleResponse(to, kind, reply, last)
 	}
 }
@@ -207,7 +209,7 @@ func (rf *Raft) callFollower(to uint64, call string, args interface{}, kind eraf
 // to index last.
 func (rf *Raft) handleResponse(from uint64, kind eraftpb.MessageType, reply Reply, last uint64) {
 	message := reply.Message.Message
-	if message.MsgType == eraftpb.MessageType_MsgHup { // the response comes from a fake peer, so it has no TinyKV message
+	if message.MsgType == eraftpb.MessageType_MsgHup { // the zero value: the lab's fake peers include no TinyKV message, so fill one in
 		message.Reject = !reply.Success
 		if reply.Success {
 			message.Index = last

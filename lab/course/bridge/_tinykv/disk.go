@@ -10,11 +10,12 @@ import (
 	"bridge/tester1"
 )
 
-// A disk implements the course's Storage interface. The student's code reads it with Raft's lock held.
+// A disk implements TinyKV's Storage interface. It needs no lock, because the student's code is always called
+// with Raft.lock held.
 type disk struct {
 	persister *tester.Persister
 	state     eraftpb.HardState
-	entries   []eraftpb.Entry // entries[0] is a sentinel for the last entry of the snapshot
+	entries   []eraftpb.Entry // entries[0] holds only the index and term of the snapshot's last entry
 	snapshot  []byte
 	voters    []uint64
 }
@@ -86,7 +87,8 @@ func (d *disk) write() {
 
 func (d *disk) last() uint64 { return d.entries[0].Index + uint64(len(d.entries)) - 1 }
 
-// InitialState returns no voters, because they are passed in Config.peers, as in the course's own tests.
+// InitialState returns an empty ConfState, because the voters are passed in Config.peers, as in TinyKV's own
+// tests.
 func (d *disk) InitialState() (eraftpb.HardState, eraftpb.ConfState, error) {
 	return d.state, eraftpb.ConfState{}, nil
 }

@@ -1,5 +1,6 @@
-// Package raft adapts a TinyKV Raft to the API of MIT's course, so that the same node program runs both.
-// Messages become RPCs, and the contents of each Ready go to the disk, the peers and applyCh, in that order.
+// Package raft adapts a student's TinyKV Raft to the API of MIT's course, so that one node program can run
+// the solutions of both courses. TinyKV's messages become RPCs. For each Ready, the state is persisted first,
+// then the messages are sent and the committed entries are delivered on applyCh.
 package raft
 
 import (
@@ -61,8 +62,8 @@ func (rf *Raft) tick() {
 	}
 }
 
-// processReady handles the student's pending Ready, and returns its response to the requester, if any. The
-// caller holds the lock.
+// processReady handles the pending Ready of the student's Raft. If the Ready contains a response addressed to
+// requester, that response is returned instead of sent. The caller holds the lock.
 func (rf *Raft) processReady(requester uint64) (response *eraftpb.Message) {
 	if !rf.node.HasReady() {
 		return nil
@@ -90,7 +91,8 @@ func (rf *Raft) processReady(requester uint64) (response *eraftpb.Message) {
 	return response
 }
 
-// apply sends on applyCh without holding the lock, because the service may be calling Snapshot.
+// apply delivers committed entries on applyCh. It does not hold the lock while sending, because the receiver
+// may be calling Snapshot, which needs the lock.
 func (rf *Raft) apply(applyCh chan raftapi.ApplyMsg) {
 	for !rf.killed() {
 		rf.lock.Lock()

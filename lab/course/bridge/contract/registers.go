@@ -20,8 +20,8 @@ type Command struct {
 // Registers is the state machine. Nodes that apply the same entries have the same registers, sessions and hash.
 type Registers struct {
 	Values map[string]string
-	// The last response to each client, in two generations. When Recent is full it replaces Earlier, which
-	// expires the clients that have not written since the previous rotation.
+	// The last response to each client, for deduplicating retries. When Recent is full, it replaces Earlier
+	// and starts empty again. This expires the clients that have not written since the previous replacement.
 	Recent, Earlier map[string]Session
 	Applied         int
 	Hash            string
@@ -96,7 +96,7 @@ func (r *Registers) execute(command Command) json.RawMessage {
 	return json.RawMessage(`{}`)
 }
 
-// TextOf returns the JSON encoding of a value, and panics if there is none.
+// TextOf returns the JSON encoding of a value, and panics if the value cannot be encoded.
 func TextOf(value interface{}) json.RawMessage {
 	text, err := json.Marshal(value)
 	if err != nil {

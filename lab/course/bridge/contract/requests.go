@@ -15,13 +15,14 @@ import (
 
 const (
 	valueBytesMax = 64 << 10
-	// A compare-and-set carries two values, and JSON may escape one byte as six characters.
+	// The body limit leaves room for the two values of a compare-and-set, even if JSON escapes each of their
+	// bytes as six characters.
 	bodyBytesMax = 1 << 20
 )
 
 var keyPattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,256}$`)
 
-// A Node executes client requests. Its errors must be Problems.
+// A Node executes client requests. Every error that it returns must be of type Problem.
 type Node interface {
 	Submit(Command) (json.RawMessage, error) // returns the response body
 	Status() interface{}
@@ -47,7 +48,8 @@ type Problem struct {
 
 func (p Problem) Error() string { return p.Title }
 
-// NotLeader returns the error for a request that was definitely not appended. The leader is nil if unknown.
+// NotLeader returns the error for a request that was definitely not appended to the log. The leader argument
+// is nil if the leader is unknown.
 func NotLeader(node string, leader *string) error {
 	return Problem{503, "not-leader", node + " is not the leader", leader}
 }

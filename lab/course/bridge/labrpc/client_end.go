@@ -1,8 +1,10 @@
-// Package labrpc replaces the course's simulated network. It offers the same ClientEnd.Call, but over TCP.
+// Package labrpc replaces the simulated network of MIT's course. It offers the same ClientEnd.Call, but over
+// TCP.
 //
-// Each message is a JSON line as in docs/rpc.md, so the lab can read it and act as a peer. Messages also
-// carry the student's own structs as gob, which take precedence between two student nodes. The code must
-// compile as Go 1.15, the version in the go.mod of older skeletons.
+// Each message is a JSON line as in docs/rpc.md, so that the lab can read it and act as a peer. A message
+// also carries the student's own struct, encoded as gob, and a student node that receives it uses the gob
+// rather than the JSON. The code must compile as Go 1.15, the version in the go.mod of older course
+// skeletons.
 package labrpc
 
 import (
@@ -29,7 +31,7 @@ const (
 type ClientEnd struct {
 	peer, address string
 	local         *Server
-	fake          FakeHandler // set if the end is not connected to a real peer
+	fake          FakeHandler // if set, handles the calls in place of a real peer
 
 	lock        sync.Mutex
 	connection  net.Conn
@@ -87,8 +89,9 @@ func (e *ClientEnd) keepConnected() {
 	}
 }
 
-// Call sends a request and waits for the response. It returns false if there was none, in which case the
-// request may or may not have arrived. Extra arguments are ignored: some students added them for logging.
+// Call sends a request and waits for the response. It returns false if there was no response, in which case
+// the request may or may not have arrived. Extra arguments are accepted and ignored, because some students
+// added parameters to their labrpc for logging.
 func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...interface{}) bool {
 	name = name[strings.LastIndex(name, ".")+1:] // "Raft.RequestVote"
 	if e.local == nil {

@@ -16,8 +16,8 @@ type fieldSpec struct {
 	isOptional      bool
 }
 
-// The fields of each message. They are matched in order, so that the loose pattern for "term" only sees
-// fields that the more specific patterns did not claim.
+// figure2 lists the fields of each Raft message. A student's fields are matched against them in order, so
+// that the loose pattern for "term" only sees fields that more specific patterns did not claim.
 var figure2 = map[string][]fieldSpec{
 	"RequestVote": {
 		{"lastLogTerm", `(last|log).*t(er|re)m`, isNumber, false},
@@ -57,7 +57,7 @@ var figure2 = map[string][]fieldSpec{
 		{"term", `t(er|re)m`, isNumber, false},
 		{"command", ``, isAnything, false},
 		{"index", `ind|idx`, isNumber, true},
-		// Some solutions store ApplyMsg values in their log.
+		// Some students use the course's ApplyMsg struct as their log entry, so an entry may have this field.
 		{"commandValid", `^(command)?valid$`, isBool, true},
 	},
 }
@@ -87,8 +87,9 @@ func pointedAt(t reflect.Type) reflect.Type {
 // A shape maps each Figure 2 field to the index of the matching field in a student's struct.
 type shape map[string]int
 
-// readShape maps a student's struct to a Figure 2 message, and describes the fields that it could not map. It
-// never guesses, because a misread field could make a correct node fail.
+// readShape maps the fields of a student's struct to those of a Figure 2 message, and also returns a
+// description of each field that it could not map. It never guesses, because a misread field could make a
+// correct node fail a test.
 func readShape(structure reflect.Type, call string) (shape, []string) {
 	found, problems := shape{}, []string{}
 	if structure.Kind() != reflect.Struct {
@@ -124,11 +125,12 @@ func readShape(structure reflect.Type, call string) (shape, []string) {
 	return found, problems
 }
 
-// usedHints records the user's hints that matched a message field.
+// usedHints records which entries of the user's --hint file matched a message field.
 var usedHints = map[string]bool{}
 
-// candidates returns the single field that a hint or an exact name selects, or else all fields that match the
-// pattern.
+// candidates returns the indexes of the struct fields that could be the given Figure 2 field. If the user's
+// --hint file or an exact name selects a field, only that one is returned. Otherwise all fields whose names
+// match the pattern are returned.
 func candidates(structure reflect.Type, part fieldSpec, isTaken map[int]bool) (fields []int) {
 	names := regexp.MustCompile(part.names)
 	for i := 0; i < structure.NumField(); i++ {
@@ -155,9 +157,10 @@ func fieldName(structure reflect.Type, field int) string {
 	return structure.Name() + "." + structure.Field(field).Name
 }
 
-// A method describes an RPC handler of the student's Raft: its structs and their shapes.
+// A method describes an RPC handler of the student's Raft: its struct types, and how their fields map to
+// Figure 2.
 type method struct {
-	name, call               string // call is the Figure 2 RPC, or empty if there is none
+	name, call               string // call is the RPC's name in Figure 2, or empty for other RPCs
 	args, reply, entry       reflect.Type
 	inArgs, inReply, inEntry shape
 	isByValue                bool // the handler takes its arguments by value

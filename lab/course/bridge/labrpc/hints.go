@@ -1,5 +1,6 @@
 package labrpc
 
-// hints maps message fields that are not recognised automatically, as in "AppendEntriesArgs.Foo":
-// "prevLogTerm". The build replaces this file with the contents of --hint.
+// hints holds the user's mappings from a student's message fields to Figure 2, such as
+// "AppendEntriesArgs.Foo": "prevLogTerm", for fields that are not recognised automatically. The build
+// generates this file from the --hint file.
 var hints = map[string]string{}

@@ -6,14 +6,15 @@ import (
 	"sync"
 )
 
-// models complete the responses of the lab's fake followers, which have only the fields of Figure 2. A
-// student's leader may expect more, such as XTerm, ConflictIndex or an error name. Those values are taken
-// from a model: a separate instance of the student's Raft that acts as a follower.
+// models supply the response fields that the lab's fake followers omit. A fake follower sends only the fields
+// of Figure 2, but a student's leader may expect more, such as XTerm, ConflictIndex or an error name. Those
+// values are taken from a model: a separate instance of the student's Raft that acts as a follower.
 type models struct {
 	sync.Mutex
-	// A model with an empty log. Its rejections are always safe: they make the leader resend from the start.
+	// A follower with an empty log, used to generate rejections. Its conflict hints are safe for any real
+	// log, because they make the leader resend from the first entry.
 	empty reflect.Value
-	// A model's response to an append that extended its log to acceptedIndex.
+	// The template for successful replies: a follower's reply to an append of the entries 1 to acceptedIndex.
 	accepted reflect.Value
 }
 
@@ -49,8 +50,8 @@ func (s *Server) decodeResponse(m *method, text []byte, args reflect.Value, repl
 			to.Field(at).SetBool(response.Success)
 		}
 	}
-	// Round-trip through gob, so that zero values leave the caller's fields unchanged. Some solutions rely on
-	// that.
+	// Copy the reply through gob as the course's network does, so that zero values do not overwrite the
+	// caller's fields. Some student solutions rely on that.
 	return unpack(packed(to.Interface()), reply)
 }
 
@@ -79,8 +80,9 @@ func (s *Server) fillFromModel(m *method, args reflect.Value, isSuccess bool, to
 	}
 }
 
-// accept builds a successful AppendEntries reply, with its indexes adjusted to this request. Some leaders
-// take the match index from the reply instead of their own request.
+// accept builds a successful AppendEntries reply, with its log indexes adjusted to this request. The
+// adjustment is needed because some students' leaders read the match index from the reply instead of
+// computing it from the request.
 func (s *Server) accept(m *method, args reflect.Value, to reflect.Value) {
 	if !s.models.accepted.IsValid() {
 		model := s.Model(nil)
@@ -115,8 +117,9 @@ func moveIndexes(reply reflect.Value, last int64) {
 	}
 }
 
-// callModel sends a request to a model, in a term higher than the model's. The reply is invalid if the
-// handler panics or exits its goroutine.
+// callModel sends a request to a model (a spare instance of the student's Raft). The request's term is raised
+// above the model's, so that it is not rejected as stale. The result is the zero reflect.Value if the handler
+// panics or exits its goroutine.
 func (m *method) callModel(model, args reflect.Value) (reply reflect.Value) {
 	done := make(chan bool)
 	go func() {

@@ -11,8 +11,8 @@ import (
 // A position is a log index and term, in the student's numbering.
 type position struct{ Index, Term int64 }
 
-// origin is the position before the first entry. docs/rpc.md uses index 0 and term 0. A student may use -1
-// for either, and may do so in only one of the two RPCs.
+// origin holds the index and term that the student's Raft uses for "before the first log entry". docs/rpc.md
+// uses index 0 and term 0. A student may use -1 for either, and RequestVote and AppendEntries may differ.
 var origin Traits
 
 // The time limit for Learn. Any working Raft wins an election within it.
@@ -21,15 +21,15 @@ const learnTimeout = 5 * time.Second
 // Traits describe the conventions of a student's Raft, which are needed to translate its messages.
 type Traits struct {
 	Vote, Append position
-	// Unread lists the reasons why the lab cannot read its messages.
+	// Unread lists the reasons why the lab cannot interpret the messages of the student's Raft.
 	Unread []string
 }
 
 const traitsFile = "learned.json"
 
-// Learn lets a Raft with an empty log win an election and send its first entry, and saves the log positions
-// in those two requests as Traits. It must run in a separate process, because many students' Rafts cannot be
-// stopped.
+// Learn finds out how a student's Raft numbers its log. It lets an instance with an empty log win an election
+// and send its first entry, and saves the log index and term from those two requests as Traits. It must run
+// in a separate process, because many students' Rafts cannot be stopped.
 func Learn(data string, makeRaft func(FakeHandler) reflect.Value) error {
 	s, isRead := NewServer("", nil), make(chan bool)
 	votes, appends := make(chan position, 1), make(chan position, 1)
@@ -82,7 +82,8 @@ func offer(positions chan position, value position) {
 	}
 }
 
-// originOf returns the origin that applies to a message field.
+// originOf returns the student's index and term for an empty log, as used in the RPC that has the given
+// field.
 func originOf(jsonName string) position {
 	if jsonName == "lastLogIndex" || jsonName == "lastLogTerm" {
 		return origin.Vote

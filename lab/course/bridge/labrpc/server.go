@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Requests on a connection are handled in order, unless a handler takes longer than this.
+// inOrderFor is how long a connection waits for a handler before it starts the next request concurrently.
+// Requests are thus handled in order, unless a handler is slow.
 const inOrderFor = 50 * time.Millisecond
 
 // Server lets peers call the methods of the student's Raft.
@@ -21,11 +22,11 @@ type Server struct {
 	OnRequest func(call, from string, term int)
 	// Term returns the node's current term.
 	Term func() int
-	// Model creates another instance of the student's Raft, with an empty log and no disk. Its RPCs go to the
-	// handler.
+	// Model creates a spare instance of the student's Raft, with an empty log and no disk. The RPCs that this
+	// instance sends go to handler instead of the network.
 	Model func(handler FakeHandler) reflect.Value
 
-	ready   chan bool // closed by Use
+	ready   chan bool // closed once Use has set raft
 	raft    reflect.Value
 	methods map[string]*method
 	chunks  chunks
@@ -38,8 +39,8 @@ func NewServer(me string, peers []string) *Server {
 	return &Server{Me: me, peers: peers, ready: make(chan bool)}
 }
 
-// Use sets the Raft that handles requests, and unblocks RPCs. It returns the reasons why the lab cannot read
-// its messages.
+// Use sets the student's Raft that handles requests, and unblocks the RPCs that were waiting for it. It
+// returns the reasons, if any, why the lab cannot interpret that Raft's messages.
 func (s *Server) Use(raft reflect.Value) []string {
 	defer close(s.ready)
 	s.raft = raft
@@ -56,8 +57,8 @@ func (s *Server) read(raft reflect.Value) (problems []string) {
 	return problems
 }
 
-// method returns the named handler, or a placeholder if it is unknown or the student's Make sends an RPC
-// before Use.
+// method returns the description of the named RPC handler. It returns a placeholder if the name is unknown,
+// or if the handlers have not been inspected yet because the student's Make is still running.
 func (s *Server) method(name string) *method {
 	if found := s.methods[name]; found != nil {
 		return found
@@ -117,8 +118,8 @@ func (s *Server) respond(text []byte) line {
 		return nil
 	}
 	call, response := envelope.Type, line{}
-	// The lab may resend a captured message under another sender. Its gob payload is then out of date, so it
-	// is ignored.
+	// The gob payload is used only if its sender matches the JSON's. The lab may resend a captured message
+	// under another sender's name, and then updates only the JSON fields.
 	if envelope.Method != "" && envelope.GobFrom == envelope.From {
 		reply := s.handle(envelope.Method, envelope.Gob)
 		if !reply.IsValid() {
@@ -164,8 +165,8 @@ func (s *Server) respondToLab(kind string, text []byte) line {
 	if whole != nil {
 		return s.dispatch(kind, whole)
 	}
-	// The student's Raft accepts only whole snapshots. Until the last chunk arrives, send it heartbeats
-	// instead.
+	// The student's Raft accepts only whole snapshots. Until the last chunk arrives, pass it an empty
+	// AppendEntries for each chunk, so that it still sees a live leader.
 	response := s.dispatch("AppendEntries", map[string]json.RawMessage{
 		"from": request["from"], "term": request["term"], "prevLogIndex": request["lastIncludedIndex"], "prevLogTerm": request["lastIncludedTerm"],
 	})
@@ -196,8 +197,9 @@ func (m *method) pass(args reflect.Value) reflect.Value {
 	return args
 }
 
-// encodeResponse converts a student's reply to the lab's format. It corrects the term: many solutions reply
-// with their term from before the request, or with none, but docs/rpc.md requires the current term.
+// encodeResponse converts a student's reply to the format of docs/rpc.md, which requires the node's current
+// term. The term is corrected, because many student solutions reply with their term from before the request,
+// or with no term.
 func (m *method) encodeResponse(reply reflect.Value, requestTerm, own int) line {
 	response := line{"term": int64(0)}
 	m.inReply.write(reply, response)
@@ -209,7 +211,8 @@ func (m *method) encodeResponse(reply reflect.Value, requestTerm, own int) line 
 	return response
 }
 
-// chunks assembles a snapshot. The lab sends snapshots in chunks, but course code expects a single message.
+// chunks assembles a snapshot. The lab sends snapshots in chunks, but a student's raft.go expects a single
+// message.
 type chunks struct {
 	sync.Mutex
 	of   string

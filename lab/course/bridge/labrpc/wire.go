@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A line is a message of docs/rpc.md. RPCs outside Figure 2 are understood only by other student nodes, which
-// read the field "gob".
+// A line is one JSON message in the format of docs/rpc.md. For an RPC that Figure 2 does not define, the
+// content is only in the field "gob", so only other student nodes understand it.
 type line map[string]interface{}
 
 // isIndex reports whether a message field holds a log index.
@@ -31,11 +31,11 @@ func (m *method) request(args reflect.Value) line {
 	}
 	m.inArgs.write(args, request)
 	if m.call == "InstallSnapshot" {
-		request["offset"], request["done"] = 0, true // course code sends a snapshot in one message
+		request["offset"], request["done"] = 0, true // a student's raft.go sends a snapshot in one message
 	}
 	if at, hasEntries := m.inArgs["entries"]; hasEntries {
 		entries := []line{}
-		// Skip the sentinel before the first entry, which some solutions send like a real entry.
+		// Some students keep a dummy entry before the first real one, and send it like any other. Skip it.
 		first := origin.Append.Index - number(args.Field(m.inArgs["prevLogIndex"]))
 		for i := int(atLeastZero(first)); i < args.Field(at).Len(); i++ {
 			entry := line{"term": 0, "command": nil}
@@ -163,7 +163,7 @@ func setNumber(value reflect.Value, number int64) {
 	}
 }
 
-// atLeastZero clamps the -1 that some solutions use for the position before the first entry.
+// atLeastZero turns a negative number into 0. Some students use -1 as the index or term of an empty log.
 func atLeastZero(number int64) int64 {
 	if number < 0 {
 		return 0

@@ -5,8 +5,8 @@ import (
 	"os"
 )
 
-// applyOrder checks the order in which applyCh delivers entries. It accepts everything that the course's
-// tester accepts.
+// applyOrder checks the order in which applyCh delivers entries. It never rejects an order that the tests of
+// MIT's course accept.
 type applyOrder struct {
 	previous   int // the index of the last entry or snapshot that was delivered
 	covered    int // the highest index of any snapshot that was delivered, or restored at the start
@@ -14,8 +14,8 @@ type applyOrder struct {
 	warn, fail func(problem string)
 }
 
-// snapshot records a delivered snapshot. After an older snapshot, the tester expects the entries that follow
-// it to be delivered again.
+// snapshot records that applyCh delivered a snapshot. If the snapshot is older than entries that were already
+// delivered, the course's tests expect those entries to be delivered again.
 func (o *applyOrder) snapshot(index int) {
 	o.previous = index
 	if index > o.covered {
@@ -23,8 +23,9 @@ func (o *applyOrder) snapshot(index int) {
 	}
 }
 
-// admits reports whether an entry is the next one for a state machine whose last applied index is applied. If
-// isStrict, a repeated entry is a failure unless a snapshot covers it; otherwise it is a warning.
+// admits reports whether the delivered entry should be applied, which is when index equals applied+1. A gap
+// is a fatal error. A repeated entry is a fatal error if isStrict is set and no snapshot covers the entry,
+// and otherwise causes a warning.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
 	o.previous = index
@@ -41,7 +42,7 @@ func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	return index == applied+1
 }
 
-// printWarning prints the line that lab/check/notes/apply-order.ts reads.
+// printWarning prints a warning in the format that lab/check/notes/apply-order.ts looks for in node output.
 func printWarning(problem string) { fmt.Printf("warning: %s\n", problem) }
 
 // exitWith exits with a message in the format of Go's fatal errors, which the lab quotes in its verdict.

@@ -3,6 +3,6 @@ package main
 // hasSnapshots is false if the student has not implemented Snapshot yet. The build generates this file.
 const hasSnapshots = true
 
-// countsFromZero is true if the course fixes the log's origin at index 0, as TinyKV does. Otherwise
-// labrpc.Learn detects it.
+// countsFromZero is true if the course prescribes index 0 for an empty log, as TinyKV does. Otherwise
+// labrpc.Learn detects which index the student uses.
 const countsFromZero = false

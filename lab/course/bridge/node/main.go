@@ -17,7 +17,8 @@ import (
 	"bridge/labrpc"
 )
 
-// How often to poll GetState, which is how pending requests find out that the leader was deposed.
+// How often to poll GetState. Polling is the only way to notice that this node lost its leadership, and to
+// release the client requests that are still waiting.
 const pollInterval = 10 * time.Millisecond
 
 func main() {
@@ -41,13 +42,13 @@ func main() {
 	server.Model = func(handler labrpc.FakeHandler) reflect.Value { return modelOf(len(voters), number, handler) }
 
 	if !countsFromZero && !labrpc.Recall(data) {
-		// Output and errors are discarded: a Raft that crashes here will also crash below, where it is
-		// reported.
+		// The output and errors of this helper process are discarded. A Raft that crashes there will crash
+		// again when it is started below, and that crash is reported.
 		exec.Command(os.Args[0], "learn").Run()
 		labrpc.Recall(data)
 	}
 	persister, applyCh := newPersister(), newApplyCh(0)
-	service.restore(savedSnapshot(persister)) // before Make, as the course's servers do
+	service.restore(savedSnapshot(persister)) // restore before calling Make, as the course's key-value servers do
 	go service.apply(applyCh)
 	service.student = makeStudent(endsOf(voters, server), number, persister, applyCh)
 	service.features = []string{"idempotency"}

@@ -60,7 +60,7 @@ func (s *service) Submit(command contract.Command) (json.RawMessage, error) {
 	}
 	command.ID = s.idPrefix + strconv.FormatInt(atomic.AddInt64(&s.lastID, 1), 36)
 	response := make(chan json.RawMessage, 1)
-	// The entry can be applied before Start returns.
+	// Register the waiter before calling Start, because the entry may be applied before Start returns.
 	s.lock.Lock()
 	s.waiters[command.ID] = waiter{0, response}
 	s.lock.Unlock()
@@ -123,8 +123,8 @@ func (s *service) requestSnapshot(*http.Request) (int, error) {
 	return 202, nil
 }
 
-// pollState calls GetState, and releases the requests that were accepted under a leadership that has ended,
-// because their entries may never be applied.
+// pollState calls GetState. If this node has lost the leadership under which a waiting request was accepted,
+// the request ends with an unknown outcome, because its entry may never be applied.
 func (s *service) pollState() (int, bool) {
 	term, leads := s.student.state()
 	s.lock.Lock()
@@ -141,7 +141,8 @@ func (s *service) pollState() (int, bool) {
 	return term, leads
 }
 
-// apply consumes applyCh. It also takes the snapshots, because the course calls Snapshot from this goroutine.
+// apply consumes applyCh. It also takes the snapshots, because student code may assume that Snapshot is
+// called from the goroutine that reads applyCh, as in the course's tests.
 func (s *service) apply(applyCh reflect.Value) {
 	for {
 		which, received, _ := reflect.Select([]reflect.SelectCase{
@@ -208,8 +209,8 @@ func (s *service) compact() {
 	s.lock.Unlock()
 }
 
-// pack encodes a snapshot like the course's tester (the index, then a list), because some solutions decode
-// it.
+// pack encodes a snapshot in the same format as the course's tests (the last index, then a list), because
+// some student solutions decode the snapshot.
 func pack(registers *contract.Registers) []byte {
 	var data bytes.Buffer
 	encoder := gob.NewEncoder(&data)
@@ -234,8 +235,8 @@ func (s *service) restore(data []byte) {
 	s.order.snapshot(next.Applied)
 }
 
-// Status serves GET /status. The course's API does not expose the commit index, so the applied index is
-// reported for it.
+// Status serves GET /status. The course's Raft API does not expose the commit index, so commitIndex is
+// reported as the applied index.
 func (s *service) Status() interface{} {
 	snapshotIndex := 0 // read from disk, because some solutions persist a snapshot only with their next save
 	if s.isMade() {

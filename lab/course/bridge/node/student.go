@@ -26,8 +26,8 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	// Code with CondInstallSnapshot may be from 2021, and code without SnapshotValid is older. countsFromZero
-	// identifies TinyKV.
+	// The course year is inferred from the API: code with CondInstallSnapshot may be from 2021, and code
+	// without SnapshotValid is older. Neither gets the strict check, nor does TinyKV (countsFromZero).
 	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
 	return student{made, persister, isStrict}
 }
@@ -81,8 +81,8 @@ func (s student) snapshot(index int, data []byte) {
 	s.raft.MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
 }
 
-// takesSnapshot reports whether to install a snapshot. In the skeletons of 2021 and 2022, CondInstallSnapshot
-// decides that.
+// takesSnapshot reports whether a snapshot from applyCh should be installed. The course's API of 2021 and
+// 2022 leaves that decision to the student's CondInstallSnapshot. In other years it is always installed.
 func (s student) takesSnapshot(m message) bool {
 	condInstall := s.raft.MethodByName("CondInstallSnapshot")
 	return !condInstall.IsValid() || condInstall.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
@@ -92,7 +92,7 @@ func savedSnapshot(persister reflect.Value) []byte {
 	return persister.MethodByName("ReadSnapshot").Call(nil)[0].Bytes()
 }
 
-// A message wraps a value from applyCh, whose type differs between years.
+// A message wraps a value received from applyCh. The value's type differs between years of the course.
 type message struct{ value reflect.Value }
 
 // field returns the first of the named fields that exists, or the integer 0.

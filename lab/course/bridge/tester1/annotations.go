@@ -2,8 +2,8 @@ package tester
 
 import "fmt"
 
-// The course's tester shows annotations in its visualisation of a run. Here they are printed to the node's
-// output.
+// Students call the Annotate functions to add labels to the course's visualisation of a test run. These
+// replacements print the labels to the node's output.
 
 func Annotate(tag, short, details string) { fmt.Println("annotation:", tag, short, details) }
 

@@ -30,10 +30,11 @@ const (
 
 func MakePersister() *Persister { return &Persister{} }
 
-// Forget keeps all data in memory only, like the course's own Persister.
+// Forget switches the Persister to keeping its data in memory only, like the course's own Persister.
 func (p *Persister) Forget() { p.isOpen, p.forgets = true, true }
 
-// Save is the method's name since 2023. The methods below are from older skeletons.
+// Save persists the state and the snapshot. The course has used this name since 2023; the other Save methods
+// below exist for older course skeletons.
 func (p *Persister) Save(state []byte, snapshot []byte) {
 	p.lock.Lock()
 	defer p.lock.Unlock()
@@ -57,7 +58,8 @@ func (p *Persister) SaveSnapshot(snapshot []byte) {
 	p.save(p.state, snapshot)
 }
 
-// ReadRaftState never returns nil, as in the course. Some solutions return early on nil.
+// ReadRaftState returns the saved state. Like the course's Persister, it returns an empty slice rather than
+// nil if there is none, because some student solutions behave differently on nil.
 func (p *Persister) ReadRaftState() []byte {
 	p.lock.Lock()
 	defer p.lock.Unlock()
