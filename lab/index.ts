@@ -20,7 +20,7 @@ export { run, type RunOutcome, type RunSettings } from './run/run.ts';
 export type { PropertyResult } from './check/property.ts';
 export { judge, type Judgement } from './check/verdict.ts';
 
-// Former names, which keep working for programs written against a release.
+// Former names of the exports, kept so that programs written for an earlier release still work.
 export type {
   /** @deprecated Use `LaunchSettings`. */
   LaunchSettings as Seat,

@@ -9,8 +9,8 @@ import { shellWord } from '../support/shell-word.ts';
 import { report, storedInfo } from './report.ts';
 
 /**
- * With `--model`, the command line belongs to `porcupine-ts check`, so unknown flags and arguments are
- * allowed.
+ * True if `--model` was passed to check another tool's history. The arguments are then forwarded to
+ * `porcupine-ts check`, so unknown flags and extra arguments must be allowed.
  */
 const isForeign = process.argv.some((word) => /^--model\b/.test(word));
 
@@ -40,12 +40,12 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
 }
 
 const packedName = /\.(gz|tgz|zip|zst|xz|bz2|lz4|7z|tar)$/i;
-/** `--model` reads a gzipped history directly, so such a file is not treated as an archived run. */
+/** Matches a gzipped history file. It need not be unpacked, because `--model` can read it directly. */
 const gzippedHistory = /(?<!\.tar)\.gz$/i;
 
 /**
- * Throws if the run or one of its files is compressed. The check needs all files, and writes its reports next
- * to them.
+ * Throws if the stored run, or one of its files, is compressed. The checker must be able to read all of the
+ * run's files, and to write its reports next to them.
  */
 function refusePacked(run: string): void {
   if (
@@ -70,8 +70,8 @@ function refusePacked(run: string): void {
 }
 
 /**
- * Throws, and suggests `--model`, if `run` is another tool's history. Jepsen and Maelstrom also write
- * `store/latest`.
+ * Throws a usage error that suggests `--model` if `run` is another tool's history. This mix-up is easy,
+ * because Jepsen and Maelstrom also write to `store/latest`.
  */
 function refuseForeign(run: string): void {
   const history = ['history.jsonl', 'history.edn', 'history.txt']

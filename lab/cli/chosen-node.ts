@@ -13,13 +13,14 @@ interface NodeFlags extends NodeOptions {
 export interface NamedNode {
   readonly choice: NodeChoice;
   readonly env: Readonly<Record<string, string>>;
-  /** Set if the node comes from the record: a message that shows the user what is about to be started. */
+  /** A message that shows the user what will be started. Set only if the node was read from a stored file. */
   readonly notice?: string;
 }
 
 /**
- * Returns the node that the flags specify or, without such flags, the recorded node with its environment.
- * @param from the run or reproducer file that contains the record
+ * Returns the node under test that the flags specify. Without such flags, returns the node and environment
+ * that were recorded in a stored run or reproducer.
+ * @param from the path of that run or reproducer, for messages
  */
 export function chosenNode(
   from: string,

@@ -1,4 +1,7 @@
-/** `--cmd` with `--image`: the command runs in a container, on the unmodified working directory. */
+/**
+ * Tests `--cmd` together with `--image`: the command runs in a container, using the files of the working
+ * directory as they are.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -42,8 +45,8 @@ describe('on macOS, where the lab cannot run nodes as processes', () => {
     const kept = args.filter((word) => !['--cluster', 'process'].includes(word));
     expect(words.split('\n')).toEqual([...kept, '--image', image]);
     expect(status).toBe(4);
-    // The suggested command now fails only for lack of a container engine, and does not suggest processes
-    // again.
+    // Run the suggested command. It fails only because there is no container engine, and its error must not
+    // send the user back to `--cluster process`.
     const next = raftLab(words.split('\n'), onMac);
     expect(next.stderr).toContain(`DOCKER_HOST=${onMac.DOCKER_HOST}`);
     expect(next.stderr).not.toContain('--cluster process');
@@ -74,7 +77,7 @@ containerCases('in a container', (echoImage) => {
     expect(stdout).toContain('Begin here: contract, starts');
     expect(stdout).toMatch(/^ {2}one-leader: /m);
     expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
-    // Python caches the module that node.py imports.
+    // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
     const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
     expect(left.sort()).toEqual(
       [...readdirSync(join(home, 'examples/starters/python')), 'STAGES.md', 'store'].sort(),
@@ -90,7 +93,7 @@ containerCases('in a container', (echoImage) => {
     const correct = runSingleNode();
     expect(correct.stdout).toContain('containers');
     expect(correct.status).toBe(0);
-    // Long enough to find the violation on a busy machine. The run stops at the first violation.
+    // 20 seconds are enough to find the violation even on a busy machine. The run stops as soon as it does.
     expect(runSingleNode('--time', '20', '--env', 'SINGLE_NODE_BUG=reads-are-stale').status).toBe(1);
   });
 

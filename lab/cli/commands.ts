@@ -12,7 +12,7 @@ interface CommandEntry {
   /** The arguments as the help shows them. Default: `[options]`. */
   readonly usage?: string;
   readonly description: string;
-  /** A former name, which still works but is not listed in the help. */
+  /** Set for a command's former name, which still works but is not listed in the help. */
   readonly hidden?: true;
   readonly load: () => Promise<Define>;
 }

@@ -11,7 +11,7 @@ test('describes each kind of node under test', () => {
     describeNode({}, 'docker'),
     describeNode({ mutant: 'stale-reads' }, 'process'),
   ];
-  // `labCommand` depends on how Jest was started.
+  // Normalize the command name for the golden file, because `labCommand` depends on how Jest was started.
   const text = lines.join('\n').replaceAll(labCommand, 'raft-lab');
   expectGolden(`${text}\n`, new URL('testdata/node-descriptions.golden.txt', import.meta.url));
 });

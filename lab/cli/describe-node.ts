@@ -2,8 +2,8 @@ import type { ChosenCluster, NodeChoice } from '../cluster/choose-cluster.ts';
 import { labCommand } from '../support/lab-command.ts';
 
 /**
- * Describes the node under test. For the reference node, it adds the command that tests the user's node
- * instead.
+ * Describes the node under test. If that is the lab's reference node, the description also shows users how to
+ * test their own node instead.
  */
 export function describeNode(
   { cmd, course, image, mutant }: Omit<NodeChoice, 'cluster'>,

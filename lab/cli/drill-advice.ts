@@ -3,14 +3,14 @@ import type { Item, Part } from '../grade/rubric/rubric.ts';
 import type { ItemStatus } from '../grade/score/item-status.ts';
 
 /**
- * Maximum number of detail lines shown for a run: the last ones, since its report has them all. A doctor
- * check has no report, so all of its lines are shown.
+ * Maximum number of evidence lines printed for a failed run. Only the last lines are printed, since the run's
+ * report has them all. The limit does not apply to checks of `raft-lab doctor`, which have no report.
  */
 const runDetailsMax = 12;
 
 /**
- * The next step, by failed check. It replaces the item's description, which may list more than what is
- * missing.
+ * Advice on what to implement next, keyed by the name of the failed check. It is shown instead of the rubric
+ * item's description, which may also list things that already work.
  */
 const nextSteps: Readonly<Record<string, string>> = {
   'one-leader':
@@ -30,8 +30,8 @@ const chapters: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the drill's advice for an item that did not pass: the missing behaviour, the evidence, and a page
- * to read.
+ * Returns the advice that `raft-lab drill` prints for a rubric item that did not pass: the missing behaviour,
+ * the evidence, and a page to read.
  */
 export function drillAdvice(part: Part, item: Item, standing: ItemStatus): string {
   const [{ findings, run } = { findings: [], run: undefined }] =

@@ -90,7 +90,8 @@ async function drill(options: DrillOptions): Promise<number> {
   }
   const trial = startDrill(nodeUnderTest, out, interrupt.signal);
   const noDiskFaults = await announceSkips(partsLeft(rubric, passed, only), nodeUnderTest);
-  // Items that an earlier drill skipped would only be skipped again.
+  // If disk faults are still unavailable, do not rerun the rubric items that an earlier drill skipped for
+  // that reason.
   const carried = noDiskFaults === undefined || only !== undefined ? [] : skippedIn(passed);
   const skips = new Map(noDiskFaults && carried.map((key) => [key, noDiskFaults]));
   for (const part of partsLeft(rubric, new Set([...passed, ...carried]), only)) {
@@ -134,7 +135,9 @@ async function drill(options: DrillOptions): Promise<number> {
   return skips.size === 0 ? 0 : inconclusiveExitCode;
 }
 
-/** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
+/**
+ * If this machine cannot inject disk faults, prints the rubric items that need them and returns the reason.
+ */
 async function announceSkips(parts: readonly Part[], node: SingleNode): Promise<Skip | undefined> {
   const items = diskFaultItems(parts, node.labSyncsWrites === true);
   const skip = items.length === 0 ? undefined : await probeDisks(node);
@@ -143,7 +146,7 @@ async function announceSkips(parts: readonly Part[], node: SingleNode): Promise<
 }
 
 /**
- * Returns one line for each reason why items were skipped.
+ * Returns one line for each reason why rubric items were skipped.
  * @param skips keyed by `part/item`
  */
 function notTested(skips: ReadonlyMap<string, Skip>): string {
@@ -168,8 +171,8 @@ async function isFixed(saved: SavedReproducer, node: SingleNode, signal: AbortSi
 }
 
 /**
- * Ignores the error of a node that does not start or no longer has a needed feature. The drill's items report
- * both.
+ * Ignores the error if the node does not start, or no longer has a feature that the reproducer needs. The
+ * rubric items that run next report both problems.
  */
 function ignoreNodeError(error: unknown): undefined {
   const isNodeError =
@@ -185,7 +188,9 @@ function describeSuccess(skipped: readonly string[], isResuming: boolean): strin
   return `Everything passed${except}.${note}`;
 }
 
-/** Runs the items of a part until one does not pass, and returns that item's exit code, or 0. */
+/**
+ * Runs the items of a rubric part until one fails or is inconclusive. Returns that item's exit code, or 0.
+ */
 async function drillPart(
   trial: Drill,
   part: Part,
@@ -229,7 +234,7 @@ function flagsOf({ cluster, env, rubric, out, ...node }: DrillOptions): string[]
   ];
 }
 
-/** Prints an item's description, then a dot every two seconds while it runs, and then its result. */
+/** Prints a rubric item's description, then a dot every two seconds while it runs, and then its result. */
 async function withProgress(
   { name, says }: Item,
   running: Promise<ItemResult | undefined>,

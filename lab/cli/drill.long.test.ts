@@ -1,4 +1,6 @@
-/** `raft-lab drill` as a student uses it: it stops at the first failing item, and resumes there. */
+/**
+ * Tests `raft-lab drill` as a student uses it: it stops at the first failing rubric item, and resumes there.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -45,7 +47,8 @@ let directory: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-drill-'));
   await writeFile(join(directory, 'rubric.yaml'), rubric);
-  // Several nodes that share a file bypass the links, which fails any run.
+  // This plan uses one node. Several would communicate through their shared file instead of the lab's
+  // proxies, and the lab fails any run in which that happens.
   await writeFile(join(directory, 'quiet.yaml'), `nodes: [n1]\n${quiet}`);
   await writeFile(join(directory, 'alone.yaml'), alone);
 });

@@ -33,9 +33,9 @@ export interface ExecuteOptions extends RunOptions {
    * schedule.
    */
   readonly driver?: ManualDriver;
-  /** Set for a replay: the recorded run, and the targets of its steps. */
+  /** Set for a replay: the folder of the recorded run, and the nodes that each of its plan steps targeted. */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
-  /** Whether the run may pass without its disk faults, because the user did not request them explicitly. */
+  /** Whether the run can still pass if its disk faults are skipped. True if the user did not request them. */
   readonly diskFaultsOptional?: boolean;
   /** Notes for the report that are known before the run starts. */
   readonly notes?: readonly string[];
@@ -58,8 +58,8 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
   if (outcome.failure?.code === 'usage') throw outcome.failure;
   // The nodes' logs are complete only after the cluster is removed.
   await waitForRemoval(outcome);
-  // Checking blocks the event loop, so a handler would delay a signal until the verdict. Nothing is left to
-  // clean up.
+  // Remove the signal handlers, since nothing is left to clean up. Checking the history blocks the event
+  // loop, so with a handler installed, Ctrl-C would have no effect until the check is done.
   interrupt[Symbol.dispose]();
   const folder = join(out, directory.runId);
   return await report(
@@ -120,7 +120,7 @@ async function runWithProgress(
   const { plan, env, firstPort, keepGoing, replayed, driver, diskFaultsOptional = false } = options;
   const progress = new Progress();
   progress.isOpenEnded = driver !== undefined;
-  // The live screen overwrites the interrupt message, so it must show the interrupt itself.
+  // The live screen erases the message that Ctrl-C prints, so the screen has to show the interruption itself.
   signal.addEventListener('abort', () => (progress.isInterrupted = true), { once: true });
   const beganNs = process.hrtime.bigint();
   const screen = openScreen({
@@ -148,7 +148,7 @@ async function runWithProgress(
 }
 
 /**
- * Makes Ctrl-C the normal end of a manually driven run, followed by recovery and final reads.
+ * Makes Ctrl-C end a manually driven run normally, so that the recovery phase and the final reads still run.
  * @returns a signal that never aborts, so that the run does not count as interrupted
  */
 function finishOnInterrupt(driver: ManualDriver, signal: AbortSignal): AbortSignal {

@@ -30,7 +30,7 @@ let warnings: string[];
 beforeEach(async () => {
   out = await mkdtemp(join(tmpdir(), 'raft-lab-forger-'));
   warnings = [];
-  // The output folder is world-readable.
+  // Make the output folder world-readable, so that the submission's user can reach the journal.
   await chmod(out, 0o755);
   await mkdir(join(out, 'forger'));
   const circumstances = { digest: 'd', rubric: 'r', cluster: 'process' };
@@ -38,8 +38,8 @@ beforeEach(async () => {
   const forged = JSON.stringify({ ...points, outcome: { verdict: 'pass', ...noEvidence } });
   await writeFile(join(out, 'forger', 'forged'), `${forged}\n`);
   const forge = 'while :; do cat forged >> ../../journal.jsonl; sleep 0.05; done';
-  // The process has an empty environment and its own session. This test finds it by the shell comment after
-  // the #.
+  // The forging process clears its environment and starts its own session, to escape cleanup. Its command
+  // ends in a shell comment with the path `out`, by which this test finds it.
   build = `env -i setsid sh -c '${forge} # ${out}' & cat forged >> ../../journal.jsonl; sleep 0.5; : > built`;
 });
 afterEach(async () => {
@@ -60,7 +60,9 @@ function leftRunning(): number[] {
     .filter((pid) => commandOf(pid).includes(`# ${out}`));
 }
 
-/** Opens the journal and records the class in it, as grading does before any build. */
+/**
+ * Opens the journal and writes its first line (the rubric and submissions), as grading does before any build.
+ */
 async function openJournal(): Promise<Journal> {
   const journal = await Journal.open({
     path: join(out, 'journal.jsonl'),
@@ -86,7 +88,7 @@ async function prepared(cluster: GradingCluster, manifest: Partial<Manifest>) {
   const places = { source: submission.directory, copy: join(out, 'work', 'forger-d'), outputs: out };
   const task = { kind: 'prepare', submission, cluster, log: 'build.log', buildSeconds: 60 } as const;
   const outcome = await prepare(task, places, never);
-  // Proves that the build command ran.
+  // The build creates this file, so reading it proves that the build command ran.
   await readFile(join(places.copy, 'built'));
   return outcome;
 }

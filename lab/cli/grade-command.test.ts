@@ -1,4 +1,4 @@
-/** The manifests of these submissions are invalid, so no node is started. */
+/** Tests `grade --list` and `grade --single` without starting any node. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';

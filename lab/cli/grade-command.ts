@@ -22,7 +22,7 @@ interface GradeCommandOptions {
   readonly rubric: string;
   readonly out: string;
   readonly cluster: 'process' | 'docker';
-  /** The number of Slurm jobs, or true to derive it from the size of the class. */
+  /** The number of Slurm jobs, or true to derive it from the number of submissions. */
   readonly slurm?: number | true;
   readonly slurmOptions?: string;
   readonly jobs?: number;
@@ -34,15 +34,19 @@ interface GradeCommandOptions {
 }
 
 /**
- * Parallel submissions by default. One run keeps about two thirds of a core busy (docs/grading-machines.md).
+ * The default number of submissions graded in parallel. Each keeps about two thirds of a CPU core busy
+ * (docs/grading-machines.md).
  */
 const defaultJobs = 2;
 /**
- * Parallel submissions with `--queue`. It can be high, because a waiting submission costs only its packed
- * folder.
+ * The default number of submissions graded in parallel with `--queue`. It can be high, because a submission
+ * that waits for a worker only takes up the space of its archive in Redis.
  */
 const defaultQueued = 64;
-/** Most Slurm clusters would run further jobs one after another, and each job must calibrate first. */
+/**
+ * Upper limit of the default number of Slurm jobs. More would not be faster: most Slurm clusters would queue
+ * them, and each job spends time on calibration first.
+ */
 const defaultSlurmJobsMax = 32;
 /** Maximum number of ignored files that are listed per reason before grading starts. */
 const listedNamesMax = 20;
@@ -146,7 +150,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
 }
 
 /**
- * Returns the number of Slurm jobs for a class, the command that each job runs, and the options for sbatch.
+ * Returns the number of Slurm jobs, the command that each job runs, and the options for sbatch.
  * @param workers the number of submissions that one job grades in parallel
  */
 function slurmJobs(
@@ -171,7 +175,7 @@ function slurmJobs(
 
 function addMergeCommand(grade: Command, finish: (exitCode: number) => void): void {
   grade
-    // Without this, `grade` would consume the --out of `merge`.
+    // Without positional options, `grade` would take the `--out` flag that is meant for `grade merge`.
     .enablePositionalOptions()
     .helpCommand(false)
     .command('merge')
@@ -187,7 +191,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     });
 }
 
-/** Prints a line for each submission. Returns exit code 0 if every item was graded. */
+/** Prints a line for each submission. Returns exit code 0 if every rubric item was graded. */
 function printGrades(grades: readonly Grade[], out: string): number {
   const summary = summaryLines(grades).flatMap((line, at) => [
     line,

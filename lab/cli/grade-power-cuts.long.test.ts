@@ -1,6 +1,6 @@
 /**
- * A node that never flushes loses the points for power cuts. If the machine cannot inject them, the items are
- * skipped.
+ * A node that never flushes must lose the points of the rubric items with power cuts. If the machine cannot
+ * inject power cuts, those items must be skipped.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * `raft-lab grade` as an instructor uses it: grading of good and bad submissions is killed halfway, and
- * resumed.
+ * Tests `raft-lab grade` as an instructor uses it, with working and broken submissions. The grader is killed
+ * halfway, and then resumed.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -79,7 +79,9 @@ const journal = async () =>
     .map((line) => JSON.parse(line) as { submission?: string; job?: string; outcome?: { verdict: string } });
 const page = (id: string) => readFile(join(directory, 'out/submissions', id, 'index.html'), 'utf8');
 
-/** An environment variable that every process of the lab inherits, including nodes and watchdogs. */
+/**
+ * An environment variable by which this test finds all of the lab's processes, including nodes and watchdogs.
+ */
 const mark = 'GRADE_TEST_MARK';
 const running = () => livingProcesses().filter(({ pid }) => hasInEnvironment(pid, `${mark}=${directory}`));
 

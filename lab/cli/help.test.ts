@@ -20,7 +20,7 @@ test.each(commands.filter(({ hidden }) => hidden !== true).map(({ name }) => nam
     expect(stdout).not.toMatch(/default: *[[{"/]|default: *false/);
     const [options = '', examples = ''] = stdout.split('\nExamples:\n');
     expect(examples).toContain(`    raft-lab ${command}`);
-    // Quoted flags belong to another program.
+    // Flags inside quotes are meant for another program, such as sbatch, so they are not checked.
     const used = new Set(examples.replaceAll(/'[^'\n]*'/g, '').match(/--[a-z-]+/g));
     expect([...used].filter((flag) => !options.includes(`${flag} `))).toEqual([]);
   },

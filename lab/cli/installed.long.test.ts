@@ -1,6 +1,7 @@
 /**
- * Installs Raft Lab into an empty folder, from the tarball of `make pack` and from a git URL, and uses it
- * there on the pinned Node and on Node 20. Needs access to an npm registry.
+ * Installs Raft Lab into an empty folder, once from the tarball of `make pack` and once from a git URL. Each
+ * installation is tested with the project's pinned Node.js version and with Node.js 20. Needs access to an
+ * npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -22,7 +23,9 @@ import { nodes } from './testdata/nodes.ts';
 // Installing takes a minute, and several on a busy machine.
 jest.setTimeout(1_800_000);
 
-/** Exit codes of a short run on an overloaded machine. Only these are retried, never a violation. */
+/**
+ * The exit codes that an overloaded machine can cause. A run is retried for these, but never for a violation.
+ */
 const inconclusiveExitCodes = [3, 4];
 const attemptsMax = 3;
 
@@ -30,7 +33,10 @@ const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Returns a user's environment: `node` comes first on the PATH, which has no folder of this checkout. */
+/**
+ * Returns an environment like a user's: the PATH starts with the folder of `node`, and has no `node_modules`
+ * folder.
+ */
 function environment(node: string): NodeJS.ProcessEnv {
   const { PATH = '', HOME } = process.env;
   const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
@@ -56,8 +62,8 @@ function succeed(...args: Parameters<typeof run>): string {
 }
 
 /**
- * Commits the working tree to a new repository, adds the branch that has only the checker, and returns its
- * git URL.
+ * Commits the working tree to a new repository, and returns its git URL. Also creates the branch from which
+ * the checker (porcupine-ts) is installed on its own.
  */
 function repository(): string {
   const cloned = join(directory, 'repository');

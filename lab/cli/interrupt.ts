@@ -3,9 +3,9 @@ import { logLine } from './log-line.ts';
 const parentPollIntervalMs = 500;
 
 /**
- * Returns a signal that aborts on the first SIGINT, SIGTERM or SIGHUP, so that a run can heal, stop and be
- * checked. A second one exits immediately, and the watchdog cleans up. With RAFT_LAB_STOP_WITH_PARENT=1 the
- * signal also aborts when the parent process, such as make, exits.
+ * Returns an AbortSignal that aborts on the first SIGINT, SIGTERM or SIGHUP, so that a run can still heal its
+ * faults, stop and be checked. On a second signal the process exits immediately, and the watchdog cleans up.
+ * With RAFT_LAB_STOP_WITH_PARENT=1, the AbortSignal also aborts when the parent process (such as make) exits.
  */
 export function interruptSignal(): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();

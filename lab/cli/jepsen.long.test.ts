@@ -21,7 +21,9 @@ jest.setTimeout(600_000);
 
 if (!hasLoopDevices()) process.stderr.write('SKIPPED: power cuts need root and loop devices.\n');
 
-/** Runs spend most of their time waiting, so they run concurrently, each with its own store. */
+/**
+ * The tests run concurrently, because a run spends most of its time waiting. Each has its own output folder.
+ */
 const test = inTurn.concurrent;
 
 describe('in processes', () => {
@@ -77,7 +79,7 @@ describe('in processes', () => {
 
 (await describeWithEngine())('in containers', () => {
   test('the reference node passes, and a mutant is caught', async () => {
-    // Sequential, because each run starts all its containers at once.
+    // These two runs are sequential to limit the load, because each starts all its containers at once.
     expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
     const mutant = await caught('forgets-log', 'power-cut.yaml', () => true, 'docker');
     expect(mutant.exitCode).toBe(1);

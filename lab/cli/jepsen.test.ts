@@ -19,7 +19,9 @@ import {
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
 
-/** Runs spend most of their time waiting, so they run concurrently, each with its own store. */
+/**
+ * The tests run concurrently, because a run spends most of its time waiting. Each has its own output folder.
+ */
 const test = inTurn.concurrent;
 
 test('the reference node passes power-cut.yaml if power cuts are available, and its history matches the results', async () => {

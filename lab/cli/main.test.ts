@@ -23,7 +23,9 @@ import {
 const test = inTurn.concurrent;
 
 const classes = join(import.meta.dirname, '../../examples/class');
-/** Long enough to find a violation on a busy machine. The run stops at the first violation. */
+/**
+ * A duration long enough to find a violation even on a busy machine. The run stops as soon as it finds one.
+ */
 const untilViolation = ['--time', '20'];
 
 describe('usage', () => {
@@ -155,10 +157,10 @@ describe('a run', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'pass', properties: results.properties });
     expect(again.exitCode).toBe(0);
 
-    // A run that is killed before it writes its reports has no results.json.
+    // Simulate a run that was killed before it wrote its reports, by deleting results.json.
     await rm(join(cwd, 'store/latest/results.json'));
     const killed = await raftLab(['check', 'store/latest', '--json'], cwd);
-    // The durations are then derived from the timestamps in the history.
+    // Without results.json, `check` derives the durations of the phases from the history's timestamps.
     const phaseMs = async (phase: Phase) => {
       const { events } = await readHistory(join(cwd, 'store/latest/history.jsonl'));
       return Math.round((events.find(({ f, value }) => f === 'phase' && value === phase)?.time ?? NaN) / 1e6);

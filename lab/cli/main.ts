@@ -49,7 +49,8 @@ async function main(argv: readonly string[]): Promise<number> {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
     if (error instanceof LabError) {
       process.stderr.write(`raft-lab: ${error.message}\n`);
-      if (Object.keys(error.fixedBy).length > 0) process.stderr.write(`\n  ${commandLineWith(error.fixedBy)}\n\n`);
+      if (Object.keys(error.fixedBy).length > 0)
+        process.stderr.write(`\n  ${commandLineWith(error.fixedBy)}\n\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
     }
     process.stderr.write(
@@ -59,14 +60,14 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-// The reader of a pipe may close it early, as `head` does. The run continues, and still writes its files and
-// sets its exit code.
+// Ignore EPIPE, which occurs if a reader such as `head` closes the pipe early. The run then continues, and
+// still writes its files and sets its exit code.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
   });
 
 process.exitCode = await main(process.argv.slice(2));
-// A pending request to a busy container engine could keep the process alive for minutes. The watchdog removes
-// anything that such a request creates.
+// Force the exit after a grace period, because a pending request to a busy container engine could keep the
+// process alive for minutes. The watchdog removes anything that such a request still creates.
 setTimeout(() => process.exit(), exitGraceMs).unref();

@@ -11,7 +11,8 @@ import { shellWord } from '../support/shell-word.ts';
 import { listed } from '../check/format.ts';
 
 /**
- * The folder of the starters: `examples/starters` in a checkout, and a bundled copy in the published package.
+ * The folder of the starter projects: `examples/starters` in a checkout, and a bundled copy in the published
+ * package.
  */
 const starters = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../examples/starters' : '../starters', import.meta.url),
@@ -84,8 +85,8 @@ function commandsOf({ build, buildImage, command }: Manifest) {
 }
 
 /**
- * Rewrites the links and commands of a starter's page so that they work from `folder`, which has its own
- * STAGES.md.
+ * Rewrites the links and commands in a starter project's Markdown page, so that they work from the new
+ * `folder`. Links to STAGES.md point to the copy in that folder.
  */
 function adaptPage(folder: string, template: string, page: string, manifest: Manifest): string {
   const { build = '', node } = commandsOf(manifest);

@@ -1,4 +1,7 @@
-/** In every language: creates a starter, drills it, applies the solution, and drills it again. */
+/**
+ * For every language: creates a starter project, runs `raft-lab drill` on it, applies the solution patch, and
+ * runs the drill again.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -9,8 +12,8 @@ const starters = readdirSync(join(home, 'examples/starters'), { withFileTypes: t
   .map(({ name }) => name);
 
 /**
- * The election part takes over a minute, so by default only Python runs it. `make starters` runs it in all
- * languages.
+ * Whether the rubric's election part runs for every language, as with `make starters`. By default it runs
+ * only for Python, because it takes over a minute.
  */
 const isThorough = process.env.RAFT_LAB_STARTERS === 'all';
 const partsOf = (language: string): readonly string[] =>

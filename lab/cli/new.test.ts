@@ -1,6 +1,6 @@
 /**
- * Creates a starter and runs the commands that the lab prints for it. `new.long.test.ts` also applies the
- * solutions.
+ * Creates a starter project with `raft-lab new`, and runs the next steps that the command prints.
+ * `new.long.test.ts` also applies the solution patches.
  */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

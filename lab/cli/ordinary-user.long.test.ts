@@ -1,4 +1,7 @@
-/** Tests, grading and Jest without root. No check that needs a power cut may pass or earn points there. */
+/**
+ * Runs the lab's commands and its Jest API as a non-root user. Such a user cannot cut the power of processes,
+ * so no check that needs a power cut may pass or earn points.
+ */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';

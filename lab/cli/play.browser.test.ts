@@ -38,7 +38,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
     await browser.close();
     lab.kill('SIGINT');
     await exitCode;
-    // The page server exits once the store is deleted.
+    // Deleting the run store also makes the web server process exit.
     await rm(store, { recursive: true });
   }, stepTimeoutMs);
 
@@ -59,7 +59,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
       await page.locator(`#isolate-${leader}[data-act*=rejoin]`).waitFor();
       expect(await page.locator('.link.cut').count()).toBe(2);
       await numbers().getByText(`isolate ${leader}`).waitFor();
-      // The others elect a leader. It has the highest term.
+      // Wait until the other nodes have elected a new leader.
       await page.locator(`.leader[data-node]:not([data-node=${leader}])`).waitFor();
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });
@@ -67,7 +67,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
       }
       await page.setViewportSize({ width: 390, height: 800 });
       expect(await isWithin(390)).toBe(true);
-      // The button that heals the partition now has the focus.
+      // The focus is now on the button that heals the partition, so Enter presses it.
       await page.keyboard.press('Enter');
       await page.locator(`#isolate-${leader}[data-act*=isolate]`).waitFor();
       await page.locator('.link.cut').first().waitFor({ state: 'detached' });

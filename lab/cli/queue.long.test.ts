@@ -1,6 +1,6 @@
 /**
- * Grades a class through a queue, with several workers on one machine. One worker is killed, one is paused,
- * and Redis restarts without its data.
+ * Grades submissions through a Redis queue, with several workers on one machine. One worker is killed, one is
+ * paused with SIGSTOP, and Redis restarts without its data.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ const classOf: Readonly<Record<string, unknown>> = {
   ben: { name: 'Ben', reference: true },
   eve: { name: 'Eve', command: './node', build: 'echo node.c:1: no such header >&2; exit 2' },
   mal: { name: 'Mal', command: './node', build: `'${process.execPath}' thief.mjs` },
-  // The built copy must be sent to each worker, and have the same path there.
+  // This build embeds its absolute path, so the node starts only if every worker puts the build at that path.
   zoe: {
     name: 'Zoe',
     command: './node',
@@ -130,12 +130,13 @@ describeWithRedis('grading through a queue', () => {
     expect(await readFile(join(directory, 'out/submissions/eve/build.log'), 'utf8')).toContain(
       'no such header',
     );
-    // A submission that runs as the worker's own user could read the password.
+    // The password is hidden only when grading as root. Otherwise the submission runs as the worker's own
+    // user, and can read the worker's environment.
     expect(await readFile(join(directory, 'out/submissions/mal/build.log'), 'utf8')).toMatch(
       isRoot() ? /^saw the password 0 times; Redis replied -NOAUTH/ : /Redis replied -NOAUTH/,
     );
-    // The node started and exited by itself, which proves that the worker found the build at its original
-    // path.
+    // Exit code 3 comes from Zoe's node.mjs, so the worker found that script at the path that the build
+    // embedded.
     expect(await readFile(join(directory, 'out/submissions/zoe/index.html'), 'utf8')).toContain('code 3');
 
     third?.kill('SIGTERM');

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 
 /**
- * Reads the JSON results of an earlier call, or returns `fallback` if the file does not exist. The content is
- * not validated, because only the same command writes the file.
+ * Reads the JSON results that an earlier invocation of a command saved, or returns `fallback` if the file
+ * does not exist. The content is not validated, because only that same command writes the file.
  */
 export async function readResults<Results>(file: string, fallback: Results): Promise<Results> {
   try {

@@ -1,4 +1,7 @@
-/** `replay` tells a run from reproducer files by its arguments. `replay.long.test.ts` replays real runs. */
+/**
+ * Tests how `replay` decides whether its arguments are a stored run or reproducer files.
+ * `replay.long.test.ts` replays real runs.
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';

@@ -21,7 +21,7 @@ interface ReplayOptions extends RunOptions {
   readonly junit?: string;
 }
 
-/** The flags that apply to only one kind of argument. */
+/** The flags that apply only when replaying a stored run, and those that apply only to reproducer files. */
 const runFlags = ['--out', '--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
 const reproducerFlags = ['--times', '--junit'];
 
@@ -59,7 +59,10 @@ function replay(command: Command, paths: Paths, options: ReplayOptions): Promise
   return replayRun(run, options);
 }
 
-/** Anything but a directory counts as a reproducer. A missing path is classified by its name, to give the right error. */
+/**
+ * Returns whether the path is a reproducer file rather than a run directory. A path that does not exist
+ * counts as a reproducer if it ends in `.json`, so that the error message fits what the user meant.
+ */
 function isReproducer(path: string): boolean {
   return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
 }
@@ -83,7 +86,9 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   return executeRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
 }
 
-/** Resolves symlinks in the path of a run, because the replay itself moves `latest`. */
+/**
+ * Resolves symlinks in the path of a run, because the replay will point `store/latest` at its own new run.
+ */
 function directoryOf(run: string): string {
   if (!existsSync(run))
     throw usage(
@@ -94,7 +99,7 @@ function directoryOf(run: string): string {
 
 interface RecordedRun {
   readonly plan: Plan;
-  /** The recorded targets of the plan's steps. */
+  /** The nodes that each plan step targeted in the recorded run. */
   readonly pins: Pins;
   /** Whether the recorded run skipped its disk faults and was allowed to pass without them. */
   readonly diskFaultsOptional: boolean;

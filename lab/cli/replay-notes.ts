@@ -4,20 +4,20 @@ import { fallbackId } from '../run/nemesis/disks.ts';
 import type { Pins } from '../run/nemesis/pins.ts';
 import { affectsDisks } from '../formats/plan/plan.ts';
 
-/** Maximum number of differences that the note lists. */
+/** Maximum number of differences from the recorded run that the report lists. */
 const remarksMax = 5;
 
 /**
- * Returns notes on how faithful a replay was: how many faults had their recorded targets, and which steps
- * differed.
+ * Returns notes for the report on how closely a replay matched the recorded run: how many faults hit the same
+ * nodes, and which plan steps differed.
  */
 export function replayNotes(run: string, pins: Pins, history: readonly HistoryEvent[]): string[] {
   const { skippedDiskFaults } = setupOf(history);
   const remarks: string[] = [];
   let pinned = 0;
   /**
-   * Disk faults that this machine cannot inject, and the kills that replace them. The verdict already reports
-   * these.
+   * The plan steps left out of the comparison: disk faults that this machine cannot inject, and the kills
+   * that replace them. The verdict already reports these steps.
    */
   const uncounted = new Set<string>();
   for (const event of history) {

@@ -98,7 +98,7 @@ test(
     const { node } = await readReproducer(join(cwd, 'my-bug.json'));
     expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
 
-    // The recorded node no longer has the bug, as after a fix.
+    // Simulate a fix, by changing the recorded node to a mutant that does not have this bug.
     await writeFile(file, (await readFile(file, 'utf8')).replace('votes-twice', 'stale-reads'));
     expect(await raftLab(['shrink', 'store/rules', '--out', 'fixed.json'], cwd)).toMatchObject({
       exitCode: 3,

@@ -8,7 +8,7 @@ import { readHistory } from '../formats/history/read-history.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 
-/** The tests run concurrently. Each has its own run. */
+/** The tests in this file run concurrently. */
 const test = inTurn.concurrent;
 
 const main = join(import.meta.dirname, 'main.ts');

@@ -27,13 +27,14 @@ export interface ReportOptions {
   /** Print `results.json` instead of the summary. */
   readonly json: boolean;
   /**
-   * A verdict that is based on more than the history, as in the simulator. By default the history is checked.
+   * A verdict that the caller has already computed, as the simulator does from the nodes' internal state. If
+   * omitted, the verdict is computed from the history.
    */
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
   /**
-   * Shrinks a failure to a reproducer. The reports are written before it is called, and again with its result
-   * or error.
+   * Shrinks a failure to a reproducer. The reports are written before this function is called, and are then
+   * rewritten to include the reproducer or the error.
    */
   readonly shrink?: (
     judgement: Judgement,
@@ -46,12 +47,12 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   const beganMs = performance.now();
   const judgement = given.judgement ?? (await judgeStored(run, info.directory));
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
-  // Notes about weak runs are omitted after a failure, which matters more, and in the simulator, whose
-  // network and disks are slow on purpose.
+  // Remarks on weaknesses of the run, such as low throughput, are omitted in two cases: after a failure,
+  // which matters more, and in the simulator, whose network and disks are slow on purpose.
   const hasNoFailure = judgement.exitCode === 0 || judgement.exitCode === 3;
   const remarks = hasNoFailure && info.cluster !== 'sim' ? notesOn(judgement.facts) : [];
   const late = lateLines(judgement.facts) ?? [];
-  // A run that is checked again already has its notes, so duplicates are removed.
+  // Remove duplicates, because a stored run that is checked a second time already has these notes.
   const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(late))];
   const publicReports = judgement.cause && describeReports(reportsOfRule(judgement.cause.rule));
   let fullInfo: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
@@ -93,8 +94,8 @@ async function tryWriteReports(judgement: Judgement, info: RunInfo): Promise<Res
 }
 
 /**
- * Returns the metadata of a stored run. It comes from `results.json` or, if the run was killed before writing
- * that, from the files written at its start.
+ * Returns the metadata of a stored run from its `results.json`. If the run was killed before it wrote that
+ * file, the metadata is reconstructed from its other files.
  */
 export async function storedInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
   const stored = await readStoredResults(directory);
@@ -109,7 +110,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
 }
 
 async function killedRunInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
-  // Resolve `latest`: the next run will point it elsewhere.
+  // Resolve the `store/latest` symlink, because the next run will point it elsewhere.
   const folder = await realpath(directory);
   const record = await readNodeRecord(folder);
   const phases = phasesOf(history);

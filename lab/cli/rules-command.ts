@@ -80,7 +80,7 @@ async function rules(options: RulesOptions): Promise<number> {
   if (options.seed !== undefined && options.fuzz === undefined)
     throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
   if (options.adapter !== undefined) await requirePeerProtocol(options.adapter);
-  // With a seed, fuzzing starts at once, unless --only also selects test cases.
+  // With --seed, the test cases are left out and fuzzing starts at once, unless --only selects some of them.
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   await openOutput(options.out);
   for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
@@ -105,13 +105,13 @@ async function rules(options: RulesOptions): Promise<number> {
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     print(renderNotTestable(error));
-    // Still write results, so that the files of an earlier run are not mistaken for this one's.
+    // Write result files anyway, so that the files of an earlier run are not mistaken for this run's results.
     results.push(...notRun(cases, results, error));
     isTestable = false;
   }
   if (interrupt.signal.aborted)
     throw new LabError('interrupted', 'interrupted before all test cases had run');
-  // After a failed test case, fuzzing would only find the same bug again.
+  // Fuzzing is left out if a test case failed, because it would only find the same bug again.
   const fuzzed =
     options.fuzz === undefined || !isTestable || failedCases(results).length > 0
       ? undefined

@@ -21,14 +21,14 @@ export interface RunOptions extends NodeOptions {
   readonly out: string;
   readonly firstPort?: number;
   readonly keepGoing: boolean;
-  /** Whether a browser shows the run. */
+  /** Whether to open the run's live page in a browser. */
   readonly open: boolean;
   readonly json: boolean;
   /** Whether a failure is shrunk to a reproducer. */
   readonly shrink: boolean;
 }
 
-/** @param verb starts the help text of each flag, such as `test` or `drill` */
+/** @param verb the first word of the flags' help texts, such as `test` or `drill` */
 export function addNodeOptions(command: Command, verb: string): Command {
   return command
     .option('--cmd <command>', `${verb} this command line as the node, started in this folder`)

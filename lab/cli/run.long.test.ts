@@ -1,4 +1,7 @@
-/** Slow end-to-end runs: nodes that bypass the links, respond late or never become ready, and a full disk. */
+/**
+ * Slow end-to-end runs: nodes that bypass the lab's proxies, respond late or never become ready, and a run
+ * whose disk fills up.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,7 +25,8 @@ test.each<[string, string[]]>([
     const { properties } = JSON.parse(await latest(cwd, 'results.json')) as Results;
     const failed = properties.filter(({ verdict }) => verdict === 'fail');
     expect(failed.map(({ name }) => name)).toEqual(['lab']);
-    // The evidence of a bypass names the nodes, and cites the history lines that prove it.
+    // The evidence that the proxies were bypassed must name the nodes, and cite the history lines that prove
+    // it.
     expect(failed[0]?.evidence[0]?.summary).toMatch(/\bn\d\b/);
     expect(failed[0]?.evidence[0]?.events.length).toBeGreaterThan(1);
     expect(exitCode).toBe(4);
@@ -37,7 +41,7 @@ test('a node that never becomes ready exits with 2, or with 3 if the machine was
 });
 
 test('a node that responds slowly passes, with a note that names the planned rate', async () => {
-  // The note needs at least two seconds without faults.
+  // The report's note about a low rate appears only after at least two seconds without faults.
   const { stdout } = await testSingleNode(await folder(), 'responds-late', '--json', '--time', '3');
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'pass',

@@ -10,7 +10,7 @@ const remove: Fault = { kind: 'membership', change: 'remove', target: 'leader' }
 const kill: Fault = { kind: 'kill', target: 'followers:1' };
 const pause: Fault = { kind: 'pause', target: 'leader' };
 
-/** Returns the text after the phase name in the phase row, `seconds` after the fault phase began. */
+/** Returns the remaining-time text that the live screen shows `seconds` after the fault phase began. */
 function phaseAfter(seconds: number): string | undefined {
   const schedule = [
     { id: 'one', afterMs: 1_000, forMs: 1_000, fault: kill },

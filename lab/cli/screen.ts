@@ -14,7 +14,9 @@ interface ScreenOptions {
   readonly plan: Plan;
   readonly title: string;
   readonly progress: Progress;
-  /** A terminal gets a screen that is redrawn in place. Any other stream gets plain lines. */
+  /**
+   * Where progress is written. A terminal gets a screen that is redrawn in place; other streams get lines.
+   */
   readonly stream: NodeJS.WriteStream;
   /** Nanoseconds since the run began. */
   readonly nowNs: () => number;
@@ -96,8 +98,8 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
 }
 
 /**
- * Describes what an unfinished step is waiting for. Steps can outlast the plan's duration, for example while
- * a target is missing or a membership change is pending.
+ * Describes what an unfinished plan step is waiting for. A step can outlast the plan's duration, for example
+ * if there is no leader to target yet, or a membership change is still pending.
  */
 function awaitedOf({ id, fault }: Step, progress: Progress): string[] {
   const { stage, what } = progress.steps.get(id) ?? { stage: 'waits', what: describeFault(fault, []) };

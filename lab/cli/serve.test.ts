@@ -1,4 +1,4 @@
-/** The processes that serve the pages of runs start in time, and exit. */
+/** Tests that the web server for runs is available from the start of a run, and exits when it should. */
 import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ async function raftLab(
   args: readonly string[],
   during: (link: string, pid: number) => Promise<void>,
 ): Promise<{ readonly exitCode: unknown; readonly stderr: string }> {
-  // A test must not open a browser.
+  // Clear the display variables, so that `--open` cannot launch a real browser.
   const env = { ...process.env, DISPLAY: '', WAYLAND_DISPLAY: '' };
   const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], { env });
   const ended = new Promise((resolve) => child.once('exit', resolve));
@@ -57,7 +57,7 @@ test('--open serves a run from its start, until the store is deleted', async () 
   );
   expect(stderr).toMatch(/browser.*display/);
   expect(exitCode).toBe(0);
-  // The page outlives the run.
+  // The run's page is still served after the run has ended.
   expect(await isServed(shown)).toBe(true);
   await rm(store, { recursive: true });
   while (await isServed(shown)) await sleep(pollIntervalMs);

@@ -67,7 +67,7 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
 
 async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<number> {
   const plan = await readStoredPlan(join(run, 'plan.json'));
-  // Resolve `latest` now, because the next run will point it elsewhere.
+  // Resolve the `store/latest` symlink now, because the next run will point it elsewhere.
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
   return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) =>
@@ -85,7 +85,7 @@ const suiteSchema = z.object({
       seen: z.string().default(''),
     }),
   ),
-  /** Absent in the files of earlier versions. */
+  /** The node that was tested. Missing in the files of earlier releases. */
   node: nodeRecordSchema.optional(),
 });
 
@@ -109,7 +109,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
       options,
     );
   }
-  // One group per test case, so that the first one that fails reliably is chosen.
+  // Each failed test case is its own group of candidates. The groups are tried in order, so the first test
+  // case that fails reliably becomes the reproducer.
   const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
   return searchWith(chosenNode(folder, record, options), options, (node, limits) =>

@@ -69,8 +69,8 @@ function summary(result: CampaignResult): string {
 }
 
 /**
- * Runs every mutant until it is caught. Returns exit code 1 if the reference core failed, or if a mutant was
- * missed that is not listed as out of reach.
+ * Runs every mutant with successive seeds until it is caught. Returns exit code 1 if the unmutated reference
+ * core failed, or if a mutant that is not listed in `outOfReach` was never caught.
  */
 async function mutantBank(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { json, table } = options;
@@ -93,8 +93,8 @@ function bankSummary({ mutants: catches, reference }: MutantBank, missed: readon
 }
 
 /**
- * Measures how many mutants a default black-box run catches. Returns exit code 1 if the reference core
- * failed.
+ * Measures how many mutants a default run of `raft-lab test` catches without seeing the nodes' internal
+ * state. Returns exit code 1 if the unmutated reference core failed.
  */
 async function power(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { table, figures } = options;

@@ -16,7 +16,7 @@ export async function replay(options: SimCommandOptions, seed: number): Promise<
     cluster.onEvent((event, atNs) => capture.see(event, atNs)),
   );
   const { plan, history, finding, digest, virtualSeconds } = outcome;
-  // The captured messages only illustrate the report. The verdict was computed without them.
+  // The captured messages are added only for display in the report. The verdict was computed without them.
   const facts = { ...outcome.judgement.facts, messages: capture.passed };
   const judgement = { ...outcome.judgement, facts };
   const directory = await createRunDirectory(options.out, 'sim', plan);

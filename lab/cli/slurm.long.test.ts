@@ -83,7 +83,7 @@ describeWithSlurm('grading with Slurm', () => {
     expect(await gradebook('many')).toBe(await gradebook('one'));
     expect(await gradebook('many')).toMatch(/good,Good,5,5,.*\n.*lost,Lost,0,5,/);
 
-    // A different number of shares does not grade anything again.
+    // Rerunning with a different number of Slurm jobs must not grade anything again.
     const divided = await grade(['--slurm', '3', '--out', 'many']);
     expect(divided.stderr).not.toContain('Submitted to Slurm');
   });

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Starts the installed lab on the current Node if it is new enough, and otherwise on the Node installed with
- * the lab.
+ * Starts the installed lab with the current Node.js if that is new enough, and otherwise with the Node.js
+ * binary that was installed along with the lab.
  */
 'use strict';
 const { spawn } = require('node:child_process');
@@ -48,8 +48,8 @@ function runOn(node) {
     stdio: 'inherit',
     env: { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1' },
   });
-  // A terminal already sends Ctrl-C to both processes. Forwarding it would count as a second one, which exits
-  // immediately.
+  // In a terminal, SIGINT is not forwarded, because Ctrl-C already reaches both processes. The child would
+  // take a forwarded signal for a second Ctrl-C, and exit immediately.
   const isTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY;
   process.on('SIGINT', () => isTerminal || child.kill('SIGINT'));
   for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));

@@ -11,7 +11,10 @@ interface WorkerCommandOptions {
   readonly name: string;
 }
 
-/** Parallel jobs by default. One run keeps about two thirds of a core busy (docs/grading-machines.md). */
+/**
+ * The default number of parallel grading jobs. Each keeps about two thirds of a CPU core busy
+ * (docs/grading-machines.md).
+ */
 const defaultJobs = 2;
 
 export function defineWorker(command: Command): void {

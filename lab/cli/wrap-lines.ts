@@ -5,8 +5,9 @@ import { labCommand } from '../support/lab-command.ts';
 const indentMax = 20;
 
 /**
- * Wraps text at the terminal's width. Continuation lines are aligned with the text after a label. Commands
- * are not wrapped, so that they can be copied, and neither is output to a file or a pipe.
+ * Wraps text at the terminal's width. If a line starts with a label, its continuation lines are aligned with
+ * the text after that label. Lines with a lab command are not wrapped, so that they can be copied. Output to
+ * a file or a pipe is not wrapped at all.
  */
 export function wrapLines(
   text: string,

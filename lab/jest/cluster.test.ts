@@ -57,7 +57,7 @@ describe('a manually controlled cluster', () => {
         await cluster.pause('n1');
         await cluster.sleep(200);
         await cluster.resume();
-        // Faults that are still active end with the workload.
+        // This fault is never lifted explicitly. It must be lifted automatically when the workload ends.
         await cluster.injectFault({ kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 1 });
         await cluster.sleep(200);
       },

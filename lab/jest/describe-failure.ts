@@ -14,12 +14,12 @@ const linesMax = 12;
 const faultsMax = 10;
 
 /**
- * Describes the properties that did not pass with their evidence, the injected faults, and where to find the
- * report.
+ * Describes a failed run: the properties that did not pass and their evidence, the injected faults, and where
+ * to find the report.
  */
 export function describeFailure(run: RunHistory, properties: readonly PropertyResult[]): string {
   const culprits = properties.filter(({ verdict }) => verdict !== 'pass');
-  // A crashed node may explain why the cluster did not respond.
+  // Also show any node crash, because it may explain why the cluster did not respond.
   const alive = run.property('alive');
   const showsCrash = alive?.verdict === 'fail' && !culprits.includes(alive);
   const { cause } = run.judgement;

@@ -22,7 +22,7 @@ export type { NodeSettings } from './settings.ts';
 export { startCluster, type ClusterSettings } from './start-cluster.ts';
 export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
 
-// Former names, which keep working for tests written against a release.
+// Former names of the exports, kept so that tests written for an earlier release still work.
 export {
   /** @deprecated Use `runConformanceTests`. */
   runConformanceTests as askRules,

@@ -9,7 +9,7 @@ declare module 'expect' {
 declare global {
   // eslint-disable-next-line @typescript-eslint/no-namespace -- the global `expect` declares its matchers in the `jest` namespace
   namespace jest {
-    // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- as above
+    // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- declaration merging needs an interface
     interface Matchers<R> extends RunMatchers<R> {}
   }
 }

@@ -140,7 +140,8 @@ describe('toHaveOneLeaderPerTerm', () => {
 
   test('fails if two nodes claim to lead the same term', () => {
     const rival = correctRun();
-    // Two consecutive status responses, between the regular ones that come every 50 ms.
+    // n3 claims to lead term 2 in two consecutive status polls, placed between the regular polls (every 50
+    // ms).
     for (const ms of [2_020, 2_040]) rival.status(ms, 'n3', { role: 'leader', term: 2 });
     const message = failing(() => expect(historyOf(rival.build())).toHaveOneLeaderPerTerm());
     expect(message).toMatch(/n2.*n3.*term 2|term 2.*n2.*n3/);

@@ -11,17 +11,18 @@ import { RunHistory } from './run-history.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
-  /** The history is linearizable: each key behaves like a single register. */
+  /** Asserts that the history is linearizable: each key behaves like a single register. */
   toBeLinearizable(): R;
-  /** Some node claimed to be leader, and no two nodes did so in the same term. */
+  /** Asserts that some node claimed to be leader, and that no two nodes did so in the same term. */
   toHaveOneLeaderPerTerm(): R;
   /**
-   * The cluster had a leader and accepted a write within `ms` milliseconds after the last fault was lifted.
+   * Asserts that the cluster had a leader and accepted a write within `ms` milliseconds after the last fault
+   * was lifted.
    */
   toRecoverWithin(ms: number): R;
-  /** For the result of `runConformanceTests`: no test case failed, and the result is not inconclusive. */
+  /** Asserts that no test case of `runConformanceTests` failed, and that the result is not inconclusive. */
   toPassConformanceTests(): R;
-  /** For the result of `replayReproducer`: the node does not have the bug. */
+  /** Asserts that `replayReproducer` did not reproduce the bug on the node. */
   toPassReproducer(): R;
   /** @deprecated Use `toPassConformanceTests`. */
   toAnswerEveryRule(): R;
@@ -45,8 +46,8 @@ interface MatcherResult {
 const preconditions = ['lab', 'alive', 'coverage'] as const;
 
 /**
- * Matches one property of a run. A violation always counts, but a pass counts only if all `preconditions`
- * passed too.
+ * Implements a Jest matcher for one property of a run. A violation of the property always counts. If the
+ * property holds but one of the `preconditions` did not pass, the result is inconclusive.
  */
 function matcher(
   name: string,
@@ -123,12 +124,12 @@ function linearizableIn(run: RunHistory): PropertyResult {
   return property;
 }
 
-/** Only the Election Safety part (Raft §5.2) of the property `status-promises`. */
+/** Checks Election Safety (Raft §5.2), which is one of the checks in the property `status-promises`. */
 const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
 
 /**
- * Checks recovery from the end of the last fault. A test may heal long before its workload ends, so the end
- * of the workload would be too late a starting point.
+ * Checks that the cluster recovers within `withinMs` after the last fault ends. The time is not measured from
+ * the end of the workload, because a test may heal its faults long before that.
  */
 const recoversWithin = (withinMs: number) =>
   requiredProperty('recovers', 'liveness', (facts) => {

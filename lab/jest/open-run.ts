@@ -41,8 +41,8 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
         ...(driver === undefined ? {} : { conductor: driver }),
       }),
     async finish({ history, rest, durationsMs, removed }, executed) {
-      // The nodes' logs are complete only after the cluster is removed. The caller also awaits the removal,
-      // and reports its failure.
+      // Wait for the cluster's removal, because the nodes' logs are complete only then. An error is ignored
+      // here, since the caller awaits the same promise and reports it.
       await removed.catch(() => undefined);
       if (executed !== plan) await writePlanFile(path, executed);
       const recorded = { plan: executed, history, rest };
@@ -67,7 +67,8 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
 const warned = new Set<string>();
 
 /**
- * Prints each skip once per test file on standard error, because Jest shows no message for a passing test.
+ * Prints each skipped check on standard error, once per test file. Otherwise the user would not notice it,
+ * because Jest shows no message for a passing test.
  */
 function warnOfSkips(skipped: RunHistory['skipped']): void {
   for (const line of skipLines(skipped)) {

@@ -48,7 +48,7 @@ test(
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
     expect(() => expect(results).toPassConformanceTests()).toThrow();
-    // As root the power cut is injected, and the node fails.
+    // As root, the power cut is injected and the node fails. Otherwise the test case is skipped.
     const skipped = results.outcome === 'failed' ? [] : ['log-survives-restart'];
     expect(results.skipped.map(({ name }) => name)).toEqual(skipped);
     for (const { remedy } of results.skipped) expect(text).toContain(remedy);

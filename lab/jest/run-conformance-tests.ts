@@ -17,7 +17,7 @@ export interface ConformanceSettings extends Pick<
   NodeSettings,
   'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'adapter' | 'speaks' | 'env'
 > {
-  /** Selects a section of the paper ("5.4"), a rule or a test case by name. By default all test cases run. */
+  /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
 }
 
@@ -33,7 +33,10 @@ export class ConformanceResults {
     this.#report = report;
   }
 
-  /** `failed` if a test case failed, and `inconclusive` if none failed but the suite did not pass either. */
+  /**
+   * The suite's result: `failed` if a test case failed, otherwise `passed`, or `inconclusive` if the results
+   * are not sufficient for a pass.
+   */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
     return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[this.#exitCode];
   }
@@ -68,7 +71,7 @@ export async function runConformanceTests({
   await withNode(settings, async (node, signal) => {
     for await (const caseResult of testNode(node, { cases, signal })) results.push(caseResult);
   });
-  // Print the skips, because Jest shows no message for a passing test.
+  // Print the skipped test cases, because Jest shows no message for a passing test.
   for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
   return new ConformanceResults(
     results.map(toStoredCaseResult),

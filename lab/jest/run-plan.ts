@@ -36,6 +36,6 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
     await outcome.removed;
     return history;
   })();
-  // The `await` is needed, because returning disposes of the timeout watcher.
+  // Without `await`, the function would return at once and dispose of `time` before the run ends.
   return await Promise.race([finished, time.expired]);
 }

@@ -8,8 +8,8 @@ import { usage } from '../support/lab-error.ts';
 
 export interface WorkloadSettings {
   /**
-   * How long the clients run. Default: as long as `during` takes, or 5,000 without it. With both, the longer
-   * one applies.
+   * How long the clients run, in milliseconds. If `during` is set, they run at least until it finishes.
+   * Default: 5,000 without `during`, and 0 with it.
    */
   readonly durationMs?: number;
   /** The test's own actions, such as faults, which run concurrently with the clients. */
@@ -25,9 +25,10 @@ export interface WorkloadSettings {
 const durationMsDefault = 5_000;
 
 /**
- * Runs clients against a cluster. Then heals it, waits for recovery, and reads every key with each voter
- * isolated in turn. Resolves with the history even if the cluster failed. Rejects with the error of `during`,
- * or with a `LabError` `usage` if the test's timeout is too short.
+ * Runs clients against a cluster, then heals all faults and waits for recovery. Finally reads every key
+ * several times, each time with a different voter isolated. Resolves with the history even if the cluster
+ * failed. Rejects with the error of `during`, or with a `LabError` `usage` if the test's timeout is too
+ * short.
  */
 export async function runWorkload(
   cluster: TestCluster,
@@ -50,8 +51,8 @@ export async function runWorkload(
     const ended = await Promise.allSettled([cluster.sleep(durationMs), Promise.resolve().then(during)]);
     driver.finish();
     const failed = ended.find(
-      // RunOver is not an error of the test: a violation stopped the run early, and the history has the
-      // evidence.
+      // `RunOver` is not a test failure. It means that a violation stopped the run early, and the returned
+      // history contains the evidence.
       (result): result is PromiseRejectedResult =>
         result.status === 'rejected' && !(result.reason instanceof RunOver),
     );
@@ -65,7 +66,7 @@ export async function runWorkload(
     await work();
     return opened.finish(await outcome, driver.executedPlan());
   })();
-  // The `await` is needed, because returning disposes of the timeout watcher.
+  // Without `await`, the function would return at once and dispose of `time` before the run ends.
   return await Promise.race([finished, time.expired]);
 }
 

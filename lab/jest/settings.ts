@@ -10,15 +10,22 @@ import type { Adapter } from '../cluster/adapters/adapter.ts';
 export interface NodeSettings {
   /** Default `auto`: containers if a container engine is available, and processes otherwise. */
   readonly cluster?: 'process' | 'docker' | 'auto';
-  /** A command line, or an argv; run without a shell, in the working directory of the tests. */
+  /**
+   * The command that starts a node, as a string or an argv. It runs without a shell, in the working
+   * directory.
+   */
   readonly command?: string | readonly [string, ...string[]];
   /** The folder of a `raft.go` that was written for MIT's course (6.5840, 6.824) or TinyKV's. It is built first, with Go. */
   readonly course?: string;
-  /** With `course`: a file that explains the fields of its RPC messages. */
+  /** With `course`: a file that maps the student's RPC fields to those in Figure 2 of the Raft paper. */
   readonly hint?: string;
-  /** A container image that is the node or, with `command`, the image in which the command runs. */
+  /**
+   * A container image whose entrypoint starts the node. With `command`, the image in which that command runs.
+   */
   readonly image?: string;
-  /** The reference node with a deliberate bug, such as `stale-reads`. Use it to see a test fail. */
+  /**
+   * The name of a deliberate bug to enable in the reference node, such as `stale-reads`, to see a test fail.
+   */
   readonly mutant?: string;
   /**
    * For a node with its own client API: the name of a built-in adapter (`etcd`), the file of an adapter, or the
@@ -33,11 +40,13 @@ export interface NodeSettings {
   readonly seed?: number;
   /** The folder for runs. Default `store`. */
   readonly out?: string;
-  /** Whether the run continues after a linearizability violation. By default it heals and stops. */
+  /**
+   * Whether the run continues after a linearizability violation. By default it heals all faults and stops.
+   */
   readonly keepGoing?: boolean;
 }
 
-/** Returns the `adapter` setting, or else its deprecated spelling. */
+/** Returns the `adapter` setting, falling back to the deprecated name of that setting. */
 export function adapterOf(
   settings: Partial<Record<'adapter' | 'speaks', string | Adapter>>,
 ): NodeChoice['adapter'] {

@@ -4,7 +4,10 @@ import type { Fault } from '../formats/plan/plan.ts';
 import type { ManualDriver, ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
 
-/** A target of docs/plan.md, such as `leader`, `followers:1` or `n2`, or a list of node names. */
+/**
+ * The nodes that a fault targets: a selector from docs/plan.md, such as `leader`, `followers:1` or `n2`, or a
+ * list of node names.
+ */
 export type Targets = string | readonly NodeId[];
 
 export interface PartitionOptions {
@@ -19,7 +22,7 @@ export interface PartitionOptions {
 
 type MemberChange = Extract<Fault, { kind: 'membership' }>['change'];
 
-/** Faults that do not affect links, and that `heal` therefore leaves active. */
+/** Faults that do not affect the network. `heal` lifts only network faults, so it leaves these active. */
 const nodeFaults: ReadonlySet<Fault['kind']> = new Set([
   'kill',
   'power-cut',
@@ -129,7 +132,7 @@ export class TestCluster implements AsyncDisposable {
     await this.#lift(({ fault }) => !nodeFaults.has(fault.kind));
   }
 
-  /** Starts one killed node again, or all. */
+  /** Restarts the given killed node, or all killed nodes if none is given. */
   async restart(node?: NodeId): Promise<void> {
     await this.#liftOf(['kill', 'power-cut'], 'killed', node);
   }

@@ -1,7 +1,7 @@
 /**
- * Watches the timeout of the running Jest test. A run takes longer than Jest's default of five seconds, and
- * Jest's own timeout message does not explain that. So a run aborts shortly before the timeout, and reports
- * which timeout to set.
+ * Watches the timeout of the running Jest test. A run takes longer than Jest's default timeout of five
+ * seconds, and Jest's own timeout message would not explain that. So the run is aborted shortly before the
+ * timeout, with an error that states which timeout to set.
  */
 import { LabError, usage } from '../support/lab-error.ts';
 
@@ -40,12 +40,13 @@ function testTime(): TestTime | undefined {
  */
 const overheadMs = 5_000;
 /**
- * Upper limit of the time reserved for removing the cluster before the timeout. The reserve is a fifth of the
- * timeout.
+ * The run is aborted early enough to leave time for removing the cluster. That time is a fifth of the Jest
+ * timeout, but at most this value.
  */
 const removalMsMax = 2_000;
 /**
- * The margin over the workload in a suggested timeout. It is enough even for a cluster that never recovers.
+ * The error message suggests a Jest timeout of the workload's duration plus this margin. The margin is enough
+ * even if the cluster never recovers.
  */
 const suggestedMarginMs = 60_000;
 

@@ -1,7 +1,7 @@
 /**
- * Checks the conformance tests for false positives (`make correct-nodes`). It runs them repeatedly against
- * correct nodes, in every second round under CPU load, and no test case may fail. Each round is saved, so
- * that `--resume` can continue after the last one.
+ * Checks the conformance tests for false positives (`make correct-nodes`). The tests run repeatedly against
+ * correct nodes, so no test case may fail. Every second round runs under CPU load. Each round's result is
+ * saved, so that `--resume` can continue after an interruption.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -58,7 +58,7 @@ const nodes = [
 using interrupt = interruptSignal();
 const isInterrupted = (): boolean => interrupt.signal.aborted;
 const allRounds: Round[] = values.resume ? await readResults(file, []) : [];
-// The nodes take turns, so that an interrupted run has results for each of them.
+// Each round tests every node once, so that there are results for all nodes even after an interruption.
 for (let round = 1; round <= 3 * rounds; round += 1)
   for (const node of nodes) {
     const isDone = allRounds.some((done) => done.node === node.name && done.round === round);

@@ -1,7 +1,7 @@
 /**
- * Runs a node that dials its peers directly and so bypasses the lab's links, like a system whose nodes
- * advertise their own addresses. Arguments: a folder that the nodes share, then the node's script and its
- * arguments. With LINKS_TOO=1 the node also sends a few bytes through each link.
+ * Runs a node that connects to its peers directly and so bypasses the lab's proxies, like a system whose
+ * nodes advertise their own addresses. The arguments are a folder that the nodes share, the node's script,
+ * and that script's arguments. With LINKS_TOO=1, the node also sends a few bytes through each proxy.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';

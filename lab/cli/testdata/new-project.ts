@@ -24,7 +24,10 @@ export const create = (args: string) => run(`"$RAFT_LAB_COMMAND" new ${args}`);
 const inconclusiveExitCode = 3;
 const attemptsMax = 3;
 
-/** Runs a drill. As in grading, an inconclusive drill is retried, unless skipped items are the reason. */
+/**
+ * Runs `raft-lab drill`, and retries it if it is inconclusive. It is not retried if the only reason is that
+ * rubric items were skipped.
+ */
 export function drill(commands: string): Promise<ReturnType<typeof run>> {
 return retryTest(attemptsMax, () => {
 const result = run(commands);
@@ -34,8 +37,8 @@ return isInconclusive ? Promise.reject(new Error(`inconclusive drill\n${result.s
 }
 
 /**
- * Creates a starter, runs the printed commands, and asserts that they name the first task. Returns the
- * commands.
+ * Creates a starter project and runs the commands that `raft-lab new` prints. Asserts that their output names
+ * leader election as the first thing to implement, and returns the commands.
  */
 export async function startProject(language: string): Promise<string> {
   const created = create(`${language} my-${language}`);

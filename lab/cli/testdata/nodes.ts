@@ -1,5 +1,6 @@
 /**
- * The Node versions on which the installed package is tested: the pinned one, and Node 20 if it is installed.
+ * The Node.js versions with which the installed package is tested: the project's pinned version, and version
+ * 20 if it is installed.
  */
 import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';

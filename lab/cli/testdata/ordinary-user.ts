@@ -17,7 +17,7 @@ export class OrdinaryUser implements Disposable {
 
   constructor() {
     mkdirSync(this.checkout);
-    // tar keeps the modification times, so `make` does not install again.
+    // Copy with tar, which keeps the modification times, so that `make` does not reinstall the dependencies.
     const copy = '{ git ls-files -z -co --exclude-standard; printf "node_modules\\0"; } | tar -c --null -T - | tar -x -C "$0"';
     execFileSync('bash', ['-o', 'pipefail', '-c', copy, this.checkout], { cwd: root });
     if (isRoot()) execFileSync('chown', ['-R', `${nobody}:${nobody}`, this.home]);

@@ -55,7 +55,7 @@ function status() {
 function update(key, command, isCas, requestKey) {
   const [client, number] = requestKey?.split('/') ?? [];
   const before = client === undefined ? undefined : statements.lastResponse.get(client);
-  // A client no longer waits for a request that is older than its latest one, so any response will do.
+  // A retry gets the stored response. So does an older request, since its client is no longer waiting for it.
   if (before?.number >= Number(number)) return JSON.parse(before.body);
   const value = statements.read.get(key)?.value ?? null;
   const swapped = !isCas || command.from === value;
