@@ -15,8 +15,9 @@ import type { PeerEvents, PeerSimulator } from './peers/peer-simulator.ts';
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
 /**
- * The node under test: an argv, which runs without a shell, or a container image. `command` overrides the
- * image's command. `directory` is the working directory on this machine; it is mounted into the container.
+ * The node under test: a command, which runs without a shell, or a container image. `command` overrides the
+ * image's own command. `directory` is the working directory on this machine; with an image, it is mounted
+ * into the container.
  */
 export type NodeSource =
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]]; readonly directory?: string }

@@ -8,7 +8,10 @@ import { ownTemporaryFolder } from './process/work-folder.ts';
 const isSource = import.meta.url.endsWith('.ts');
 const extension = isSource ? '.cjs' : '.js';
 
-/** Returns the folder of the reference node's programs. The lab starts them like any other node. */
+/**
+ * Returns the folder with the programs of the reference node, the Raft implementation that ships with the
+ * lab.
+ */
 export async function referenceNodeDirectory(): Promise<string> {
   const directory = dirname(fileURLToPath(import.meta.resolve('@raft-lab/node')));
   return isSource ? bundleNode(directory) : directory;
@@ -30,8 +33,9 @@ export function referenceCommand(
 }
 
 /**
- * Bundles the reference node's programs and returns their folder. It is in the checkout, or in the temporary
- * directory if the checkout is not writable, for example in a container or when another user owns it.
+ * Bundles the reference node's programs, and returns the folder of the bundles. That folder is in the
+ * checkout's `.cache`. If the checkout is not writable, for example because another user owns it, the folder
+ * is in the temporary directory instead.
  * @param directory the folder of the node's package
  */
 export async function bundleNode(directory: string): Promise<string> {

@@ -37,7 +37,7 @@ export class VolumeSizes {
   }
 
   /**
-   * Returns the total size of the files in these volumes, or undefined if the engine does not report it.
+   * Returns the total size of the files in these volumes, or undefined if the container engine reports none.
    * Concurrent callers share one request.
    */
   async sumOf(volumes: readonly string[]): Promise<number | undefined> {

@@ -9,8 +9,8 @@ const pollIntervalMs = 2;
 const namedMax = 3;
 
 /**
- * Kills all processes with this `NAME=value` in their environment, including those that left their process
- * group.
+ * Kills all processes that have `variable` (`NAME=value`) in their environment, even those that have left
+ * their process group.
  */
 export async function killMarked(variable: string): Promise<void> {
   const search = new ProcessSearch(({ pid }) => pid !== process.pid && hasInEnvironment(pid, variable));
@@ -18,11 +18,11 @@ export async function killMarked(variable: string): Promise<void> {
 }
 
 /**
- * Kills all processes that `search` finds, and resolves when none is left. All are stopped before any is
- * killed. A stopped process still counts towards its user's process limit, so processes that keep respawning
- * each other run into that limit.
+ * Kills all processes that `search` finds, and resolves when none is left. It first pauses them all with
+ * SIGSTOP, and only then sends SIGKILL. This defeats processes that respawn each other: paused processes
+ * still count towards their user's process limit, so new forks eventually fail.
  * @param name describes the processes in the error message
- * @throws LabError `environment` if some cannot be killed
+ * @throws LabError `environment` if some processes cannot be killed
  */
 export async function killAll(name: string, search: ProcessSearch): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
@@ -40,7 +40,10 @@ export function isForeign({ pid }: ProcessStat): boolean {
   return !signalTo(pid, 0) && programNameOf(pid) !== '';
 }
 
-/** @param action what failed, such as "pause the node" */
+/**
+ * Returns the error for processes that the lab is not allowed to signal, or that did not react to a signal.
+ * @param action what failed, such as "pause the node"
+ */
 export function notControlled(action: string, processes: readonly ProcessStat[]): LabError {
   const foreign = processes.filter(isForeign);
   const names = (foreign.length > 0 ? foreign : processes)

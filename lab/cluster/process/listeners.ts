@@ -1,12 +1,14 @@
-/** Which processes listen on a TCP port, as Linux shows it in /proc. */
+/** Finds the processes that listen on a TCP port, by reading Linux's /proc. */
 import { open, readdir, readlink } from 'node:fs/promises';
 import type { ProcessStat } from './proc.ts';
 
 const listenState = '0A';
 
 /**
- * Returns those of `processes` that listen on a port. Otherwise returns `outsider` if another process
- * listens, `nobody` if none does, or `unknown` if the open files of one of the processes are unreadable.
+ * Returns the members of `processes` that listen on `port`. If there are none, returns:
+ * - `outsider` if some other process listens on the port;
+ * - `nobody` if no process listens on it;
+ * - `unknown` if the lab cannot read the open files of one of `processes`.
  */
 export async function listenersOn(
   port: number,
@@ -18,7 +20,7 @@ export async function listenersOn(
   const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
   if (listeners.length > 0) return listeners;
   if (files.includes(undefined)) return 'unknown';
-  // Check again, because the listener may have been one of `processes` and have exited meanwhile.
+  // Read the sockets again: the listener may have been one of `processes` that has exited meanwhile.
   return (await socketsOn(port)).length > 0 ? 'outsider' : 'nobody';
 }
 
@@ -26,7 +28,7 @@ async function socketsOn(port: number): Promise<string[]> {
   return (await Promise.all(['tcp', 'tcp6'].map((table) => socketsIn(table, port)))).flat();
 }
 
-/** The listening sockets of a port, named as in /proc/PID/fd. */
+/** Returns the sockets that listen on `port`, in the form `socket:[INODE]` that /proc/PID/fd uses. */
 async function socketsIn(table: string, port: number): Promise<string[]> {
   await using file = await open(`/proc/net/${table}`).catch(() => undefined);
   const sockets: string[] = [];
@@ -42,8 +44,8 @@ async function socketsIn(table: string, port: number): Promise<string[]> {
 }
 
 /**
- * Returns a process's open files, or undefined if they are unreadable, as for a program with file
- * capabilities.
+ * Returns a process's open files, or undefined if the lab may not read them. That happens, for example, if
+ * the program has file capabilities (`setcap`).
  */
 async function openFilesOf(pid: number): Promise<string[] | undefined> {
   const emptyIfGone = (error: NodeJS.ErrnoException): never[] => {

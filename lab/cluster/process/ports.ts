@@ -5,8 +5,8 @@ import { lockName } from '../../support/lock-name.ts';
 import { ephemeralPorts, type EphemeralPorts } from './proc.ts';
 
 /**
- * Ports are locked in aligned blocks of this size, so that runs with different port counts contend for the
- * same locks.
+ * Ports are locked in aligned blocks of this size. So two runs whose port ranges overlap always compete for
+ * the same lock, even if they need different numbers of ports.
  */
 const blockPorts = 64;
 const lowestPort = 10_240;
@@ -15,10 +15,13 @@ const blocksTriedMax = 1000;
 
 /** The source address of all loopback connections. */
 const usualHost = '127.0.0.1';
-/** Ephemeral ports are free on this address, because no connection originates from it. */
+/**
+ * The fallback address. No connection originates from it, so even ports in the ephemeral range stay free on
+ * it.
+ */
 const otherHost = '127.0.0.2';
 
-/** Consecutive loopback ports that no other run uses until this is disposed of. */
+/** A range of consecutive loopback ports. No other test run uses them until this object is disposed of. */
 export interface PortRange extends Disposable {
   readonly host: string;
   readonly first: number;
@@ -26,11 +29,11 @@ export interface PortRange extends Disposable {
 }
 
 /**
- * Reserves `count` consecutive ports outside the ephemeral range. With an ephemeral port, a dial to a dead
- * node can connect to itself, and a restarting node may find its port taken. If all ports are ephemeral, the
- * range is on another loopback address. Rejects with `LabError('port')`, which names the busy port if
- * `firstPort` was given.
- * @param random returns a number in [0, 1), to spread out concurrent runs
+ * Reserves `count` consecutive ports outside the kernel's ephemeral port range. Ephemeral ports are unsafe
+ * for nodes: a connection to a dead node's port can connect to itself, and a restarting node may find its
+ * port taken. If all ports are ephemeral, the ports are reserved on 127.0.0.2 instead. Rejects with
+ * `LabError('port')`, which names the busy port if `firstPort` was given.
+ * @param random returns a number in [0, 1), so that concurrent runs start their search at different ports
  */
 export async function reservePorts(
   count: number,
@@ -79,7 +82,7 @@ function candidateRanges(count: number, outgoing: EphemeralPorts): number[] {
   return below.length > 0 ? below : firsts;
 }
 
-/** Whether an outgoing connection may get one of these ports. */
+/** Whether the kernel may assign one of the `count` ports from `first` to an outgoing connection. */
 function isEphemeral(first: number, count: number, { range, reserved }: EphemeralPorts): boolean {
   const last = first + count - 1;
   if (first > range[1] || last < range[0]) return false;

@@ -4,15 +4,15 @@ import { constants } from 'node:os';
 
 export interface ProcessStat {
   readonly pid: number;
-  /** One letter: R, S, D, T (stopped), Z (a zombie), X. */
+  /** One letter: R (running), S (sleeping), D (uninterruptible wait), T (stopped), Z (zombie) or X (dead). */
   readonly state: string;
   readonly parent: number;
   readonly processGroup: number;
   readonly session: number;
   readonly threads: number;
   /**
-   * In clock ticks since boot. Together with the pid it identifies a process uniquely, even if the pid is
-   * reused.
+   * When the process started, in clock ticks since boot. Together with the pid, this identifies a process
+   * even if the pid is reused later.
    */
   readonly startTime: number;
 }
@@ -44,8 +44,8 @@ export function readStat(pid: number): ProcessStat | undefined {
 }
 
 /**
- * Returns the fields of a `stat` file from the state on. The command name before it is in parentheses and may
- * contain any character.
+ * Returns the fields of a /proc `stat` file, starting with the third field, the state. The second field is
+ * the command name in parentheses, which may contain any character, so the split is at the last `)`.
  */
 function statFields(path: string): string[] | undefined {
   const line = readProc(path);
@@ -65,14 +65,17 @@ export function processIds(): number[] {
   return idsIn('');
 }
 
-/** A process whose main thread is a zombie keeps its files and ports until its last thread has exited. */
+/**
+ * A zombie counts as alive while it has other threads, because it keeps its files and ports until they exit.
+ */
 export function isAlive({ state, threads }: ProcessStat): boolean {
   return !'ZX'.includes(state) || threads > 1;
 }
 
 /**
- * Whether a process that was sent SIGSTOP has stopped. A thread in state D waits for the disk, or for a child that
- * was stopped between `vfork` and `exec`; it stops before it runs again.
+ * Whether SIGSTOP has taken effect on all threads of a process. A thread in state D counts as stopped,
+ * because it will stop before it runs again. Such a thread is waiting for the disk, or for a child that was
+ * stopped between `vfork` and `exec`.
  */
 export function isStopped({ pid, state }: ProcessStat): boolean {
   if ('RS'.includes(state)) return false;
@@ -89,7 +92,10 @@ export function livingProcesses(): ProcessStat[] {
     .filter(isAlive);
 }
 
-/** The hard RLIMIT_LOCKS of any user's process; undefined if it is unlimited. */
+/**
+ * Returns a process's hard RLIMIT_LOCKS, or undefined if it is unlimited. Works for the processes of any
+ * user.
+ */
 export function fileLockLimitOf(pid: number): number | undefined {
   const limit = /^Max file locks +\S+ +(\d+)/m.exec(readProc(`${pid}/limits`))?.[1];
   return limit === undefined ? undefined : Number(limit);
@@ -121,7 +127,7 @@ export function catchesSignal(pid: number, signal: NodeJS.Signals): boolean {
 
 /**
  * Sends a signal, and returns false if the process is gone or belongs to another user. A negative pid means a
- * process group, and signal 0 only tests for permission.
+ * process group. Signal 0 sends nothing, and only tests whether sending is possible.
  */
 export function signalTo(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
@@ -150,8 +156,8 @@ function rangesIn(setting: string, pattern: RegExp): Range[] {
 }
 
 /**
- * Returns the total time for which some process on this machine has waited for a CPU, from Linux's pressure
- * stall information. Returns 0 where that is unavailable.
+ * Returns the total time during which at least one process on this machine was waiting for a CPU. The value
+ * comes from Linux's pressure stall information, and is 0 where that is unavailable.
  */
 export function processorWaitMs(): number {
   return Number(/^some .*total=(\d+)/.exec(readProc('pressure/cpu'))?.[1] ?? 0) / 1e3;

@@ -154,7 +154,8 @@ describe('a stalled node', () => {
 });
 
 /**
- * Returns a script that responds to every request with this status and the value of the expression `body`.
+ * Returns the source of a node that responds to every HTTP request with `status`. `body` is a JavaScript
+ * expression for the response body.
  */
 function serving(status: number, body: string): string {
   return `

@@ -22,9 +22,9 @@ import { imagesOf, removeOldImages, removeRunDirectory, runDirectoryOf } from '.
 import { createTopology, peersOf, portsNeeded, type Topology } from './topology.ts';
 
 /**
- * Creates a cluster of child processes on loopback. Each node has its own session, and its links go through a
- * proxy in a separate process. Rejects with a `LabError`: `port`, `links`, `environment`, or `usage` if the
- * source is not a command.
+ * Creates a cluster of child processes on loopback addresses. Each node runs in its own Unix session, and its
+ * links go through a proxy in a separate process. Rejects with a `LabError`: `port`, `links`, `environment`,
+ * or `usage` if the source is not a command.
  */
 export const createProcessCluster = async (options: ClusterOptions): Promise<SupervisedCluster> => {
   if (options.source.kind !== 'command') {
@@ -37,20 +37,21 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
 
-  // Marks the proxy and the watchdog with their run. Nodes do not get this variable.
+  // An environment variable that identifies the proxy and watchdog processes of this run. Nodes do not get
+  // it.
   const mark = { RAFT_LAB_RUN: options.runId };
   const ports = building.use(await reservePorts(portsNeeded(options.nodes.length), options.firstPort));
   const topology = createTopology(options.nodes, ports, { isDirect: options.alone !== undefined });
-  // Until the watchdog guards the proxy, the proxy still exits with the lab, because its standard input
-  // closes.
+  // The proxy may safely start before the watchdog is ready: if the lab dies in between, the proxy exits
+  // because its standard input closes.
   const starts = [
     Watchdog.start(mark).then((started) => building.use(started)),
     options.alone === undefined
       ? ProxyProcess.start(topology.proxyAddress, mark).then((started) => building.use(started))
       : Promise.resolve(undefined),
   ] as const;
-  // Wait for both to settle. If one fails while the other is still starting, the other would never be
-  // disposed of.
+  // Wait until both starts have settled. If one failed while the other was still in progress, the other
+  // process would never be disposed of.
   await Promise.allSettled(starts);
   const [watchdog, proxy] = await Promise.all(starts);
   if (proxy !== undefined) watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
@@ -58,7 +59,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   const token = randomBytes(16).toString('hex');
   watchdog.guard({ kind: 'directory', path: runDirectory });
   watchdog.guard({ kind: 'environment', variable: `RAFT_CLUSTER_TOKEN=${token}` });
-  // Release this guard on disposal, because other clusters may still be running as the same user.
+  // On disposal, unregister the sandbox user from the watchdog. Otherwise the watchdog would kill the nodes
+  // of other clusters that still run as the same user.
   if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
   building.defer(() => removeRunDirectory(runDirectory));
   if (user !== undefined) building.use(runAs(user));
@@ -100,16 +102,21 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     fakePeersOf: (node) => new Map([...topology.peerAddresses].filter(([peer]) => peer !== node)),
     async remove(supervisors) {
       const kills = await Promise.allSettled(supervisors.map((supervisor) => supervisor.kill()));
-      // Do not throw: a second error for this node would hide its start error. The watchdog tries again.
+      // Do not throw if a kill failed: that error would hide the node's earlier start error. The watchdog
+      // will try the kill again.
       if (kills.some(({ status }) => status === 'rejected')) return;
-      // Also kill processes that an external service started with a node's environment.
+      // Also kill processes that have this cluster's token in their environment but do not descend from a
+      // node, because an external service started them.
       await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
     },
     resources: building,
   });
 };
 
-/** Mounts a disk that supports power cuts over every node's directory, or over none. */
+/**
+ * Mounts a disk that supports power cuts over each node's directory. If one mount fails, no node gets such a
+ * disk.
+ */
 async function disksFor(options: ClusterOptions, runDirectory: string): Promise<NodeDisks> {
   if (options.powerCuts !== true) return noDisks('no power cut was planned');
   if (!isRoot()) return noDisks('only root can mount loop disks, and the lab does not run as root');

@@ -5,7 +5,7 @@ import { livingProcesses, readStat, signalTo } from './proc.ts';
 const pollIntervalMs = 5;
 const signalsBeforeScan = 3;
 
-/** A process group, identified by its leader. */
+/** A Unix process group, identified by the pid and the start time of its first process. */
 export interface ProcessGroup {
   readonly pid: number;
   readonly startTime: number;
@@ -16,11 +16,11 @@ export function processGroupOf(pid: number): ProcessGroup {
   return { pid, startTime: readStat(pid)?.startTime ?? 0 };
 }
 
-/** Sends SIGKILL to the group, even if it is stopped, and resolves when all its processes have exited. */
+/** Sends SIGKILL to a running or paused process group, and resolves when all its processes have exited. */
 export async function killGroup({ pid }: ProcessGroup): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
-  // Most groups exit at once. Scan /proc only after a few tries, because telling zombies from live members
-  // means reading every process.
+  // A group that has only zombies left still accepts signals. Detecting that case means reading every process
+  // in /proc, so do it only after a few tries; most groups are gone by then.
   for (let signals = 1; signalTo(-pid, 'SIGKILL'); signals++) {
     if (signals > signalsBeforeScan && !livingProcesses().some(({ processGroup }) => processGroup === pid))
       return;

@@ -18,7 +18,7 @@ const escapes = [
 const child = '#!/bin/sh\necho $$ >> pids\nexec /bin/sleep 120\n';
 const wrapper = `#!/bin/sh\n${escapes.join('\n')}\ntimeout 120 ${echoCommand}\nexit $?\n`;
 
-/** Starts the node, and returns the pids of the escaped children. */
+/** Starts the node, and returns the pids of its children that have left the process group. */
 async function start({ cluster, directory }: SingleNode, count = escapes.length): Promise<number[]> {
   await rm(join(directory, 'pids'), { force: true });
   await cluster.start('n1');
@@ -129,7 +129,8 @@ test('a node that cannot be signalled fails to start, but does not also fail the
     await expect(node.cluster.start('n1')).rejects.toMatchObject({ code: 'environment' });
     const pid = Number(await readFile(join(node.directory, 'pids'), 'utf8'));
     await node[Symbol.asyncDispose]();
-    // The watchdog is a separate process with a real `kill`, so it still cleans up.
+    // The watchdog runs in a separate process, where `process.kill` is not mocked, so it still kills the
+    // node.
     expect(statesOf([pid])).toEqual([]);
   } finally {
     kill.mockRestore();

@@ -22,12 +22,15 @@ const pollIntervalMs = 10;
 export interface ProcessHostOptions extends HostedNode {
   readonly command: readonly [string, ...string[]];
   readonly directory: string;
-  /** The sandbox user that runs the node, or undefined for the lab's user. */
+  /**
+   * The unprivileged sandbox user that runs the node. If undefined, the node runs as the same user as the
+   * lab.
+   */
   readonly user: SandboxUser | undefined;
   readonly dataDirectory: string;
   /** Where the node listens for clients, such as `127.0.0.1:7001`. */
   readonly clientAddress: string;
-  /** The path for the node's own hosts file, if it needs one. */
+  /** The path of the file that the node sees as `/etc/hosts`, if it finds its peers by host name. */
   readonly hostsFile: string;
   readonly watchdog: Watchdog;
 }
@@ -45,7 +48,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
     },
     async wipe() {
       if (disk !== undefined) return disk.renew();
-      // Keep the directory itself, because the contract guarantees that it exists.
+      // Keep the directory itself, because `docs/contract.md` guarantees the node that `RAFT_DATA` exists.
       for (const name of await readdir(dataDirectory))
         await rm(join(dataDirectory, name), { recursive: true, force: true });
     },
@@ -58,10 +61,12 @@ class ProcessIncarnation implements Incarnation {
   readonly #options: ProcessHostOptions;
   readonly #tree: ProcessTree;
   readonly #port: number;
-  /** Shared by all incarnations of the node: whether one of them has been ready. */
+  /**
+   * State that survives restarts of the node. `hasServed` is true once the node has been ready at least once.
+   */
   readonly #node: { hasServed: boolean };
   #isReady = false;
-  /** The time that the lab gives the processes between SIGTERM or SIGQUIT and SIGKILL. */
+  /** Set after SIGTERM or SIGQUIT. Resolves when the processes have exited or it is time to send SIGKILL. */
   #gracePeriod: Promise<void> | undefined;
   #killed: Promise<void> | undefined;
 
@@ -80,8 +85,8 @@ class ProcessIncarnation implements Incarnation {
   }
 
   /**
-   * Checks that the lab can signal the process that listens. A fault that misses the node would make a
-   * correct node look faulty.
+   * Checks that the lab can send signals to the process that listens on the node's client port. Otherwise a
+   * kill or pause would miss the node, and a correct node could look faulty.
    */
   async onReady(): Promise<void> {
     this.#isReady = true;
@@ -111,7 +116,8 @@ class ProcessIncarnation implements Incarnation {
   }
 
   async quit(): Promise<void> {
-    // Signal only processes with a SIGQUIT handler. Any other, such as a wrapper shell, would die at once.
+    // Signal only processes that have a SIGQUIT handler. SIGQUIT would kill the others, such as a wrapper
+    // shell, at once.
     const processes = this.#tree.search().find();
     const catchers = processes.filter(({ pid }) => catchesSignal(pid, 'SIGQUIT'));
     if (catchers.length > 0) this.#options.log.note(stacksMark);
@@ -152,8 +158,8 @@ class ProcessIncarnation implements Incarnation {
   }
 
   /**
-   * A command may start the node in the background and exit, as `setsid` does. Resolves when that node has
-   * exited.
+   * Handles a command that starts the node in the background and then exits, as `setsid` does. Resolves when
+   * the background node has exited.
    */
   async #followBackground(): Promise<void> {
     const search = this.#tree.search();
@@ -174,8 +180,8 @@ class ProcessIncarnation implements Incarnation {
 }
 
 /**
- * Builds the node's command. With an adapter, each node gets its own hosts file, because all members
- * advertise the same host names but must reach each other through separate links.
+ * Builds the node's command. With an adapter, each node gets its own hosts file. A peer has the same host
+ * name for all nodes, but each node must resolve it to a different proxy, so that faults can target one link.
  */
 async function commandOf(options: ProcessHostOptions): Promise<Command> {
   const { command, launch, hosts, hostsFile, directory, user, log } = options;

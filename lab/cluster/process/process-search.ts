@@ -1,18 +1,24 @@
 import { isAlive, processIds, readStat, type ProcessStat } from './proc.ts';
 
-/** Bounds a search on a machine on which processes exit faster than they can be read. */
+/**
+ * How often one search may list /proc. Without a limit, it would never end on a machine where processes keep
+ * exiting before they can be read.
+ */
 const listingsMax = 100;
 
 /**
  * Finds the live processes that match a condition. Only the first `find` reads every process (14 µs each);
- * later calls read only the matches and new pids. Keep a search only while polling it: if a pid that did not
- * match is reused between two calls, the new process is missed.
+ * later calls read only the earlier matches and new pids. So use an instance only for one short polling loop:
+ * if the pid of a process that did not match is reused between two calls, the new process is missed.
  */
 export class ProcessSearch {
   readonly #matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean;
   #others = new Set<number>();
 
-  /** @param matches also gets the matches so far, by pid; parents are tested before their children */
+  /**
+   * @param matches tests one process. `found` has the matches so far, by pid. Parents are tested before
+   * children.
+   */
   constructor(matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean) {
     this.#matches = matches;
   }

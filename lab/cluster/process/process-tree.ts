@@ -1,9 +1,9 @@
 /**
- * A command and all its descendants. A descendant can escape its process group, session, parent and
- * environment (`timeout`, `setsid`, a double fork, `env -i`), and an unprivileged user cannot create a
- * cgroup. So each command is tagged with a random RLIMIT_LOCKS: Linux has not enforced that limit since
- * 2.4.25, every descendant inherits it, and any user can read it in /proc. If the tag is lost (`su` resets
- * limits), the session and the parent still identify the process.
+ * Tracks a command and all its descendants. That is hard, because a descendant can change its process group,
+ * session, parent and environment (`timeout`, `setsid`, a double fork, `env -i`), and an unprivileged user
+ * cannot create a cgroup. So each command is tagged by setting its RLIMIT_LOCKS to a random number. Linux has
+ * not enforced that limit since 2.4.25, every descendant inherits it, and any user can read it in /proc. If
+ * the tag is lost (`su` resets limits), the session and the parent still identify the process.
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +14,7 @@ import { ProcessSearch } from './process-search.ts';
 
 const pollIntervalMs = 1;
 
-/** The command's process, which is the leader of a new session. */
+/** The command's own process, which starts a new Unix session. `tag` is its random RLIMIT_LOCKS value. */
 export interface TreeRoot extends ProcessGroup {
   readonly tag: number;
 }
@@ -23,7 +23,10 @@ export function newTag(): number {
   return randomInt(2 ** 40, 2 ** 48);
 }
 
-/** A shell command that tags the shell. Bash names the limit `-x`, and dash `-w`. */
+/**
+ * Returns a shell command that sets RLIMIT_LOCKS to `tag`. The `ulimit` flag is `-x` in bash and `-w` in
+ * dash.
+ */
 export function tagCommand(tag: number): string {
   return `ulimit -x ${tag} 2>/dev/null || ulimit -w ${tag} 2>/dev/null`;
 }
@@ -31,8 +34,8 @@ export function tagCommand(tag: number): string {
 export class ProcessTree {
   readonly #root: TreeRoot;
   /**
-   * The start time of each process found so far, by pid. Such a process stays in the tree when its parent
-   * exits.
+   * The start time of each process found so far, by pid. A process in this map still counts as part of the
+   * tree after its parent has exited.
    */
   readonly #known: Map<number, number>;
 
@@ -41,10 +44,11 @@ export class ProcessTree {
     this.#known = new Map([[root.pid, root.startTime]]);
   }
 
-  /** A search for the tree's living processes. */
+  /** Returns a search that finds the tree's live processes. */
   search(): ProcessSearch {
     const root = this.#root;
-    // The kernel reuses the root's pid only after its session has ended.
+    // The session ID equals the root's pid. If another process now has that pid, the session has ended, and
+    // the ID no longer identifies this tree.
     const hasSession = (readStat(root.pid) ?? root).startTime === root.startTime;
     return new ProcessSearch(({ pid, parent, session, startTime }, found) => {
       const belongs =
@@ -64,11 +68,12 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGKILL synchronously, and resolves when all processes have exited.
-   * @throws LabError `environment` if one survives
+   * Sends SIGKILL before its first `await`, and resolves when all processes have exited.
+   * @throws LabError `environment` if a process survives
    */
   async kill(): Promise<void> {
-    // Stop the node first. The search takes milliseconds, during which the node must not flush its disk.
+    // Pause the node with SIGSTOP first. Finding its processes takes milliseconds, and the node must not
+    // flush its disk in that time.
     if (readStat(this.#root.pid)?.startTime === this.#root.startTime) signalTo(-this.#root.pid, 'SIGSTOP');
     const search = this.search();
     signalGroups(search.find(), 'SIGKILL');
@@ -76,20 +81,21 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGSTOP, and resolves when all processes have stopped. A shell with job control would treat a
-   * stopped job as finished, so a process group is stopped only after its parent.
-   * @throws LabError `environment` if one keeps running
+   * Sends SIGSTOP, and resolves when all processes are paused. Parents are paused before their children's
+   * process groups, because a running shell with job control would treat a paused job as finished.
+   * @throws LabError `environment` if a process keeps running
    */
   async pause(): Promise<void> {
     const search = this.search();
     const deadline = performance.now() + signalTimeoutMs;
-    // Each pid's process group at the time of the signal. A process that has changed groups since may have
-    // missed the signal.
+    // The process group that each pid was in when SIGSTOP was sent. A process that has changed groups since
+    // may have missed the signal.
     const signalled = new Map<number, number>();
     let stoppedBefore = new Set<number>();
     for (;;) {
       const all = search.find();
-      // A process can fork between the listing and its stop, so it must be seen stopped before the last listing.
+      // A process may fork after it was listed and before it stops. So finish only if every process in this
+      // listing was already stopped in the previous round.
       if (all.every(({ pid }) => stoppedBefore.has(pid))) return;
       stoppedBefore = new Set(
         all
@@ -113,9 +119,9 @@ export class ProcessTree {
 }
 
 /**
- * Signals the processes' groups, which also reaches a child that is being forked. The groups contain no
- * unrelated processes: a process can only join a group of its own session, and every session here was started
- * within the tree.
+ * Sends the signal to the process group of each process, so that it also reaches a child that is just being
+ * forked. This hits no unrelated process: a process can join only a group in its own session, and all these
+ * sessions were started within the tree.
  */
 function signalGroups(processes: readonly ProcessStat[], signal: NodeJS.Signals): ReadonlySet<number> {
   // A process that is being reaped shows group 0, which `kill` would interpret as the lab's own group.

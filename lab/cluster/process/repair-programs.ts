@@ -5,9 +5,10 @@ import { headOf, lineEndingsMatterUntil } from './why-not-runnable.ts';
 const program = /^(?:\x7FELF|(?:\xEF\xBB\xBF)?#![ \t]*\/)/;
 
 /**
- * Undoes what Windows and zip files do to scripts and binaries: restores execute permission, and removes the
- * byte order marks and carriage returns that keep a script from starting. Symlinks are not followed.
- * @param copy the lab's copy of a submission, never the user's original
+ * Repairs scripts and binaries that were damaged by Windows or by a zip file. It restores execute permission,
+ * and removes the byte order marks and carriage returns that keep a script from starting. Symlinks are not
+ * followed.
+ * @param copy the folder with the lab's copy of a submission, never the user's original
  */
 export async function repairPrograms(copy: string): Promise<void> {
   for (const entry of await readdir(copy, { recursive: true, withFileTypes: true })) {
@@ -18,7 +19,8 @@ export async function repairPrograms(copy: string): Promise<void> {
     await chmod(file, (await stat(file)).mode | 0o755);
     if (head.includes('\0') || !/^\xEF\xBB\xBF|\r\n/.test(head)) continue;
     const text = (await readFile(file, 'latin1')).replace(/^\xEF\xBB\xBF/, '');
-    // Skip a script with an appended archive, which the edit would corrupt.
+    // A NUL byte means that binary data, such as an archive, is appended to the script. Editing would corrupt
+    // it.
     if (text.includes('\0')) continue;
     const end = lineEndingsMatterUntil(text);
     await writeFile(file, text.slice(0, end).replaceAll('\r\n', '\n') + text.slice(end), 'latin1');

@@ -16,14 +16,16 @@ export function runDirectoryOf(runId: string): string {
 }
 
 /**
- * Returns the folder for a run's disk images. Its name includes the boot ID, because images of an earlier
- * boot are no longer mounted and can be deleted.
+ * Returns the folder for a run's disk images. Its name includes the machine's boot ID, so that images from
+ * before a reboot can be recognized. Those are no longer mounted and can be deleted.
  */
 export function imagesOf(runDirectory: string): string {
   return join(runDirectory, imagesPrefix + bootId());
 }
 
-/** Removes the disk images of runs that a reboot interrupted, which no watchdog could clean up. */
+/**
+ * Removes the disk images of runs that a reboot interrupted. The reboot also killed their cleanup processes.
+ */
 export async function removeOldImages(): Promise<void> {
   const runs = (await readdir(tmpdir())).filter((name) => name.startsWith(directoryPrefix));
   for (const directory of runs.map((name) => join(tmpdir(), name))) {

@@ -131,8 +131,8 @@ describeAsRoot('a sandbox user', () => {
 });
 
 /**
- * Copies the echo node and the Node binary, because a sandbox user cannot access the folder of the lab's
- * Node.
+ * Copies the test node `echo-node.mjs` and the Node.js binary into `folder`, because a sandbox user cannot
+ * access the originals.
  */
 async function copyEchoNode(folder: string): Promise<void> {
   await mkdir(folder);

@@ -1,7 +1,7 @@
 /**
- * When root grades, each submission runs as a sandbox user: a random user ID that has no account and runs
- * nothing else. The submission can then write only to its own folder, and all its processes can be found
- * afterwards. The ID is recorded only as the owner of the folder.
+ * When grading runs as root, each student's submission runs as a sandbox user: a random user ID that has no
+ * account and runs nothing else. The submission can then write only to its own folder, and all its processes
+ * can be found afterwards. The lab stores this ID nowhere except as the owner of the submission's folder.
  */
 import { randomInt } from 'node:crypto';
 import { chmod, lchown, readdir, stat } from 'node:fs/promises';
@@ -11,8 +11,8 @@ import { realUserOf } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
 
 /**
- * The range of sandbox user IDs. It is above the IDs of accounts, containers and directory services, and
- * below 2^31, the limit of container engines.
+ * The range of sandbox user IDs. It lies above the IDs that accounts, containers and directory services use,
+ * and below 2^31, because container engines reject larger IDs.
  */
 const firstUser = 2_010_000_000;
 const lastUser = 2_140_000_000;
@@ -20,7 +20,7 @@ const lastUser = 2_140_000_000;
 /** The limit on one user's processes and threads. Five Java virtual machines use about 500. */
 const processesMax = 2_048;
 
-/** A user in the form that `spawn` accepts. */
+/** A user and group ID, in the form that the options of `spawn` accept. */
 export interface SandboxUser {
   readonly uid: number;
   readonly gid: number;
@@ -36,8 +36,8 @@ export function newSandboxUser(): SandboxUser {
 }
 
 /**
- * Makes a new sandbox user the owner of a folder and its contents, and denies access to all others. Symlinks
- * are not followed.
+ * Creates a sandbox user, makes it the owner of a folder and its contents, and denies access to all other
+ * users. Symlinks are not followed.
  */
 export async function giveToSandboxUser(directory: string): Promise<SandboxUser> {
   const user = newSandboxUser();
@@ -48,15 +48,18 @@ export async function giveToSandboxUser(directory: string): Promise<SandboxUser>
   return user;
 }
 
-/** Returns the sandbox user who owns this folder, or undefined if its programs run as the lab's user. */
+/**
+ * Returns the sandbox user who owns this folder. If there is none, its programs run as the same user as the
+ * lab.
+ */
 export async function sandboxUserOf(directory: string): Promise<SandboxUser | undefined> {
   const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
   return folder !== undefined && isSandboxUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
 }
 
 /**
- * Returns the environment for the user's programs. A sandbox user's `HOME` is the folder, because nothing
- * else is writable.
+ * Returns the environment for programs that run as `user`. For a sandbox user, `HOME` is set to `directory`,
+ * the folder that this user owns.
  */
 export function environmentFor(user: SandboxUser | undefined, directory: string): NodeJS.ProcessEnv {
   return user === undefined ? process.env : { ...process.env, HOME: resolve(directory) };
@@ -78,12 +81,13 @@ export async function killUser({ uid }: Pick<SandboxUser, 'uid'>): Promise<void>
   await killAll(`processes of user ${uid}`, new ProcessSearch(({ pid }) => realUserOf(pid) === uid));
 }
 
-/** The number of clusters and builds that currently run as each user. */
+/** For each sandbox user ID, the number of clusters and builds that currently run as that user. */
 const holders = new Map<number, number>();
 
 /**
- * Registers a cluster or build that runs as this user. Several may do so at once. When the last one is
- * disposed of, all remaining processes of the user are killed.
+ * Registers a cluster or build that runs as `user`; dispose of the result when it ends. Several may be
+ * registered at once. When the last registration is disposed of, all remaining processes of the user are
+ * killed.
  */
 export function runAs(user: SandboxUser): AsyncDisposable {
   const { uid } = user;

@@ -14,11 +14,14 @@ import { newTag, ProcessTree, tagCommand, type TreeRoot } from './process-tree.t
 
 type Argv = readonly [string, ...string[]];
 
-/** Generous, because starting a process can be very slow on a busy machine. */
+/**
+ * How long the wrapper shell may take to prepare the process. It is generous, because starting a process can
+ * be very slow on a busy machine.
+ */
 const prepareTimeoutMs = 60_000;
 /**
- * How long to wait for the last output after the exit. A process that keeps the pipe open must not delay
- * reporting the exit.
+ * How long to wait for the last output after the command exits. The wait is limited, because a descendant may
+ * keep the output pipe open.
  */
 const lastOutputTimeoutMs = 500;
 const outputKeptCharacters = 1_000;
@@ -27,7 +30,9 @@ export interface Command {
   readonly argv: Argv;
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** The sandbox user that runs the command, or undefined for the lab's user. */
+  /**
+   * The unprivileged sandbox user that runs the command. If undefined, it runs as the same user as the lab.
+   */
   readonly user: SandboxUser | undefined;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
@@ -40,13 +45,15 @@ export interface SpawnedCommand {
   /** Resolves when the command's own process has exited. */
   readonly exited: Promise<NodeEnd>;
   /**
-   * Call this after the whole tree has exited. Resolves with the last output, and whether `exec` succeeded.
+   * Call this after all the command's processes have exited. Resolves with the last output, and with whether
+   * the shell's `exec` of the command succeeded.
    */
   readonly finish: () => Promise<{ readonly output: string; readonly wasExecuted: boolean }>;
 }
 
 /**
- * Resolves when the shell is about to execute the command, which may still fail: see `finish`.
+ * Starts the wrapper shell, and resolves just before the shell calls `exec` on the command. That call may
+ * still fail, which `finish` in the result reports.
  * @throws LabError `environment`
  */
 export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
@@ -95,7 +102,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
 }
 
 /**
- * Checks that nodes can get hosts files of their own, before any is started.
+ * Checks, before any node starts, that this machine lets the lab give each node its own `/etc/hosts`.
  * @throws LabError `environment`
  */
 export async function requireOwnHosts(user: SandboxUser | undefined): Promise<void> {
@@ -115,12 +122,12 @@ function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Arg
     '[ -z "$BASH_VERSION" ] || shopt -s execfail',
     '{ exec "$@"; } 3>&-',
   ].join('\n');
-  // Dash drops variables with names such as `log.level`.
+  // The dash shell drops environment variables with names such as `log.level`, so restore them with `env`.
   const dropped = Object.entries(environment).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
   const restore = dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((entry) => entry.join('='))];
   const shell = ['/bin/sh', '-c', script, 'sh'] as const;
-  // Only root may mount. Other users do so as root of a user namespace, which keeps their own file
-  // permissions.
+  // Only root may mount. Any other user becomes root in a new user namespace, which allows the mount but does
+  // not change that user's file permissions.
   const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];
   const whole: Argv =
     hostsFile === undefined

@@ -9,7 +9,7 @@ export interface Topology {
   readonly peerAddresses: ReadonlyMap<NodeId, string>;
   /** The address on which each node listens for clients. */
   readonly clientAddresses: ReadonlyMap<NodeId, string>;
-  /** One for each ordered pair of nodes, and one from `clients` to each node. */
+  /** One proxy for each ordered pair of nodes, and one from the clients to each node. */
   readonly proxies: readonly DirectedProxy[];
 }
 
@@ -18,14 +18,15 @@ export function portsNeeded(nodes: number): number {
   return 1 + 3 * nodes;
 }
 
-/** The third octet of the client links' addresses. Nodes use 1 to 16. */
+/** The third octet of the addresses at which the clients' proxies listen. The nodes' proxies use 1 to 16. */
 const clientsAt = 100;
 
 /**
- * Assigns all addresses. The links to a node share one port but have different loopback addresses. So a node
- * can advertise a single `name:port`, and each peer resolves the name to its own link.
+ * Assigns all addresses. The proxies that lead to one node share a port but have different loopback
+ * addresses. So the node can advertise a single `name:port`, and each peer resolves the name to its own
+ * proxy.
  * @param ports a range of `portsNeeded` consecutive ports
- * @param isDirect whether nodes and clients dial the nodes directly, without a proxy
+ * @param isDirect whether nodes and clients connect to the nodes directly, without a proxy
  */
 export function createTopology(
   nodes: readonly NodeId[],
@@ -52,7 +53,8 @@ export function createTopology(
 }
 
 /**
- * Returns a node's address for every node: the link's proxy for each peer, and its own address for itself.
+ * Returns the addresses at which `node` reaches every node: a proxy for each peer, and its own address for
+ * itself.
  */
 export function peersOf(node: NodeId, { peerAddresses, proxies }: Topology): Map<NodeId, string> {
   return new Map(

@@ -9,7 +9,7 @@ import { shellWord } from '../../support/shell-word.ts';
 /** Enough for a shebang line, and for the name of a binary's loader. */
 const headBytes = 4_096;
 const shells = /^(?:a|ba|da|k|z)?sh$/;
-/** ELF's `e_machine`. */
+/** CPU architectures by the value of the `e_machine` field in an ELF header. */
 const architectures: Readonly<Record<number, NodeJS.Architecture>> = {
   3: 'ia32',
   21: 'ppc64',
@@ -21,7 +21,8 @@ const architectures: Readonly<Record<number, NodeJS.Architecture>> = {
 };
 
 /**
- * Returns the cause and the fix as a clause, or undefined if the directory is usable as a working directory.
+ * Checks that `directory` is usable as a working directory. Returns undefined if it is, and otherwise a
+ * message with the cause and the fix.
  */
 export async function whyNotEnterable(directory: string): Promise<string | undefined> {
   const found = await stat(directory).catch((error: unknown) => (error as NodeJS.ErrnoException).code);
@@ -35,8 +36,9 @@ export async function whyNotEnterable(directory: string): Promise<string | undef
 }
 
 /**
- * Returns the cause and the fix as a clause, or undefined if nothing is wrong with the files. Call this only
- * for a command that has failed: some start despite a defect, for example under an emulator.
+ * Returns a message with the reason why the command cannot start and the fix, or undefined if nothing is
+ * wrong with its files. Call this only after the command has failed, because some commands start despite such
+ * a defect, for example under an emulator.
  * @param path the command's `PATH`
  */
 export async function whyNotRunnable(
@@ -75,8 +77,8 @@ export async function whyNotRunnable(
 }
 
 /**
- * Returns the length of the script's part that must have LF line endings: all of a shell script, but only the
- * shebang line for other interpreters, which accept CR LF.
+ * Returns how many leading characters of a script must have LF line endings. For a shell script, that is the
+ * whole script. Other interpreters accept CR LF, so for them it is only the shebang line.
  */
 export function lineEndingsMatterUntil(script: string): number {
   const words = shebangOf(script.replaceAll('\r', ''));

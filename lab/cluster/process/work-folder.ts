@@ -6,8 +6,9 @@ import { usage } from '../../support/lab-error.ts';
 import { isRoot } from './sandbox-user.ts';
 
 /**
- * Creates the folder for copies of submissions. Other accounts cannot read it, because a build could leave a
- * setuid program there. When root grades, it is traversable, so that each sandbox user can reach its copy.
+ * Creates the folder for copies of students' submissions. Other accounts cannot list it, because a build
+ * could leave a setuid program there. If the lab runs as root, they may traverse it, so that each sandbox
+ * user can reach its own submission.
  */
 export async function makeWorkFolder(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: isRoot() ? 0o711 : 0o700 });

@@ -8,7 +8,7 @@ export type KnownProtocol = 'rpc' | 'etcd' | HashicorpRaft['library'] | Hashicor
 
 export const protocolNames: readonly string[] = ['rpc', 'etcd', 'hashicorp-raft'] satisfies KnownProtocol[];
 
-/** Returns the codec for a connection-oriented protocol. etcd uses HTTP and has separate fake peers. */
+/** Returns the codec for a peer protocol. etcd has none, because it uses HTTP; `etcd-peers.ts` handles it. */
 export function protocolFor(
   protocol: Exclude<KnownProtocol, 'etcd'> | undefined,
   names: ReadonlyMap<NodeId, string>,
@@ -17,14 +17,14 @@ export function protocolFor(
   return hashicorpRaft(names, typeof protocol === 'string' ? { library: protocol } : protocol);
 }
 
-/** Whether the lab can capture the messages between real nodes. */
+/** Whether the lab can parse this protocol, and can therefore capture the messages between real nodes. */
 export function isReadable(protocol: KnownProtocol | undefined): boolean {
   return protocol === 'rpc' || captureSettingsOf(protocol) !== undefined;
 }
 
 /**
- * Returns the settings that the capture proxy needs for a library's protocol. Undefined for `docs/rpc.md`,
- * which needs none, and for TLS, which cannot be captured.
+ * Returns the settings that the message capture needs to parse a library's protocol. Returns undefined for
+ * the protocol of `docs/rpc.md`, which needs no settings, and for TLS connections, which cannot be parsed.
  */
 export function captureSettingsOf(
   protocol: KnownProtocol | undefined,

@@ -1,7 +1,7 @@
 /** The maximum line length in `docs/rpc.md`. */
 export const lineBytesMax = 2 ** 24;
 export const newline = '\n'.charCodeAt(0);
-/** The first byte of every line, which is a JSON object. */
+/** The first byte of every line of the RPC protocol, because each line is a JSON object. */
 export const brace = '{'.charCodeAt(0);
 
 /** Splits a byte stream into lines, regardless of chunk boundaries. */

@@ -1,6 +1,6 @@
 /**
- * The interface of a codec for a library's peer messages. `known-protocols.ts` lists the implementations.
- * Codecs are independent of the test cases that use them.
+ * The interface for encoding and decoding the peer messages of a Raft library. `known-protocols.ts` lists the
+ * implementations. They know nothing about the test cases that use them.
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -10,17 +10,20 @@ export interface PeerProtocol {
   /** The TLS settings, if connections are encrypted. */
   readonly tls?: SecureContextOptions | undefined;
   /**
-   * Whether responses are matched to RPCs by order. If so, a message can be lost only together with its
-   * connection.
+   * Whether responses must arrive in the order of their RPCs, because they carry no ID. If so, the lab can
+   * drop a message only by also closing its connection.
    */
   readonly respondsInOrder: boolean;
   /** The bytes that start each connection. */
   readonly greeting: Buffer;
-  /** @param hasBegun whether the greeting has already passed */
+  /**
+   * Returns the codec for one connection.
+   * @param hasBegun whether the connection's `greeting` bytes have already been sent
+   */
   open(ends: Ends, hasBegun?: boolean): ConnectionCodec;
 }
 
-/** `from` has dialled and sends RPCs. `to` responds. */
+/** The two ends of a connection: `from` opened it and sends RPCs, and `to` responds. */
 export interface Ends {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -49,14 +52,17 @@ export interface ParsedCall {
 }
 
 export interface ParsedResponse {
-  /** The `id` of the RPC. */
+  /** The `id` of the RPC to which this is the response. */
   readonly re: number;
   readonly response: RpcResponse;
 }
 
 type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';
 
-/** Thrown if the peer protocol cannot express an RPC that a test case sends. The message gives the reason as a clause. */
+/**
+ * Thrown if a test case sends an RPC that the node's peer protocol cannot express. The message gives the
+ * reason.
+ */
 export class Untranslatable extends Error {
   override readonly name = 'Untranslatable';
   readonly code: UntranslatableCode;

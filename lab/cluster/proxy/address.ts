@@ -5,7 +5,7 @@ export function parseAddress(text: string): { readonly host: string; readonly po
   return { host, port: Number(port) };
 }
 
-/** A server's own address, as `host:port`. */
+/** Returns the address on which a server listens, as `host:port`. */
 export function addressOf(server: Pick<Server, 'address'>): string {
   const { address, port } = server.address() as AddressInfo;
   return `${address}:${port}`;

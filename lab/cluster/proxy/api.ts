@@ -1,6 +1,6 @@
 /**
- * The subset of Toxiproxy's HTTP API that the lab uses, plus `/traffic`, `/listening`, `/dropped` and
- * `/message-faults`.
+ * The HTTP API of the built-in proxy: the subset of Toxiproxy's API that the lab uses, plus `/traffic`,
+ * `/listening`, `/dropped` and `/message-faults`.
  */
 import express, { type ErrorRequestHandler, type Express, type Request } from 'express';
 import * as z from 'zod';

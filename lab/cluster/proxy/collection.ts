@@ -2,7 +2,10 @@ import type { MessageCapture } from './messages/message-capture.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
 import type { Traffic } from './toxic.ts';
 
-/** An error response in Toxiproxy's format: `{"error": message, "status": status}` with that HTTP status. */
+/**
+ * An error that the API sends in Toxiproxy's format: HTTP `status` with `{"error": message, "status":
+ * status}`.
+ */
 export class ApiError extends Error {
   readonly status: number;
 
@@ -14,9 +17,12 @@ export class ApiError extends Error {
 
 export class ProxyCollection {
   readonly proxies = new Map<string, Proxy>();
-  /** The byte counters by proxy name. They survive removal, so a recreated proxy continues counting. */
+  /**
+   * The byte counters by proxy name. They are kept when a proxy is removed, so a recreated proxy continues
+   * counting.
+   */
   readonly traffic = new Map<string, Traffic>();
-  /** Applies to the proxies that are created after it is set. */
+  /** The message capture, if enabled. Only proxies that are created after it is set use it. */
   messageCapture: MessageCapture | undefined;
 
   get(name: string): Proxy {
@@ -25,7 +31,7 @@ export class ProxyCollection {
     return proxy;
   }
 
-  /** A proxy that cannot listen is not added. */
+  /** Creates a proxy. If it cannot listen on its address, rejects and leaves the collection unchanged. */
   async add(settings: ProxySettings): Promise<Proxy> {
     const { name, enabled } = settings;
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');

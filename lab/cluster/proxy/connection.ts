@@ -7,7 +7,7 @@ import type { CapturedConnection } from './messages/message-capture.ts';
 import { ToxicChain } from './toxic-chain.ts';
 import type { Stream, Toxic } from './toxic.ts';
 
-/** A client's connection, paired with its upstream connection. */
+/** One connection through the proxy: the socket from the client, and the socket to the upstream server. */
 export class Connection {
   readonly #sockets: readonly Socket[];
   readonly #chains: Readonly<Record<Stream, ToxicChain>>;

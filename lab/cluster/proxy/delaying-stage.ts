@@ -1,9 +1,12 @@
 import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { DelayingToxic } from './toxic.ts';
 
-/** With limited bandwidth, each chunk contains the bytes for this much time. */
+/** The `bandwidth` toxic splits data into chunks that each take this long to send at the configured rate. */
 const bandwidthChunkMs = 100;
-/** The longest delay of a Node timer, 24 days. A longer one would fire at once. */
+/**
+ * The longest delay that a Node.js timer supports, about 24 days. A timer with a longer delay would fire at
+ * once.
+ */
 const longestTimerMs = 2 ** 31 - 1;
 
 interface Chunk {
@@ -13,8 +16,8 @@ interface Chunk {
 }
 
 /**
- * Implements `latency`, `bandwidth` and `slicer`: forwards chunks in order, each when it is due. Removing the
- * toxic forwards everything at once.
+ * Implements the toxics `latency`, `bandwidth` and `slicer`. It forwards chunks in order, each at its due
+ * time. When the toxic is removed, it forwards all waiting chunks at once.
  */
 export class DelayingStage implements ToxicStage {
   readonly #toxic: DelayingToxic;
@@ -76,8 +79,8 @@ export class DelayingStage implements ToxicStage {
       this.#forward(bytes);
       this.#schedule();
     };
-    // Write each chunk in its own turn of the event loop, so that it is a separate write to the kernel.
-    // Delays below the timer resolution of 1 ms accumulate until they reach it.
+    // Forward each chunk in a separate event loop iteration, so that it is a separate write to the kernel.
+    // Timers cannot wait less than 1 ms, so shorter delays add up until they reach 1 ms.
     const waitMs = dueMs - performance.now();
     if (waitMs < 1) {
       const turn = setImmediate(pass);
@@ -138,7 +141,7 @@ export function slice(
 ): Buffer[] {
   if (bytes.length <= 1 || bytes.length - averageBytes <= variationBytes) return [bytes];
   const offset = variationBytes > 0 ? Math.floor(random() * variationBytes * 2) - variationBytes : 0;
-  // Keep at least one byte in each half. Toxiproxy does not, and crashes if the variation exceeds the
+  // Keep at least one byte in each half. Toxiproxy lacks this check, and crashes if the variation exceeds the
   // average.
   const middle = Math.min(Math.max(Math.floor(bytes.length / 2) + offset, 1), bytes.length - 1);
   return [

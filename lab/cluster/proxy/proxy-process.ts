@@ -12,15 +12,23 @@ import type { DirectedProxy } from '../network/toxics-of.ts';
 import { proxyNameOf, type ProxyServer } from '../network/toxiproxy-links.ts';
 import type { Traffic } from './toxic.ts';
 
-/** Generous, because starting a process can be very slow on a busy machine. */
+/**
+ * How long the proxy may take to start. It is generous, because starting a process can be slow on a busy
+ * machine.
+ */
 const startTimeoutMs = 120_000;
 
-/** The proxy writes the captured messages on exit, which takes seconds after a long run. */
+/**
+ * How long the proxy may take to exit. It first writes the captured messages, which takes seconds after a
+ * long run.
+ */
 const endTimeoutMs = 120_000;
 
 interface RecordOptions {
   readonly voters: readonly NodeId[];
-  /** Supplies the peer protocol. Defaults to that of `docs/rpc.md`. */
+  /**
+   * The adapter, whose `wire` field names the peer protocol. The default protocol is that of `docs/rpc.md`.
+   */
   readonly adapter?: { readonly wire?: KnownProtocol } | undefined;
   /** The directory for `messages.jsonl`. */
   readonly logDirectory: string;
@@ -50,7 +58,7 @@ export class ProxyProcess implements AsyncDisposable {
   /**
    * Starts the proxy, and resolves when its API is ready at `address`. Port 0 picks a free port. Rejects with
    * `LabError('links')`.
-   * @param environment additional variables that identify the proxy's run
+   * @param environment additional environment variables, which mark the process as belonging to a test run
    */
   static async start(
     address = '127.0.0.1:0',

@@ -20,7 +20,8 @@ export const proxySchema = z.object({
 export type ProxySettings = z.infer<typeof proxySchema>;
 
 /**
- * Forwards one listening address to one upstream address through toxics. A disabled proxy does not listen.
+ * Forwards connections from one listening address to one upstream address, and applies toxics (Toxiproxy's
+ * term for network faults) to them. A disabled proxy does not listen.
  */
 export class Proxy {
   readonly name: string;
@@ -80,7 +81,8 @@ export class Proxy {
 
   async #start(): Promise<void> {
     if (this.#server !== undefined) return;
-    // Allow half-open sockets, so that a close is queued behind the bytes that toxics buffer.
+    // Allow half-open sockets, so that a close is forwarded only after the bytes that toxics are still
+    // delaying.
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) =>
       this.#accept(client),
     );
@@ -93,7 +95,9 @@ export class Proxy {
     this.#server = server;
   }
 
-  /** Frees the address at once. It does not wait for the connections to close, because one may be stuck. */
+  /**
+   * Stops listening and drops all connections. It does not wait for them to close, because one may be stuck.
+   */
   #stop(): void {
     this.#server?.close();
     this.#server = undefined;
@@ -101,7 +105,10 @@ export class Proxy {
     for (const connection of this.#connections) connection.end();
   }
 
-  /** Dials the upstream for each client concurrently, so that a hanging dial blocks no other connection. */
+  /**
+   * Connects a new client to the upstream. Clients are connected concurrently, so a hanging attempt blocks no
+   * others.
+   */
   #accept(client: Socket): void {
     const target = parseAddress(this.#upstream);
     const upstream = connect({ ...target, allowHalfOpen: true, noDelay: true, timeout: dialTimeoutMs });

@@ -5,21 +5,24 @@ import type { Outlet, ToxicStage } from './toxic-stage.ts';
 import type { Toxic } from './toxic.ts';
 
 /**
- * While a chain buffers more than this, it stops reading its source. The sender sees backpressure, as from a
- * slow receiver.
+ * While the toxics of one direction buffer more than this, the proxy stops reading from the sender. The
+ * sender sees backpressure, as from a slow receiver.
  */
 const bufferedBytesMax = 4 * 1024 * 1024;
 
 /**
- * One direction of one connection: sends the bytes from `source` through a stage for each toxic to
- * `destination`.
+ * One direction of one connection. The bytes from `source` pass through each toxic in order, and are then
+ * written to `destination`.
  */
 export class ToxicChain {
   readonly #source: Socket;
   readonly #destination: Socket;
   /** Closes the whole connection immediately with a TCP reset. */
   readonly #reset: () => void;
-  /** The first outlet: the interceptor if there is one, otherwise the first toxic. */
+  /**
+   * Where the bytes from the source go first: to the message interceptor if there is one, otherwise to the
+   * toxics.
+   */
   readonly #inlet: Outlet;
   #stages: { readonly toxic: Toxic; readonly stage: ToxicStage }[] = [];
   #bufferedBytes = 0;
@@ -48,7 +51,8 @@ export class ToxicChain {
       this.#throttle();
     });
     source.on('data', (bytes: Buffer) => this.#inlet.write(bytes));
-    // If the source breaks, its earlier bytes are still delivered, as after a normal close.
+    // If the source connection breaks, the bytes already read from it are still delivered, as after a normal
+    // close.
     for (const event of ['end', 'close'] as const) source.on(event, () => this.#end());
   }
 

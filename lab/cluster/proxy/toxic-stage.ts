@@ -1,4 +1,6 @@
-/** Receives the bytes of one direction of a connection. It is a toxic's stage or the destination. */
+/**
+ * A sink for the bytes of one direction of a connection, such as the next toxic or the destination socket.
+ */
 export interface Outlet {
   write(bytes: Buffer): void;
   /** Ends the stream. The destination is closed once all earlier bytes have been delivered. */
@@ -10,8 +12,8 @@ export interface ToxicStage extends Outlet {
   /** Called when the toxic's attributes have changed. */
   update(): void;
   /**
-   * Called when the toxic is removed. Forwards the buffered bytes, or closes a connection whose bytes were
-   * dropped.
+   * Called when the toxic is removed. A delaying toxic forwards its buffered bytes. A toxic that has been
+   * dropping bytes closes the connection.
    */
   release(): void;
   /** Called when the connection is gone. Discards the buffer and stops all timers. */

@@ -1,9 +1,12 @@
-/** The toxics that the lab uses, in Toxiproxy's format. All others are rejected. */
+/**
+ * The toxics (network faults) that the built-in proxy supports, in Toxiproxy's format. It rejects all other
+ * types.
+ */
 import * as z from 'zod';
 
 const stream = z.enum(['upstream', 'downstream']);
 export type Stream = z.infer<typeof stream>;
-/** The bytes that went into each direction of a proxy, over all its connections. */
+/** The number of bytes that a proxy has received in each direction, summed over all its connections. */
 export type Traffic = Record<Stream, number>;
 
 const whole = z.int().min(0);
@@ -30,6 +33,9 @@ export const toxicSchema = z.discriminatedUnion('type', [
   z.object({ ...about, type: z.literal('reset_peer'), attributes: z.object({ timeout: z.literal(0) }) }),
 ]);
 
-/** Stages reread `attributes` for every chunk, so that an update also affects open connections. */
+/**
+ * A toxic's settings. The proxy rereads `attributes` for every chunk, so an update also affects open
+ * connections.
+ */
 export type Toxic = z.infer<typeof toxicSchema>;
 export type DelayingToxic = Extract<Toxic, { type: 'latency' | 'bandwidth' | 'slicer' }>;

@@ -3,14 +3,14 @@ import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
 import { launchByContract } from '../adapters/contract.ts';
 import type { ClusterOptions } from '../cluster.ts';
 
-/** A node's own addresses and directory, and its address for each peer. */
+/** A node's listening addresses, its data directory, and the address at which it reaches each peer. */
 export type NodeAddresses = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
 
 /** The launch settings that do not come from the cluster's options. */
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
 
 /**
- * Variables of the lab's process that nodes do not inherit: options for Node, for test runners and for the
+ * The environment variables of the lab that nodes do not inherit. They configure Node.js, test runners or the
  * lab.
  */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
@@ -32,20 +32,21 @@ export function launchOf(
   const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
   const environment = {
     ...(Object.fromEntries(passedOn) as Record<string, string>),
-    // Tracing slows a node down, so benchmarks override this.
+    // Tracing slows a node down, so benchmarks turn it off through `env`.
     RAFT_TRACE: 'on',
-    // The user's variables come first, so that they cannot override those of the contract or the adapter.
+    // The user's variables come first, so that the lab's and the adapter's settings override them.
     ...env,
     ...own.environment,
-    // A node may use any peer protocol, unless the lab has to parse its messages.
+    // `RAFT_RPC` makes the node use the peer protocol of `docs/rpc.md`, so that the lab can parse its
+    // messages. Without it, the node may use any protocol.
     ...(usesRpc(options) && { RAFT_RPC: 'on' }),
   };
   return { arguments: own.arguments ?? [], environment };
 }
 
 /**
- * Whether the nodes use the protocol of `docs/rpc.md`. The user can turn it off with `RAFT_RPC`, unless the
- * peers are fake.
+ * Whether the nodes use the peer protocol of `docs/rpc.md`. A node with fake peers always does. Otherwise the
+ * user's `RAFT_RPC` decides; by default, the protocol is used if messages are captured.
  */
 export function usesRpc({ env, alone, strikesMessages }: ClusterOptions): boolean {
   return alone !== undefined || (env.RAFT_RPC ?? (strikesMessages === true ? 'on' : 'off')) === 'on';
@@ -55,8 +56,8 @@ export function usesRpc({ env, alone, strikesMessages }: ClusterOptions): boolea
 export const runningNodes = ({ nodes, alone }: ClusterOptions) => (alone === undefined ? nodes : [alone]);
 
 /**
- * Returns the entries of a node's hosts file: each node's name, and the IP address at which this node reaches
- * it.
+ * Returns the entries of one node's hosts file: each peer's name, with the IP address at which this node
+ * reaches that peer.
  */
 export function hostsOf(peers: LaunchSettings['peers']): [node: NodeId, host: string][] {
   return [...peers].map(([node, address]) => [node, address.slice(0, address.lastIndexOf(':'))]);

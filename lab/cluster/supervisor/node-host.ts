@@ -5,7 +5,7 @@
 import type { LabError } from '../../support/lab-error.ts';
 import type { NodeExit } from '../cluster.ts';
 
-/** The contract gives a node this long between SIGTERM and SIGKILL. */
+/** How long a node may take to exit after SIGTERM before it gets SIGKILL, as `docs/contract.md` specifies. */
 export const stopLimitMs = 5_000;
 
 export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
@@ -15,9 +15,14 @@ export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
 
 /** One incarnation of a node, from its start to its exit. */
 export interface Incarnation {
-  /** Resolves when all its processes have exited and their output is in the log. Never rejects. */
+  /**
+   * Resolves when all the node's processes have exited and their output is in its log file. Never rejects.
+   */
   readonly ended: Promise<NodeEnd>;
-  /** Called when the node has become ready. Rejects with a `LabError` if faults would not reach it. */
+  /**
+   * Called when the node has become ready. Rejects with a `LabError` if the lab is unable to pause or kill
+   * the node.
+   */
   onReady?(): Promise<void>;
   /** Sends SIGKILL. */
   kill(): Promise<void>;

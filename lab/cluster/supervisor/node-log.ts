@@ -8,12 +8,12 @@ import { MonotonicClock } from './monotonic-clock.ts';
 const tailBytesMax = 16 * 1024;
 /** Limits the log file, so that a node that prints endlessly cannot fill the disk. */
 const fileBytesMax = 64 * 1024 * 1024;
-/** Wide enough for the timestamps of a run that lasts a day, plus two spaces. */
+/** The width of the timestamp column: enough for a run that lasts a day, plus two spaces. */
 const stampWidth = '86400.000 s'.length + 2;
 
 /**
- * A node's output over all its incarnations. In the file, each line starts with the time since the start of
- * the run. The latest output is also kept in memory, without timestamps.
+ * A node's standard output and standard error, across all its restarts. In the file, each line starts with
+ * the time since the start of the run. The latest output is also kept in memory, without timestamps.
  */
 export class NodeLog implements AsyncDisposable {
   readonly #name: string;
@@ -33,13 +33,13 @@ export class NodeLog implements AsyncDisposable {
     this.#timeNs = timeNs ?? (() => ownClock.nowNs());
     this.#path = join(logDirectory, `${name}.log`);
     this.#file = createWriteStream(this.#path, { flags: 'a' });
-    // A write error, such as a full disk, must not fail the run. Later output is then only in the tail.
+    // A write error, such as a full disk, must not fail the run. Later output is then kept only in memory.
     this.#file.on('error', () => undefined);
   }
 
   /**
-   * Call this before starting the node. It clears the tail and writes the marker line that readers of stored
-   * logs parse.
+   * Call this before each start of the node. It clears the output kept in memory, and writes a marker line to
+   * the file. Code that reads stored log files parses that line.
    */
   startIncarnation(): void {
     this.#incarnations += 1;
@@ -62,7 +62,7 @@ export class NodeLog implements AsyncDisposable {
       this.note(`[raft-lab] more than ${fileBytesMax} bytes were printed; further output is discarded`);
   }
 
-  /** Returns the last lines of the latest incarnation, at most 16 KiB. A truncated first line is omitted. */
+  /** Returns the last 16 KiB of output since the node's latest start. A truncated first line is omitted. */
   tail(): string {
     const bytes = Buffer.concat(this.#tail);
     if (bytes.length <= tailBytesMax) return bytes.toString('utf8');

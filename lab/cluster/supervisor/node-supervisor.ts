@@ -8,7 +8,7 @@ import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { untilReady } from './until-ready.ts';
 
-/** Closes the links to a node while it is down, and reopens them. */
+/** Closes the links to a node while the node is down, and reopens them when it starts. */
 export interface LinkGate {
   suspend(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
@@ -21,7 +21,7 @@ export interface SupervisorOptions {
   readonly disk: LoopDisk | undefined;
   readonly log: NodeLog;
   readonly gate: LinkGate;
-  /** An endpoint that faults never affect. */
+  /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
   readonly onExit: (exit: NodeExit) => void;
@@ -30,9 +30,11 @@ export interface SupervisorOptions {
 
 interface Running {
   readonly incarnation: Incarnation;
-  /** The lab has sent, or is about to send, the signal that terminates the node. */
+  /**
+   * Whether the node's exit is expected, usually because the lab has sent or is about to send it a signal.
+   */
   isEndedByLab: boolean;
-  /** `GET /status` has returned 200. */
+  /** Whether `GET /status` has returned 200 since this start. */
   wasReady: boolean;
   /** The resource limit that the node exceeded. Set before the lab kills it. */
   exceededLimit?: string;
@@ -71,12 +73,15 @@ export class NodeSupervisor {
   }
 
   async kill(): Promise<void> {
-    // A process that is blocked on a stalled disk dies only when the disk resumes. The signal is pending by
-    // then.
+    // Also resume the disk, because a process that is blocked on a stalled disk cannot die. SIGKILL is
+    // already pending by then, so the node does not continue to run.
     await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
   }
 
-  /** Does nothing if the host cannot make the node dump its stack traces. */
+  /**
+   * Terminates the node with a dump of its stack traces. Does nothing if this kind of cluster does not
+   * support that.
+   */
   async quit(): Promise<void> {
     if (this.#running?.incarnation.quit === undefined) return;
     await this.#options.disk?.resume();
@@ -103,7 +108,7 @@ export class NodeSupervisor {
     await this.#options.disk?.fail(how);
   }
 
-  /** Does nothing if the node has exited. The exit is reported separately. */
+  /** Does nothing if the node has already exited; `onExit` reports that case. */
   async pause(): Promise<void> {
     await this.#running?.incarnation.pause();
   }
@@ -156,8 +161,8 @@ export class NodeSupervisor {
       this.#onEnd(running, whole);
     });
     try {
-      // Open the links now that the node has an address. Until it listens, dials are refused at once instead
-      // of hanging in Toxiproxy.
+      // Open the links only now that the node has an address. Until the node listens, connection attempts are
+      // then refused at once instead of hanging in Toxiproxy.
       await gate.resume(id);
       await untilReady({
         node: id,
@@ -188,8 +193,9 @@ export class NodeSupervisor {
   }
 
   /**
-   * Reports an unexpected exit. The node's links stay open: Toxiproxy is blocked in dials to the node, and
-   * would not process a call that closes them until those dials have failed, which takes three seconds each.
+   * Reports the exit if it was unexpected. The links to the node are left open, because closing them would be
+   * slow: Toxiproxy first waits for its pending connection attempts to the node, and each takes three seconds
+   * to fail.
    */
   #onEnd(running: Running, end: NodeEnd): void {
     const { id, log, onExit, onFailure } = this.#options;

@@ -29,8 +29,8 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
   readonly inherited: NodeJS.ProcessEnv;
   readonly hostOf: (hosted: HostedNode) => NodeHost;
   /**
-   * Returns the lab's URL for a node, such as `http://127.0.0.1:8080`. With `peers`, it leads to the node's
-   * peer port.
+   * Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. If `via` is `peers`,
+   * the URL leads to the node's peer port instead of its client port.
    */
   readonly originOf: (node: NodeId, via: AccessPath | 'peers') => string;
   readonly peerBytesSent: Cluster['peerBytesSent'];
@@ -40,14 +40,19 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
    */
   readonly fakePeersOf?: ((node: NodeId) => ReadonlyMap<NodeId, string>) | undefined;
   readonly remove: (nodes: readonly NodeSupervisor[]) => Promise<void>;
-  /** Disposed of last. The cluster adds its own resources to the stack. */
+  /**
+   * Resources to dispose of after the nodes are removed. The cluster adds its own resources to this stack.
+   */
   readonly resources: AsyncDisposableStack;
 }
 
 /** What a `NodeHost` needs to know about its node. */
 export interface HostedNode {
   readonly id: NodeId;
-  /** Called at each start, because the membership settings may have changed. */
+  /**
+   * Returns the node's arguments and environment. Called at each start, because the membership may have
+   * changed.
+   */
   readonly launch: () => Required<Launch>;
   /** The entries for the node's hosts file, if it finds its peers by host name. */
   readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
@@ -84,7 +89,10 @@ export class SupervisedCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
-  /** Set only for systems in which a node must be added before it starts. */
+  /**
+   * Coordinates membership changes. Set only for systems such as etcd, in which a node is added before it
+   * starts.
+   */
   readonly #joins: JoinCoordinator | undefined;
   readonly #hasFakePeers: boolean;
 
@@ -100,7 +108,8 @@ export class SupervisedCluster implements Cluster {
   readonly resume = async (node: NodeId): Promise<void> => this.#supervisor(node).resume();
   readonly wipe = async (node: NodeId): Promise<void> => {
     await this.#supervisor(node).wipe();
-    // Reset the membership too. Otherwise a node that had been removed would not start again.
+    // Also forget all membership changes. Otherwise a node that was removed earlier would not be started
+    // again.
     if (this.#hasFakePeers) this.#joins?.reset();
   };
   readonly diskBytes = async (node: NodeId): Promise<number | undefined> =>
@@ -127,7 +136,8 @@ export class SupervisedCluster implements Cluster {
         const peers = fakePeersOf(node);
         const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
         const fakePeers = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
-        // Links to nodes that are not running are closed. Open them, now that fake peers listen behind them.
+        // The links to these peers are closed, because no real node runs there. Open them now that the fake
+        // peers are listening.
         await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
         return fakePeers;
       });
@@ -215,7 +225,7 @@ export class SupervisedCluster implements Cluster {
     return { supervisor, log, endpoints };
   }
 
-  /** @param alone the only real node, if any; its fake peers have no process to start or kill */
+  /** @param alone the only real node, if its peers are fake. Operations on the fake peers then do nothing. */
   #controlWith(names: ProcessControl['names'], alone?: NodeId): ProcessControl {
     const runs = (node: NodeId): boolean => alone === undefined || node === alone;
     return {

@@ -25,8 +25,9 @@ export interface ReadinessOptions {
 
 /**
  * Waits until `GET /status` returns 200 with a JSON object. Rejects with the signal's reason or with a
- * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body. CPU
- * waits extend the timeout, and a stall of the lab restarts it.
+ * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body. To
+ * allow for a busy machine, the timeout is extended by the time that processes wait for a CPU, and it
+ * restarts if the lab's event loop stalls.
  */
 export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
@@ -44,8 +45,8 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     try {
       response = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {
-      // The deadline may cut the last poll short. That timeout must not hide a more informative earlier
-      // problem.
+      // The last poll may time out only because the deadline shortened it. In that case, keep the earlier
+      // problem, which is more informative.
       const cutShort =
         timeoutMs < pollTimeoutMs && error instanceof EndpointError && error.code === 'timeout';
       if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Cluster, AccessPath, NodeExit } from '../cluster.ts';
 import { eventually } from './eventually.ts';
 
-/** A peer counts as cut off after this much silence, which is twelve lost hellos. */
+/** A peer counts as cut off after this much silence, in which it should have sent twelve `hello` messages. */
 export const silenceMs = 600;
 /** The timeout for a request that the test expects to be lost. */
 export const lostRequestTimeoutMs = 400;
@@ -16,7 +16,7 @@ export interface Fixture {
   readonly exits: readonly NodeExit[];
 }
 
-/** An echo node's count of one kind of message from one peer. */
+/** An echo node's statistics for one kind of message (`hello` or `response`) from one peer. */
 export interface Tally {
   readonly count: number;
   readonly lastNumber: number;
@@ -31,7 +31,7 @@ export interface Tally {
 export interface Inbound {
   readonly hello: Tally;
   readonly response: Tally;
-  /** Connections that this node made to the peer, and dials that were refused. */
+  /** How many of this node's connection attempts to the peer succeeded, and how many were refused. */
   readonly connections: number;
   readonly refused: number;
 }
@@ -54,7 +54,7 @@ export class EchoClient {
     return inbound;
   }
 
-  /** Waits until `at` receives both hellos and responses from `from`. */
+  /** Waits until the node `at` has recently received both a `hello` and a `response` message from `from`. */
   async receivesFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {
       const { hello, response } = await this.inbound(at, from);
@@ -63,7 +63,7 @@ export class EchoClient {
     });
   }
 
-  /** Waits until `at` has received neither hellos nor responses from `from` for `silenceMs`. */
+  /** Waits until the node `at` has received no message of either kind from `from` for `silenceMs`. */
   async isCutOffFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {
       const { hello, response } = await this.inbound(at, from);

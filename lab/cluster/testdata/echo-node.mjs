@@ -1,6 +1,7 @@
-// A node without consensus, for testing clusters. It starts as the contract requires, sends a numbered hello
-// to every peer twenty times a second, responds to hellos, and reports over HTTP what it has received. It has
-// no dependencies, so it runs as a process and in any image with Node.
+// A node without consensus, for testing clusters. It starts as docs/contract.md requires. It sends a numbered
+// `hello` message to every peer twenty times a second, responds to the peers' `hello` messages, and reports
+// over HTTP what it has received. It has no dependencies, so it runs as a process and in any image with
+// Node.js.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
@@ -12,8 +13,8 @@ const { RAFT_ID: id, RAFT_DATA: dataDirectory } = process.env;
 const peers = process.env.RAFT_PEERS.split(',').map((entry) => entry.split('='));
 
 /**
- * The counts for each peer: `hello` on connections that the peer dialled, `response` on those that this node
- * dialled.
+ * Statistics on the messages from each peer. `hello` messages arrive on connections that the peer opened, and
+ * `response` messages on connections that this node opened.
  */
 const inbound = Object.fromEntries(
   peers.map(([peer]) => [peer, { hello: newTally(), response: newTally(), connections: 0, refused: 0 }]),
@@ -26,7 +27,8 @@ function newTally() {
 function note(tally, number) {
   tally.count += 1;
   if (number > tally.lastNumber) {
-    // The first message after a restart may have any number.
+    // Do not count a gap before the first message: after this node restarts, the peer's numbers do not start
+    // at 1.
     if (tally.lastNumber > 0) tally.missing += number - tally.lastNumber - 1;
     tally.lastNumber = number;
   } else tally.disordered += 1;

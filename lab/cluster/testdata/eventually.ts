@@ -4,7 +4,8 @@ const pollIntervalMs = 20;
 
 /**
  * Polls until `check` neither throws nor rejects, and resolves with its result. After `limitMs` it rejects
- * with the last error. The limit is generous, because it only keeps a failing test from hanging.
+ * with the last error. The default limit is generous, because its only purpose is to keep a failing test from
+ * hanging.
  */
 export async function eventually<Result>(
   check: () => Result | Promise<Result>,

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { livingProcesses } from '../process/proc.ts';
 
 /**
- * Returns everything that a process cluster's run has on this machine: its directory, its nodes (identified
- * by `RAFT_DATA`), its proxy and watchdog, and its loop devices.
+ * Lists what still exists on this machine of one process cluster: its directory, its node processes
+ * (identified by `RAFT_DATA`), its proxy and watchdog processes, and its loop devices.
  */
 export function leftoversOf(runId: string): string[] {
   const directory = join(tmpdir(), `raft-lab-${runId}`);

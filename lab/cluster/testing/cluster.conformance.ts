@@ -14,9 +14,9 @@ import { eventually } from '../testdata/eventually.ts';
 
 export interface ClusterSubject {
   readonly create: CreateCluster;
-  /** Runs `testdata/echo-node.mjs`. */
+  /** The command or image that runs `testdata/echo-node.mjs`. */
   readonly source: NodeSource;
-  /** Returns a readable name for everything that a run has left on the host. */
+  /** Lists the processes, containers and other resources of a run that still exist on this machine. */
   readonly leftovers: (runId: string) => Promise<readonly string[]>;
   /** Whether this machine supports power cuts. */
   readonly hasPowerCuts: boolean;
@@ -54,7 +54,7 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
       cluster = await create(runId);
       cluster.onExit((exit) => exits.push(exit));
       echo = new EchoClient(cluster);
-      // n4 is a spare that is not started here. RAFT_PEERS lists it all the same.
+      // n4 is a spare node and is not started here, although RAFT_PEERS lists it.
       await Promise.all(['n1', 'n2', 'n3'].map((node) => cluster.start(node)));
     });
 

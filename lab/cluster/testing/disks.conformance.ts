@@ -72,7 +72,7 @@ export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {
     await cluster.resumeDisk('n3');
     await eventually(async () => expect(await echo.counter('n3')).toBe(before + 1));
     await isStalled();
-    // This stall is not resumed, so it must expire.
+    // The test does not resume the disk this time, so the write completes only if the stall expires.
     await eventually(async () => expect(await echo.counter('n3')).toBe(before + 2));
     await isStalled();
     await cluster.kill('n3');

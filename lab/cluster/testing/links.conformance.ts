@@ -17,7 +17,7 @@ export function testLinks(fixture: () => Fixture): void {
     const before = await echo.inbound('n2', 'n1');
     await cluster.links.impose('one-way', cutOf(kind, { from: 'n1', to: 'n2' }));
     await echo.isCutOffFrom('n2', 'n1');
-    // The other direction still works: hellos arrive on the connections that n2 dialled.
+    // The other direction still works: n1 receives `hello` messages on the connections that n2 opened.
     await eventually(async () => {
       expect((await echo.inbound('n1', 'n2')).hello.agoMs).toBeLessThan(silenceMs);
     });

@@ -12,7 +12,7 @@ import { optionsOf } from '../testdata/options.ts';
 const nodes = ['n1', 'n2', 'n3'];
 const flows = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 
-/** @param source returns the source of the reference node */
+/** @param source returns the command or image that runs the lab's reference node */
 export function testMessages(create: CreateCluster, source: () => Promise<NodeSource>): void {
   test('drops one message between nodes, and captures it together with the others', async () => {
     const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
@@ -37,7 +37,7 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
         await inject('a vote', 'RequestVote', 'lose');
         await Promise.all(nodes.map((node) => cluster.start(node)));
         await isMet('a vote');
-        // A leader is elected despite the lost vote.
+        // AppendEntries responses occur only if a leader is elected despite the lost vote.
         await inject('an acknowledgement', 'AppendEntries', 'hold');
         await isMet('an acknowledgement');
         await cluster.links.reset();
@@ -65,7 +65,7 @@ export function testMessages(create: CreateCluster, source: () => Promise<NodeSo
         source: await source(),
         ...options,
       });
-      // n1 receives everything, and nothing that it sends arrives: neither its requests nor its responses.
+      // n1 receives everything, but all its requests and responses are dropped.
       const fromN1 = flows.filter(({ from }) => from === 'n1');
       await cluster.links.impose(
         'mute',

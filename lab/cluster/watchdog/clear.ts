@@ -11,7 +11,9 @@ import { removeRunDirectory } from '../process/run-directory.ts';
 
 /** A resource that the watchdog cleans up when the lab is gone. */
 export type Leftover =
-  /** Every process of the group, unless the leader's pid has been reused. */
+  /**
+   * Every process of a process group. Skipped if `pid` now belongs to a process with a different start time.
+   */
   | { readonly kind: 'process-group'; readonly pid: number; readonly startTime: number }
   /** A node's command and all its descendants. */
   | ({ readonly kind: 'process-tree' } & TreeRoot)
@@ -22,11 +24,14 @@ export type Leftover =
   /** A run's directory below the system's temporary directory. */
   | { readonly kind: 'directory'; readonly path: string }
   /**
-   * A cleanup program, such as the one that removes containers, networks and volumes. It runs with a timeout.
+   * A cleanup command to run with a timeout, such as the one that removes containers, networks and volumes.
    */
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]] };
 
-/** One line of the pipe from the lab to its watchdog. */
+/**
+ * A message from the lab to its watchdog, which registers a resource for cleanup (`guard`) or unregisters
+ * one.
+ */
 export type WatchdogMessage =
   { readonly guard: Leftover; readonly id: number } | { readonly release: number };
 
@@ -34,8 +39,8 @@ const run = promisify(execFile);
 const commandTimeoutMs = 30_000;
 
 /**
- * Cleans up all leftovers: first processes, then the directories to which they might still write. A failure
- * does not stop the rest. Resolves with the errors.
+ * Cleans up all resources, and resolves with the errors; one failure does not stop the rest. Directories are
+ * removed last, because processes might otherwise still write to them.
  */
 export async function clear(leftovers: readonly Leftover[]): Promise<Error[]> {
   const directories = leftovers.filter(({ kind }) => kind === 'directory');

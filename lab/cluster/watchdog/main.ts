@@ -1,12 +1,14 @@
 /**
- * The watchdog process. It reads leftovers from the lab as JSON lines. When the pipe closes, it cleans up
- * those that were not released, and exits. It runs in its own session and ignores terminal signals.
+ * The watchdog process, which cleans up after the lab even if the lab is killed. The lab registers and
+ * unregisters resources by writing JSON lines to this process's standard input. When that pipe closes, the
+ * watchdog cleans up the resources that are still registered, and exits. It runs in its own Unix session and
+ * ignores terminal signals.
  */
 import { createInterface } from 'node:readline';
 import { parseJson } from '../../support/parse-json.ts';
 import { clear, type Leftover, type WatchdogMessage } from './clear.ts';
 
-/** The watchdog exits after this time, even if the cleanup has not finished. */
+/** The time limit for the cleanup. The watchdog then exits even if the cleanup has not finished. */
 const clearTimeoutMs = 60_000;
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) process.on(signal, () => undefined);
@@ -15,7 +17,7 @@ const leftovers = new Map<number, Leftover>();
 const lines = createInterface({ input: process.stdin });
 lines.on('line', (line) => {
   const message = parseJson(line) as WatchdogMessage | undefined;
-  // The lab died in the middle of this line, so its `guard` call never returned.
+  // Invalid JSON means that the lab died while writing this line. Ignore the incomplete message.
   if (message === undefined) return;
   if ('release' in message) leftovers.delete(message.release);
   else leftovers.set(message.id, message.guard);

@@ -34,8 +34,8 @@ describe('when the lab is killed', () => {
       env: { PATH: process.env.PATH },
     });
     await once(lab.stdout, 'data');
-    // Two nodes, their two daemons, the proxy, the watchdog and the directory, plus two loop devices if
-    // available.
+    // Expect two nodes, their two daemons, the proxy, the watchdog and the run's directory, plus two loop
+    // devices if the machine supports them.
     expect(leftoversOf(runId)).toHaveLength(hasLoopDevices() ? 9 : 7);
     if (lab.pid === undefined) throw new Error('the lab was not started');
     return Object.assign(lab, { pid: lab.pid });

@@ -4,15 +4,19 @@ import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
 
-/** Generous, because starting a process can be very slow on a busy machine. */
+/**
+ * How long the watchdog may take to start. It is generous, because starting a process can be slow on a busy
+ * machine.
+ */
 const startTimeoutMs = 120_000;
 
-/** Notifies the watchdog that a leftover no longer needs cleanup. */
+/** Notifies the watchdog that a resource no longer needs cleanup. */
 export type Release = () => void;
 
 /**
- * A child process that outlives the lab just long enough to clean up after it. It waits for the pipe between
- * them to close, which happens even on `kill -9`. Disposing of it cleans up everything that was not released.
+ * A child process that outlives the lab just long enough to clean up after it. It waits for the pipe from the
+ * lab to close, which happens even on `kill -9`. Disposing of the watchdog also closes the pipe, and so
+ * cleans up every resource that is still registered.
  */
 export class Watchdog implements AsyncDisposable {
   readonly #child: ChildProcess;
@@ -29,14 +33,15 @@ export class Watchdog implements AsyncDisposable {
   /**
    * Starts the watchdog, and resolves once it is ready and ignores signals. Rejects with
    * `LabError('environment')`.
-   * @param environment additional variables that identify the watchdog's run
+   * @param environment additional environment variables, which mark the process as belonging to a test run
    */
   static async start(environment: Readonly<Record<string, string>> = {}): Promise<Watchdog> {
-    // Options that were meant for the lab's own process (a test runner's, a debugger's) are not passed on.
+    // Do not pass on NODE_OPTIONS, which may contain a test runner's or debugger's options for the lab's own
+    // process.
     const { NODE_OPTIONS: _, ...inherited } = process.env;
     const child = spawn(process.execPath, [siblingModule(import.meta.url, './main')], {
-      // A separate session protects it from the terminal's Ctrl-C and from signals to the lab's process
-      // group.
+      // A separate Unix session protects the watchdog from the terminal's Ctrl-C and from signals to the
+      // lab's process group.
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],
       env: { ...inherited, ...environment },
@@ -58,7 +63,10 @@ export class Watchdog implements AsyncDisposable {
     return this.#child.pid;
   }
 
-  /** Registers `leftover` for cleanup when the lab exits. The message is in the pipe when this returns. */
+  /**
+   * Registers `leftover` for cleanup when the lab exits. The registration is written to the watchdog's pipe
+   * before this returns, so it holds even if the lab is killed right afterwards.
+   */
   guard(leftover: Leftover): Release {
     const id = ++this.#leftovers;
     this.#send({ guard: leftover, id });

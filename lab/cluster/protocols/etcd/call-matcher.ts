@@ -1,6 +1,6 @@
 /**
- * etcd members send one-way messages on several connections. This classifies each message as an RPC or a
- * response, and matches each response to its RPC.
+ * Reconstructs RPCs from etcd's peer traffic, which consists of one-way messages on several connections. Each
+ * message is classified as a request or a response, and each response is matched to its request.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
@@ -63,8 +63,8 @@ export class CallMatcher {
       call.type === 'InstallSnapshot' && message.index < call.lastIncludedIndex
         ? undefined
         : readResponse(message, call, isHeartbeat);
-    // A response carries only the match index. Prefer the append that ends exactly there. Otherwise use the
-    // latest RPC that fits, for which the response is equally true.
+    // An etcd append response has no request ID, only the match index. Prefer the append whose last entry has
+    // exactly that index. Otherwise use the latest RPC to which this message would be a valid response.
     const isExact = (candidate: SentCall): boolean => {
       const { call } = candidate;
       const end = call.type === 'AppendEntries' ? call.prevLogIndex + call.entries.length : undefined;
@@ -75,7 +75,8 @@ export class CallMatcher {
     const response = request && responseTo(request);
     if (request === undefined || response === undefined) return undefined;
     const { id: re, call } = request;
-    // A granted pre-vote carries the proposed term, but the voter stays in its current term.
+    // etcd puts the proposed term into a granted pre-vote. Report the voter's current term instead, which a
+    // pre-vote does not change.
     if (response.voteGranted === true && call.type === 'RequestVote' && call.preVote === true)
       return { re, response: { ...response, term: this.#terms.get(from) ?? 0 } };
     this.#noteTerm(from, response.term);
@@ -94,7 +95,10 @@ export class CallMatcher {
   }
 }
 
-/** Reduces a command to its printable text, such as a key and a value. Runs of other bytes become spaces. */
+/**
+ * Reduces an entry's binary command to its printable text, such as a key and a value. Each sequence of other
+ * bytes becomes one space.
+ */
 function readable(entry: LogEntry): LogEntry {
   const { command } = entry;
   if (command === null || command === undefined) return entry;

@@ -1,6 +1,6 @@
 /**
- * An etcd configuration entry contains only the change from the previous configuration. This reconstructs the
- * whole configuration at each log position.
+ * An etcd configuration entry contains only the change from the previous configuration. This module
+ * reconstructs the whole configuration at each log entry.
  */
 import type {
   AppendEntries,
@@ -14,13 +14,13 @@ import { readConfChange, readConfState, type ConfChange } from './raftpb.ts';
 
 /** The values of etcd's `ConfChangeType`. */
 export const changes = { addVoter: 0, remove: 1, addLearner: 3 };
-/** The bootstrap term. It has no leader, and every log starts with its entries. */
+/** etcd's bootstrap term. It has no leader; every member starts with the same log entries in this term. */
 const firstTerm = 1;
 
 export class EtcdConfigurations {
   /**
-   * The configuration at each captured entry, by index and term. It is unknown after an entry that was not
-   * captured.
+   * The configuration at each captured log entry, keyed by the entry's index and term. If an entry was not
+   * captured, the configuration at the following entries is unknown.
    */
   readonly #at = new Map<string, Configuration>();
   /** Node names by member ID. */
@@ -31,7 +31,10 @@ export class EtcdConfigurations {
     this.#first = { voters: [...voters], learners: [] };
   }
 
-  /** Records the name for a member ID. Some changes identify a member only by its ID. */
+  /**
+   * Records the node name for a member ID, because some configuration changes identify a member only by its
+   * ID.
+   */
   setName(id: string, name: NodeId): void {
     this.#names.set(id, name);
   }
@@ -41,12 +44,18 @@ export class EtcdConfigurations {
     return [...this.#names].findLast(([, other]) => other === name)?.[0];
   }
 
-  /** The configuration of a log that ends with this entry. */
+  /**
+   * Returns the configuration of a log whose last entry has this index and term, or undefined if it is
+   * unknown.
+   */
   at(index: number, term: number): Configuration | undefined {
     return term <= firstTerm ? this.#first : this.#at.get(positionKey(index, term));
   }
 
-  /** Returns the append with the whole configuration added to each configuration entry. */
+  /**
+   * Returns a copy of the RPC in which each configuration entry also contains the whole resulting
+   * configuration.
+   */
   ofEntries(call: AppendEntries): AppendEntries {
     const { prevLogIndex, prevLogTerm } = call;
     let present = this.at(prevLogIndex, prevLogTerm);

@@ -1,6 +1,7 @@
 /**
- * The membership of an etcd cluster in which all members but one are fake peers. It translates between the
- * lab's whole configurations and etcd's single-member changes.
+ * The membership of an etcd cluster in which all members but one are fake peers. The lab's configuration
+ * entries list all members, while etcd's describe a change of one member; this module translates between the
+ * two.
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../../formats/history/history.ts';
@@ -40,21 +41,25 @@ export class FakeMembers {
   }
 
   /**
-   * Records the ID by which the real member addresses a peer. A sole voter can add a member without sending
-   * the entry to any peer.
+   * Records the ID that the real member uses for a peer in its messages. This may be the only way to learn
+   * the ID, because a sole voter can add a member without sending the configuration entry to any peer.
    */
   setId(name: NodeId, id: string): void {
     this.#configurations.setName(id, name);
   }
 
-  /** Returns an RPC from the real member with the whole configuration added to each change. */
+  /**
+   * Translates an RPC from the real member: each etcd configuration change gets the whole resulting
+   * configuration.
+   */
   read(call: Call): Call {
     return call.type === 'AppendEntries' ? this.#configurations.ofEntries(call) : call;
   }
 
   /**
-   * Returns a fake peer's RPC with each configuration replaced by an etcd change.
-   * @throws Untranslatable if no single etcd change produces one of the configurations
+   * Translates a fake peer's RPC for the real member: each whole configuration becomes an etcd configuration
+   * change.
+   * @throws Untranslatable if a configuration cannot be reached by a single etcd change
    */
   write(call: Call): Call {
     if (call.type === 'InstallSnapshot' && call.configuration !== undefined)

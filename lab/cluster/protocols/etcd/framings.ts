@@ -7,12 +7,12 @@ const lengthBytes = 8;
 export const keepAliveSender = '0';
 
 /**
- * Parses the first frame of `bytes`. Returns undefined if it is incomplete, and no `message` for a
- * keep-alive.
+ * Parses the first frame in `bytes`, and returns its message and its size in bytes. Returns undefined if the
+ * frame is incomplete. For a keep-alive frame, `message` is absent.
  */
 export type Framing = (bytes: Buffer) => { readonly message?: Message; readonly size: number } | undefined;
 
-/** Each message is prefixed with its length. */
+/** The framing in which each message is prefixed with its length. */
 export const lengthPrefixed: Framing = (bytes) => {
   const frame = frameAt(bytes, 0);
   if (frame === undefined) return undefined;
@@ -64,7 +64,8 @@ export function appendsOnly(): Framing {
     }
     if (bytes.length < end + lengthBytes) return undefined;
     const entries = contents.map(readEntry);
-    // Take the position from the entries, because the reader may have started in the middle of the stream.
+    // Take the term and the previous log index from the first entry. The values from the preceding frame are
+    // missing if parsing started in the middle of the stream.
     const [first] = entries;
     if (first !== undefined) [term, last] = [first.term, first.index - 1];
     const fields = { type: types.app, term, logTerm: term, index: last, entries };

@@ -1,7 +1,10 @@
 /** An incremental parser for one direction of an HTTP/1.1 connection (RFC 9112). */
 const lineEnd = '\r\n';
 const headEnd = '\r\n\r\n';
-/** If a message head or a chunk-size line is longer than this, the stream is not HTTP. */
+/**
+ * The size limit for an HTTP header section or chunk-size line. A stream that exceeds it is assumed not to be
+ * HTTP.
+ */
 const headBytesMax = 64 * 1024;
 /** Responses with these status codes have no body, regardless of their headers. */
 const bodiless = /^HTTP\/1\.1 (1\d\d|204|304) /;
@@ -18,7 +21,10 @@ export class HttpReader {
   /** The remaining bytes of the body or of the current chunk. */
   #left = 0;
 
-  /** @param bodyReaderFor is called with each message's head; undefined skips the body */
+  /**
+   * @param bodyReaderFor gets each HTTP message's start line and headers. If it returns undefined, the body
+   * is skipped.
+   */
   constructor(bodyReaderFor: (head: string) => BodyReader | undefined) {
     this.#bodyReaderFor = bodyReaderFor;
   }

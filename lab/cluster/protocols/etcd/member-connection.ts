@@ -7,7 +7,10 @@ import { HttpReader, type BodyReader } from './http-reader.ts';
 import { readMessage, type Message } from './raftpb.ts';
 
 export class MemberConnection {
-  /** The framing of each pending HTTP response. Undefined for a response that contains no messages. */
+  /**
+   * The framing to expect in each pending HTTP response. Undefined if the response will carry no Raft
+   * messages.
+   */
   readonly #responseFramings: (Framing | undefined)[] = [];
   readonly #readers = {
     request: new HttpReader((head) => {
@@ -22,7 +25,7 @@ export class MemberConnection {
   };
   #messages: Message[] = [];
 
-  /** Returns the messages that these bytes complete. */
+  /** Parses the next bytes of one direction, and returns the Raft messages that are now complete. */
   read(side: 'request' | 'response', bytes: Buffer): readonly Message[] {
     this.#messages = [];
     this.#readers[side].push(bytes);
@@ -54,7 +57,7 @@ function framingOf(head: string): Framing | undefined {
     return (bytes) => (bytes.length < size ? undefined : { message: readMessage(bytes), size });
   }
   if (!head.startsWith('POST /raft/snapshot ')) return undefined;
-  // The database file follows the message and is skipped.
+  // A snapshot request has one Raft message, followed by etcd's database file. Skip the file.
   let isRead = false;
   return (bytes) => {
     const read = isRead ? { size: bytes.length } : lengthPrefixed(bytes);

@@ -1,6 +1,6 @@
 /**
- * Translates between the RPCs of `docs/rpc.md` and etcd's messages. etcd's messages are one-way, so a
- * response is matched to an RPC by its type and log position.
+ * Translates between the RPCs of `docs/rpc.md` and etcd's messages. etcd's messages have no request IDs, so a
+ * response is matched to its RPC by message type, term and log index.
  */
 import type { RpcResponse, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
 import type { Entry, Message } from './raftpb.ts';
@@ -14,7 +14,10 @@ export const types = {
 const transfer = Buffer.from('CampaignTransfer');
 const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
 
-/** Reconstructs as much of the original RPC as a response alone reveals. */
+/**
+ * Given only a response, returns a placeholder for its request, with the matching RPC type and the response's
+ * term.
+ */
 export function callInferredFrom({ type, term }: Message): Call | undefined {
   switch (type) {
     case types.voteResp:
@@ -34,13 +37,14 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
   switch (call.type) {
     case 'RequestVote': {
       const last = { index: call.lastLogIndex, logTerm: call.lastLogTerm };
-      // A pre-vote carries the term that the candidate would start.
+      // On the wire, a pre-vote carries the candidate's next term, while `call.term` is its current term.
       if (call.preVote === true) return { type: types.preVote, term: term + 1, ...last };
       return { type: types.vote, term, ...last, ...(call.transfer === true && { context: transfer }) };
     }
     case 'AppendEntries': {
       const { prevLogIndex: index, prevLogTerm: logTerm, leaderCommit: commit } = call;
-      // etcd panics if a heartbeat names a commit index beyond its log.
+      // Cap the commit index, because an etcd member panics if a heartbeat's commit index is beyond the end
+      // of its log.
       if (isHeartbeat) return { type: types.heartbeat, term, commit: Math.min(commit, index) };
       const entries = call.entries.map((entry, at) => writeEntry(entry, index + 1 + at));
       return { type: types.app, term, index, logTerm, entries, commit };
@@ -62,8 +66,9 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
 }
 
 /**
- * Returns the message as an RPC, or undefined for a response or a message that the Raft paper does not have.
- * @param database the file that follows a snapshot message
+ * Converts an etcd message to an RPC. Returns undefined for responses, and for message types that have no
+ * equivalent in the Raft paper.
+ * @param database the contents of etcd's database file, which follows a snapshot message
  */
 export function readCall(message: Message, database = ''): Call | undefined {
   const { type, term, index, logTerm, commit, snapshot, context } = message;
@@ -130,20 +135,22 @@ export function readResponse(message: Message, call: Call, isHeartbeat: boolean)
     case 'RequestVote': {
       const isPreVote = call.preVote === true;
       if (type !== (isPreVote ? types.preVoteResp : types.voteResp)) return undefined;
-      // etcd ignores vote requests of an earlier term, so a response with another term belongs to another
-      // request.
+      // etcd does not respond to a vote request from an earlier term. So a response with a different term
+      // must belong to a different request.
       if (!isPreVote && term !== call.term) return undefined;
       return { term: isPreVote && !reject ? call.term : term, voteGranted: !reject };
     }
     case 'AppendEntries': {
-      // A member with a higher term sends an empty append response, even to a heartbeat.
+      // A member with a higher term rejects with an empty append response, even if the request was a
+      // heartbeat.
       if (type === types.appResp && term > call.term) return { term, success: false };
       if (term < call.term) return undefined;
       if (isHeartbeat)
         return type === types.heartbeatResp ? { term, success: term === call.term } : undefined;
       if (type !== types.appResp || (reject ? index !== call.prevLogIndex : index < call.prevLogIndex))
         return undefined;
-      // If an append starts before the commit index, etcd ignores its entries and returns the commit index.
+      // The match index may differ from the end of the append: if an append starts before the member's commit
+      // index, etcd ignores its entries and returns the commit index.
       return reject ? { term, success: false } : { term, success: true, matchIndex: index };
     }
     case 'InstallSnapshot':
@@ -155,13 +162,16 @@ export function readResponse(message: Message, call: Call, isHeartbeat: boolean)
   }
 }
 
-/** Fields of an entry or a snapshot that only etcd understands. */
+/** Opaque fields of an etcd snapshot, which the lab passes on unchanged. */
 interface Own {
   readonly confState: string;
   readonly state: string;
 }
 
-/** Configuration changes contain only the difference, and are kept as opaque bytes in `own`. */
+/**
+ * Converts an etcd log entry. The data of an entry that is not a command, such as a configuration change, is
+ * kept as opaque bytes in the field `own`.
+ */
 function readEntry({ type, term, data }: Entry): LogEntry {
   if (type === 0 && data.length > 0) return { term, command: { data: text(data) } };
   return { term, command: null, kind: type, own: text(data) };

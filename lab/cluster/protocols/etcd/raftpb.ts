@@ -43,7 +43,8 @@ const { root } = protobuf.parse(`
   }`);
 
 /**
- * Member IDs are strings, because they are 64-bit hashes. Terms and indexes stay small enough for numbers.
+ * An etcd peer message. Member IDs are strings, because they are 64-bit hashes. Terms and indexes stay small
+ * enough for JavaScript numbers.
  */
 export interface Message {
   readonly type: number;
@@ -76,7 +77,7 @@ export interface Snapshot {
 export interface ConfChange {
   readonly type: number;
   readonly nodeId: string;
-  /** The member as JSON. */
+  /** The affected member's ID and peer URLs, as JSON. */
   readonly context: Buffer;
 }
 

@@ -10,8 +10,8 @@ import { UnfinishedMessage, Unpacker } from './msgpack.ts';
 export interface HashicorpRaft {
   readonly library: 'hashicorp-raft';
   /**
-   * The byte that starts each connection, as in Consul and rqlite, which multiplex several protocols on one
-   * port.
+   * The byte that starts each Raft connection, if the system multiplexes several protocols on one port, as
+   * Consul and rqlite do.
    */
   readonly firstByte?: number | undefined;
   /** The certificates for the fake peers, if the connections are encrypted. */
@@ -88,8 +88,8 @@ class Connection implements ConnectionCodec {
   }
 
   /**
-   * Returns an empty buffer while an earlier RPC has no response. The response is then written together with
-   * that one.
+   * Returns the bytes to send. Responses must be sent in the order of their RPCs. So if an earlier RPC has no
+   * response yet, this returns an empty buffer, and a later call returns both responses.
    */
   writeResponse(re: number, response: RpcResponse): Buffer {
     const open = this.#open.find(({ id }) => id === re);

@@ -1,7 +1,7 @@
 /**
  * Translates between the RPCs of `docs/rpc.md` and those of hashicorp/raft, protocol version 3 (`commands.go`
- * and `net_transport.go` of the library). Some of its messages carry no term, so each node's last term is
- * tracked here.
+ * and `net_transport.go` of the library). Some of the library's messages carry no term, so this module
+ * remembers each node's latest term and fills it in.
  */
 import type { RpcResponse, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
@@ -36,7 +36,7 @@ export class Messages {
         this.#noteTerm(node, term);
         return { type, term, ...last, transfer: fields.LeadershipTransfer === true };
       case 'RequestPreVote':
-        // A pre-vote carries the term that the candidate would start.
+        // On the wire, a pre-vote carries the candidate's next term. The lab's RPC has its current term.
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
         const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
@@ -78,7 +78,8 @@ export class Messages {
         return written('RequestVote', { Term, Candidate: Leader, ...last, LeadershipTransfer });
       }
       case 'AppendEntries': {
-        // A heartbeat carries no log position, and the library handles it outside its main loop.
+        // A heartbeat has no previous log index, entries or commit index. The library handles such RPCs
+        // outside its main loop.
         const { prevLogIndex, prevLogTerm, leaderCommit, entries } = isHeartbeat ? heartbeat : call;
         return written('AppendEntries', {
           ...{ Term, Leader, PrevLogEntry: prevLogIndex, PrevLogTerm: prevLogTerm },
@@ -110,7 +111,8 @@ export class Messages {
     const fields = from.fields();
     const statedTerm = number(fields.Term ?? this.#termOf(node));
     const voteGranted = fields.Granted === true;
-    // The response to a pre-vote for a later term carries that term, not the voter's current term.
+    // A pre-vote response may echo the proposed term instead of the voter's current term. In that case,
+    // report the voter's last known term.
     if (call.type === 'RequestVote' && call.preVote === true) {
       const term = statedTerm === call.term + 1 ? Math.min(this.#termOf(node), statedTerm) : statedTerm;
       return { term, voteGranted };

@@ -52,7 +52,8 @@ export class Unpacker {
     if (head < 0xa0) return this.#list(head - 0x90);
     if (head < 0xc0) return this.bytes(head - 0xa0);
     if (head >= 0xe0) return head - 0x100;
-    // Each type has consecutive codes, for a length or value of 1, 2, 4 and 8 bytes.
+    // The variants of each MessagePack type have consecutive codes, and each code doubles the size in bytes
+    // of the length or value that follows.
     if (head >= 0xde) return this.#fields(this.natural(2 << (head - 0xde)));
     if (head >= 0xdc) return this.#list(this.natural(2 << (head - 0xdc)));
     if (head >= 0xd9) return this.bytes(this.natural(1 << (head - 0xd9)));
@@ -79,7 +80,10 @@ export class Unpacker {
     return length === 4 ? bytes.readFloatBE() : bytes.readDoubleBE();
   }
 
-  /** Skips an extension value, such as a timestamp, and its type byte. The lab needs none of them. */
+  /**
+   * Skips a MessagePack extension value, such as a timestamp, and its type byte. The lab needs no such
+   * values.
+   */
   #extension(length: number): null {
     this.bytes(1 + length);
     return null;
@@ -109,7 +113,10 @@ export function pack(value: PackedValue): Buffer {
 const isList = (value: readonly PackedValue[] | Fields): value is readonly PackedValue[] =>
   Array.isArray(value);
 
-/** Returns a type byte and a 32-bit length. This longest form is valid for every length. */
+/**
+ * Returns a MessagePack header: the type byte `kind` and a 32-bit length. Shorter forms exist, but this one
+ * is valid for every length.
+ */
 function head(kind: number, length: number): Buffer {
   const bytes = Buffer.alloc(5, kind);
   bytes.writeUInt32BE(length, 1);

@@ -7,7 +7,9 @@ import type { Chunk } from './spool.ts';
 /** How many recent RPCs to remember. Responses to older ones are ignored. */
 const callsMax = 2 ** 16;
 
-/** The last recorded heartbeat, and the last response to an identical one. */
+/**
+ * The last heartbeat that was recorded on a link, and the last response to it or to an identical heartbeat.
+ */
 interface Beat {
   /** The heartbeat as JSON, for comparison. */
   readonly call: string;
@@ -27,7 +29,7 @@ interface RecordedCall {
   readonly beat: Beat | undefined;
 }
 
-/** Records RPCs and their responses. Repeated identical heartbeats are only counted. */
+/** Writes RPCs and their responses to the message capture. Repeated identical heartbeats are only counted. */
 export class CallRecorder {
   readonly #record: MessageRecord;
   readonly #calls = new Map<number, RecordedCall>();
@@ -53,8 +55,8 @@ export class CallRecorder {
   }
 
   /**
-   * Records an RPC and returns its ID in the record. A heartbeat identical to the previous one is only
-   * counted, and shares its ID.
+   * Records an RPC and returns its ID in `messages.jsonl`. If the RPC is a heartbeat identical to the
+   * previous one on its link, it is only counted, and gets the ID of that previous heartbeat.
    */
   #idOf(link: NodeLink, call: Call, chunk: Chunk): RecordedCall {
     if (call.type !== 'AppendEntries' || call.entries.length > 0)

@@ -1,4 +1,7 @@
-/** Message faults for etcd. A message is dropped or held together with the rest of its stream. */
+/**
+ * Tests faults on single etcd messages. Dropping or holding a message also affects all later messages on its
+ * stream.
+ */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -4,12 +4,15 @@ import { writeMessage, type Message } from '../../protocols/etcd/raftpb.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 
-/** A synthetic response head, for a parser that starts in the middle of a stream. */
+/**
+ * Made-up HTTP response headers. They are fed to a parser that starts mid-stream and has missed the real
+ * ones.
+ */
 const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
 
 /**
- * Intercepts a connection between etcd members, whose messages are one-way. While faults are active, it
- * parses the traffic, and drops or holds a message together with the rest of its connection.
+ * Intercepts a connection between etcd members. It parses the traffic only while a message fault is active.
+ * Dropping or holding a message also drops or holds everything after it on the connection.
  */
 export class EtcdInterceptor extends Interceptor {
   #reader: MemberConnection | undefined;
@@ -42,8 +45,8 @@ export class EtcdInterceptor extends Interceptor {
       }
       return this.#reader.read(side, bytes);
     } catch {
-      // The fault started in the middle of a message. Try again with the next chunk, which may start with
-      // one.
+      // Parsing began in the middle of a message, because the fault was injected then. Try again with the
+      // next chunk, which may begin at a message boundary.
       return this.#forget();
     }
   }
@@ -53,7 +56,7 @@ export class EtcdInterceptor extends Interceptor {
     return [];
   }
 
-  /** Repeats a message as a separate POST request, which etcd accepts for any message. */
+  /** Sends a duplicate of a message as a separate POST request. etcd accepts any message in this way. */
   #post(message: Message): void {
     const { connection, side } = this.options;
     const address = connection.addresses.get(this.flow.to);

@@ -1,4 +1,4 @@
-/** Message faults for hashicorp/raft, whose responses come in the order of the RPCs. */
+/** Tests faults on single messages of hashicorp/raft, whose responses come in the order of the RPCs. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

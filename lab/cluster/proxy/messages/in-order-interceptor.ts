@@ -7,21 +7,21 @@ interface CallInChunk {
   readonly call: Call;
   /** The offset of the RPC's first byte in the chunk that completes it. */
   readonly from: number;
-  /** The bytes that repeat the RPC on a new connection. */
+  /** The bytes to send on a new connection to duplicate this RPC. */
   readonly again: Buffer;
 }
 
 /**
- * Intercepts a connection whose responses come in the order of the RPCs. A response can be identified only
- * through its RPC, so a fault on a response starts at the RPC: the node receives it, and all responses from
- * then on are dropped or held.
+ * Intercepts a connection whose responses come in the order of the RPCs. A response does not reveal its RPC
+ * type, so a fault that targets a response is triggered by the request. The node receives that request, and
+ * from then on all responses are dropped or held.
  */
 export class InOrderInterceptor extends Interceptor {
   readonly #protocol: PeerProtocol;
   /** Parses requests while faults are active. */
   #reader: ConnectionCodec | undefined;
   #hasBegun = false;
-  /** The number of bytes received of an incomplete request. */
+  /** How many bytes of the current, incomplete request have arrived. */
   #partialBytes = 0;
 
   constructor(options: InterceptorOptions, protocol: PeerProtocol) {
@@ -66,8 +66,8 @@ export class InOrderInterceptor extends Interceptor {
       this.#partialBytes = bytes.length - end;
       return calls;
     } catch {
-      // The fault started in the middle of a request. Try again with the next chunk, which may start with
-      // one.
+      // Parsing began in the middle of a request, because the fault was injected then. Try again with the
+      // next chunk, which may begin at a request boundary.
       this.#reader = undefined;
       return [];
     }

@@ -5,14 +5,14 @@ import type { Outlet } from '../toxic-stage.ts';
 import type { MessageFault } from './message-fault.ts';
 import type { CapturedConnection } from './message-capture.ts';
 
-/** How long to wait for the response to a repeated request. */
+/** How long to wait for the response to a request that a fault has duplicated. */
 const responseTimeoutMs = 5_000;
 
 export interface InterceptorOptions {
   readonly connection: CapturedConnection;
   readonly side: 'request' | 'response';
   readonly next: Outlet;
-  /** Whether a later toxic is currently dropping all bytes. */
+  /** Whether the toxic that comes after this interceptor is currently dropping all bytes. */
   readonly isLost: () => boolean;
   /** Adjusts the count of buffered bytes. The argument is negative when bytes are released. */
   readonly addBuffered: (bytes: number) => void;
@@ -42,7 +42,10 @@ export abstract class Interceptor implements Outlet {
     if (!this.#isBroken) this.#next.end();
   }
 
-  /** Drops all further bytes and closes the connection, or holds them until the fault is lifted. */
+  /**
+   * Applies the fault to all further bytes. A `lose` fault drops them and closes the connection. A `hold`
+   * fault buffers them until it is lifted.
+   */
   inject(fault: MessageFault): void {
     if (fault.how === 'lose') {
       this.end();
@@ -68,14 +71,17 @@ export abstract class Interceptor implements Outlet {
   protected sendAgain(request: Buffer, address = this.options.connection.upstream): void {
     const socket = connect({ ...parseAddress(address), noDelay: true });
     const limit = setTimeout(() => socket.destroy(), responseTimeoutMs);
-    // The node may be down by now.
+    // Ignore connection errors, because the receiving node may be down by now.
     socket.on('error', () => undefined).once('close', () => clearTimeout(limit));
     socket.on('data', (bytes) => this.options.connection.capture('repeat-response', bytes, true));
     socket.write(request);
   }
 }
 
-/** Buffers all bytes until it is released, and then forwards everything. */
+/**
+ * Buffers all bytes until `release` is called. It then forwards them, and passes later bytes straight
+ * through.
+ */
 class HeldOutlet implements Outlet {
   readonly #next: Outlet;
   readonly #addBuffered: (bytes: number) => void;

@@ -26,7 +26,10 @@ function recorded(): unknown[] {
   return readMessages(readFileSync(path, 'utf8')).passed.map(({ time: _, ...passed }) => passed);
 }
 
-/** Both directions of a connection from n1 to n2, and their output. */
+/**
+ * Returns an interceptor for each direction of a connection from n1 to n2, with the bytes that it has
+ * forwarded.
+ */
 function connection() {
   const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
   if (captured === undefined) throw new Error('the link is not captured');

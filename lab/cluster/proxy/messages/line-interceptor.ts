@@ -4,17 +4,17 @@ import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 
 /**
- * Intercepts one direction of a connection that uses `docs/rpc.md`. Normally it captures all bytes and
- * forwards them at once. While message faults are active, it forwards whole lines, and drops, holds or
- * repeats single ones.
+ * Intercepts one direction of a connection that uses the protocol of `docs/rpc.md`, with one message per
+ * line. Normally it captures all bytes and forwards them at once. While message faults are active, it waits
+ * for whole lines, so that it can drop, hold or duplicate a single message.
  */
 export class LineInterceptor extends Interceptor {
   readonly #lines = new LineSplitter();
-  /** Whether the connection uses another protocol. Undefined until the first byte arrives. */
-  #isForeign: boolean | undefined;
   /**
-   * Whether the last forwarded byte was in the middle of a line. The rest of that line is exempt from faults.
+   * Whether the connection uses a protocol other than `docs/rpc.md`. Undefined until the first byte arrives.
    */
+  #isForeign: boolean | undefined;
+  /** Whether a message has been forwarded only in part. Faults do not apply to the rest of that message. */
   #isInsideLine = false;
 
   write(bytes: Buffer): void {
@@ -57,15 +57,16 @@ export class LineInterceptor extends Interceptor {
       this.inject(fault);
       this.forward(line);
     } else {
-      // Responses carry their RPC's ID, so later responses may overtake this one.
+      // Drop or hold only this response. Later responses can pass it, because each carries the ID of its RPC.
       connection.capture(side, line, fault.how === 'lose' || isLost());
       if (fault.how === 'hold') fault.onLifted(() => next.write(line));
     }
   }
 
   /**
-   * Returns the RPC that a line contains or responds to. Undefined for other lines, and for responses to RPCs
-   * that were sent before the fault.
+   * Returns the RPC in this protocol line or, if the line is a response, the RPC to which it responds.
+   * Returns undefined for other lines, and for responses to RPCs that were sent before the fault was
+   * injected.
    */
   #callOf(line: Buffer): Call | undefined {
     const { openCalls } = this.options.connection;

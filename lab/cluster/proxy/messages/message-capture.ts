@@ -17,7 +17,10 @@ export const captureSchema = z.object({
   path: z.string(),
   /** When the run began, on the machine's monotonic clock. */
   beganNs: z.string().regex(/^-?\d+$/),
-  /** The proxies between nodes, by name, with the node that dials and the one that is dialled. */
+  /**
+   * For each proxy between two nodes, by proxy name: the node that opens connections, and the node that
+   * accepts them.
+   */
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
   /** The voters of the initial configuration, which cannot be derived from etcd's messages. */
   voters: z.array(z.string()).default([]),
@@ -30,30 +33,35 @@ export const captureSchema = z.object({
     .optional(),
 });
 
-/** Reports whether Toxiproxy, the next hop, is dropping one direction of a link. */
+/**
+ * A notification that Toxiproxy, which comes after the capture, has started or stopped dropping one direction
+ * of a link.
+ */
 export const droppedSchema = z.object({
   link: z.string(),
   side: z.enum(['request', 'answer']),
   isDropped: z.boolean(),
 });
 
-/** A captured connection that `from` has dialled to `to`. */
+/** A connection that the node `from` has opened to the node `to`, and whose messages are captured. */
 export interface CapturedConnection {
   readonly from: NodeId;
   readonly to: NodeId;
   /** The address of `to`. */
   readonly upstream: string;
-  /** The peer protocol. Undefined for etcd, whose messages are one-way. */
+  /** The codec for the peer protocol. Undefined for etcd, which has its own parser. */
   readonly protocol: PeerProtocol | undefined;
   /** The active faults, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
-  /** The RPCs that were sent while a fault was active and have no response yet. */
+  /**
+   * The pending RPCs by ID, used to identify their responses. RPCs are added only while a fault is active.
+   */
   readonly openCalls: Map<number, Call>;
   /** The interceptor for the responses, in protocols that match responses by order. */
   responseInterceptor?: { inject(fault: MessageFault): void };
   /** The first HTTP request of an etcd connection, which determines the kind of stream. */
   opening?: string;
-  /** The address of each node that was dialled. */
+  /** The address of every node to which a connection has been opened so far. */
   readonly addresses: ReadonlyMap<NodeId, string>;
   capture(side: Side, bytes: Buffer, lost: boolean): void;
 }
@@ -72,7 +80,7 @@ export class MessageCapture implements Disposable {
   readonly #spool: Spool;
   readonly #protocol: PeerProtocol | undefined;
   readonly #faults = new Map<string, MessageFault>();
-  /** The directions whose bytes the next proxy drops, as `LINK SIDE`. */
+  /** The link directions that Toxiproxy is currently dropping, as keys such as `n1~n2 request`. */
   readonly #dropped = new Set<string>();
   readonly #addresses = new Map<NodeId, string>();
   /** The link of each connection, indexed by connection number. */

@@ -10,8 +10,8 @@ export const messageFaultSchema = z.object({
 });
 
 /**
- * Returns the first fault that targets this message. Every fault sees the message, because each counts its
- * matches.
+ * Returns the first fault that targets this message. It tests every fault, even after a hit, because each
+ * fault counts the matching messages to find its nth.
  */
 export function faultOn(
   faults: ReadonlyMap<string, MessageFault>,
@@ -23,12 +23,15 @@ export function faultOn(
   return fault;
 }
 
-/** A fault that targets the nth matching message on any of its flows. */
+/** A fault that targets one message: the nth one that matches its filter, counted over all its links. */
 export class MessageFault {
   readonly #flows: ReadonlySet<string>;
   readonly #effect: z.infer<typeof messageEffectSchema>;
   readonly #onLifted: (() => void)[] = [];
-  /** The number of matching messages up to and including the target that have not arrived yet. */
+  /**
+   * How many more matching messages must arrive until the fault hits. It hits the one that brings this count
+   * to 0.
+   */
   #left: number;
 
   constructor({ flows, effect }: Omit<z.infer<typeof messageFaultSchema>, 'name'>) {

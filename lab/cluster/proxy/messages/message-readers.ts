@@ -17,8 +17,8 @@ export function requestResponseReaders(
   return (link) => {
     const exchange = new CallRecorder(record);
     const reader = protocol.open(link);
-    // Parses responses to repeated requests. They cannot be matched if the protocol matches responses by
-    // order.
+    // A second parser, for the responses to requests that a fault has duplicated. If the protocol matches
+    // responses to requests by order, these responses cannot be matched, and are ignored.
     const repeatsReader = protocol.respondsInOrder ? undefined : protocol.open(link);
     return (chunk) => {
       const { side, bytes } = chunk;

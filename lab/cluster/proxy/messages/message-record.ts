@@ -5,7 +5,7 @@ import { compactResponse, compactRequest, type MessageLine } from '../../../form
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { Chunk } from './spool.ts';
 
-/** Lines are buffered until they exceed this many characters. */
+/** Output is buffered, and written to the file when it exceeds this many characters. */
 const waitingMax = 256 * 1024;
 
 type When = Pick<Chunk, 'time' | 'lost'>;
@@ -15,7 +15,10 @@ export class MessageRecord implements Disposable {
   #waiting = '';
   #calls = 0;
   #beats = 0;
-  /** A gap before the first message. It is written only if a message follows. */
+  /**
+   * The marker for a gap in the capture that began before the first message. It is written only if a message
+   * follows.
+   */
   #missed: MessageLine | undefined;
   #hasGap = false;
 
@@ -42,8 +45,8 @@ export class MessageRecord implements Disposable {
   }
 
   /**
-   * Records that messages are missing from this time on, so that the rest of the capture is not used as
-   * evidence.
+   * Records that the capture is incomplete from `time` on, so that later messages are not used as evidence of
+   * a violation.
    */
   gap(time: number, reason: string): void {
     if (this.#hasGap) return;

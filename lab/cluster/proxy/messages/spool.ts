@@ -1,7 +1,10 @@
 import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../../support/lab-error.ts';
 
-/** Requests to the dialled node, its responses, and its responses to requests that a fault repeated. */
+/**
+ * The kinds of traffic on a connection: requests, responses, and responses to requests that a fault has
+ * duplicated.
+ */
 const sides = ['request', 'response', 'repeat-response'] as const;
 export type Side = (typeof sides)[number];
 
@@ -11,12 +14,15 @@ export interface Chunk {
   readonly time: number;
   readonly connection: number;
   readonly side: Side;
-  /** Whether a fault prevents its delivery. */
+  /** Whether a fault prevents the delivery of these bytes. */
   readonly lost: boolean;
   readonly bytes: Buffer;
 }
 
-/** The header contains the time, the connection, the side, the lost flag and the length. */
+/**
+ * The size of the header before each chunk in the file: time (8), connection (4), side (1), lost (1), length
+ * (4).
+ */
 const headerBytes = 18;
 const writeEveryMs = 200;
 const waitingBytesMax = 256 * 1024;
