@@ -1,50 +1,53 @@
 /**
- * The two outcomes of a check that found no violation. Properties, conformance cases, reproducers and grades all use
- * them, so that none can report a pass for something that was never tested.
+ * The two outcomes of a check that found no violation: passed and skipped. Properties, conformance tests,
+ * reproducers and grades all use these types, so that none of them can report a pass for something that was
+ * never tested.
  */
 
 declare const nonEmpty: unique symbol;
 
 /**
- * What a check examined, counted by kind: `{ operations: 4648, keys: 5 }`. Kinds are plural nouns. Only `conclude`
- * makes a value of this type, so a passing result that requires one cannot be built without evidence.
+ * What a check examined, counted by kind: `{ operations: 4648, keys: 5 }`. Kinds are plural nouns. Only
+ * `conclude` creates values of this type, and only from positive counts. So a result that requires this type
+ * proves that the check examined something.
  */
 export type Examined = Readonly<Record<string, number>> & { readonly [nonEmpty]: true };
 
 /** Why a check did not run, and how to make it run. */
 export interface Skip {
-  /** A clause: "no message was captured". */
+  /** Why the check did not run, in lower case and without a period, such as "no message was captured". */
   readonly reason: string;
-  /** A sentence: "Run as root, or with --cluster docker." */
+  /** How to make the check run, as a full sentence, such as "Run as root, or with --cluster docker." */
   readonly remedy: string;
 }
 
 export type CheckOutcome = { readonly examined: Examined } | { readonly skipped: Skip };
 
 /**
- * Concludes a check that found no violation: it passed if it examined anything, and was skipped otherwise.
- * @param counts kinds with a count of zero are left out
+ * Returns the outcome of a check that found no violation: passed if it examined anything, and otherwise
+ * skipped.
+ * @param counts how many items of each kind the check examined; counts of zero are omitted from the result
  */
 export function conclude(counts: Readonly<Record<string, number>>, ifNothing: Skip): CheckOutcome {
   const seen = Object.entries(counts).filter(([, count]) => count > 0);
   return seen.length === 0 ? { skipped: ifNothing } : { examined: Object.fromEntries(seen) as Examined };
 }
 
-/** For example "operations: 4,648, keys: 5". */
+/** Formats the counts of what a check examined, such as "operations: 4,648, keys: 5". */
 export function describeExamined(examined: Readonly<Record<string, number>>): string {
   return Object.entries(examined)
     .map(([kind, count]) => `${kind}: ${count.toLocaleString('en-US')}`)
     .join(', ');
 }
 
-/** The reason and the remedy on one line. */
+/** Formats a skipped check's reason and remedy as one line. */
 export function describeSkip({ reason, remedy }: Skip): string {
   return `${reason.replace(/\.$/, '')}. ${remedy}`;
 }
 
 /**
- * Returns the skip for a check that needs disk faults.
- * @param cause why the cluster cannot inject them: the value of its `steadyPower`
+ * Returns the reason and the remedy for skipping a check because disk faults cannot be injected.
+ * @param cause why the cluster cannot inject them, from `Cluster.steadyPower`
  */
 export function withoutDiskFaults(cause: string): Skip {
   return {

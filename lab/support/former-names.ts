@@ -1,6 +1,6 @@
 /**
- * Names from released versions that have since changed. Users' scripts, rubrics and replay commands contain
- * them, so they keep working.
+ * Names that earlier releases used and that have since changed. The lab still accepts them, because users'
+ * scripts, grading rubrics and replay commands contain them.
  */
 
 /** Maps the former name of a mutant to the current mutant with the same bug. */
@@ -8,14 +8,15 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
   ['acknowledges-when-appended', 'early-ack'],
   ['believes-torn-writes', 'keeps-torn-writes'],
   ['commits-what-the-union-holds', 'commits-what-union-holds'],
-  // Not `forgets-vote`: this mutant forgot its vote within a term, not after a restart.
+  // This does not map to the similarly named `forgets-vote`: the old mutant forgot its vote within a term,
+  // not after a restart.
   ['forgets-its-vote', 'votes-twice'],
   ['is-elected-by-half', 'elected-by-half'],
   ['is-elected-by-the-union', 'elected-by-union'],
   ['no-sessions', 'applies-twice'],
   ['reads-alone', 'stale-reads'],
   ['refuses-what-is-out', 'denies-appended'],
-  // Not `never-flushes`: this mutant did flush eventually.
+  // This does not map to `never-flushes`: the old mutant flushed late, but it did flush.
   ['speaks-before-disk', 'says-done-early'],
   ['truncates-always', 'always-truncates'],
   ['truncates-never', 'never-truncates'],
@@ -35,8 +36,8 @@ export const formerSections: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Maps a test case to the rules that it belonged to in a release. Those rules still select it in `--only` and
- * rubrics.
+ * Maps a test case to the Raft rules under which an earlier release listed it. Naming such a rule in `--only`
+ * or in a grading rubric still selects the test case.
  */
 export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Map([
   ['configuration-survives-restart', ['log-remembered']],

@@ -1,7 +1,8 @@
 import { shellWord } from './shell-word.ts';
 
 /**
- * Whether the lab was started from `node_modules/.bin`, which is on the PATH only for `npx` and npm scripts.
+ * Whether the lab was started from `node_modules/.bin`. That folder is on the PATH only under `npx` and npm
+ * scripts, so printed commands then need the prefix `npx`.
  */
 const isPackageBin = /[\\/]node_modules[\\/]\.bin[\\/]/.test(process.argv[1] ?? '');
 
@@ -24,7 +25,7 @@ export function commandLineWith(flags: Readonly<Record<string, string>>): string
   );
 }
 
-/** Returns a flag and its shell-quoted value, or nothing if the value is undefined. */
+/** Returns a flag and its shell-quoted value, or an empty array if the value is undefined. */
 export function flag(name: string, value: string | undefined): string[] {
   return value === undefined ? [] : [name, shellWord(value)];
 }

@@ -1,7 +1,7 @@
 /**
- * The kinds of failure of the lab or its environment, which are never blamed on a node. `usage` is an error
- * of the caller (exit code 64). Every other code means that the run could not be started or finished (exit
- * code 4).
+ * The kinds of failure of the lab or its environment, which are never blamed on a node. `usage` means that
+ * the user or calling code gave invalid input (exit code 64). Every other code means that the run could not
+ * be started or finished (exit code 4).
  */
 export type LabErrorCode =
   'usage' | 'engine' | 'image' | 'port' | 'store' | 'links' | 'environment' | 'interrupted';
@@ -13,7 +13,7 @@ export class LabError extends Error {
   override readonly name = 'LabError';
   readonly code: LabErrorCode;
 
-  /** Flags, with their values, that would make the same command succeed. */
+  /** Command-line flags, with their values, that the user can add to make the failed command succeed. */
   readonly fixedBy: Readonly<Record<string, string>>;
 
   /** @param message the cause and the remedy, in one or two sentences */
@@ -34,19 +34,19 @@ export function usage(message: string): LabError {
   return new LabError('usage', message);
 }
 
-/** The message of a thrown value, which need not be an `Error`. */
+/** Returns the message of a thrown value, which need not be an `Error`. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** If cleanup fails after another error, `using` throws a `SuppressedError`. This returns the error that came first. */
+/** Returns the original error. If cleanup fails after an error, `using` wraps both in a `SuppressedError`. */
 export function firstCause(error: unknown): unknown {
   return error instanceof SuppressedError ? firstCause(error.suppressed) : error;
 }
 
 /**
- * Returns the error for a failed write.
- * @param what a clause, such as "cannot write FILE"
+ * Returns the error for a failed file write.
+ * @param what the start of the message, such as "cannot write FILE"
  * @param advice a sentence that gives the remedy
  */
 export function writeError(what: string, cause: unknown, advice: string): LabError {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 
 /**
- * Returns the version in `package.json`, which has the same relative path from the sources and from the
- * build.
+ * Returns the lab's version from `package.json`. The same relative path works for the sources and for the
+ * compiled package.
  */
 export function labVersion(): string {
   const manifest = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');

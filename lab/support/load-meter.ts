@@ -3,7 +3,10 @@ import { stallMsMin, type Load } from './overload.ts';
 
 const tickMs = 20;
 
-/** Detects stalls of the lab's event loop, in real time, until it is disposed. Do not use it with a virtual clock. */
+/**
+ * Detects stalls of the lab's event loop until it is disposed of. It measures real time, so do not use it
+ * with a virtual clock.
+ */
 export class StallDetector implements Disposable {
   #recordedMs = 0;
   #nextTickMs = performance.now() + tickMs;
@@ -40,7 +43,10 @@ export class StallDetector implements Disposable {
   }
 }
 
-/** A clock and a counter of CPU waits. Every `Cluster` is one. */
+/**
+ * The clock and the CPU wait counter from which the load is measured. Every `Cluster` implements this
+ * interface.
+ */
 export interface LoadSource {
   readonly clock: { nowNs(): number };
   /** The total time that processes have waited for a CPU. Absent in the simulator. */
@@ -48,8 +54,9 @@ export interface LoadSource {
 }
 
 /**
- * Starts an interval. Returns a function that reports the load from the start until it is called.
- * @param stalls omitted in the simulator, where stalls have no effect
+ * Starts measuring the machine's load. Returns a function that reports the load from now until that function
+ * is called.
+ * @param stalls the detector for event loop stalls; omitted in the simulator, where stalls have no effect
  */
 export function measureLoad(source: LoadSource, stalls?: Pick<StallDetector, 'stalledMs'>): () => Load {
   const read = (): Load => ({

@@ -3,8 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 import { LabError, messageOf } from './lab-error.ts';
 
 /**
- * Creates a folder and its parents. Node's recursive `mkdir` loops forever under /proc, where creating a
- * folder fails with ENOENT although its parent exists.
+ * Creates a folder and its parents. This avoids the recursive `mkdir` of Node.js, which loops forever under
+ * /proc, where creating a folder fails with ENOENT although its parent exists.
  */
 export async function makeFolder(path: string): Promise<void> {
   if (await tryMkdir(path)) return;
@@ -28,7 +28,8 @@ async function tryMkdir(path: string): Promise<boolean> {
 }
 
 /**
- * Creates the output folder and checks that it is writable, before anything runs.
+ * Creates the output folder and checks that it is writable, so that a bad path is reported before any test
+ * runs.
  * @throws LabError `store` if the disk is full, and `usage` for any other problem
  */
 export async function openOutput(out: string): Promise<void> {

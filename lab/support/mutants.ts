@@ -9,9 +9,9 @@ import listed from './mutants.json' with { type: 'json' };
 export interface NamedMutant {
   readonly name: string;
   readonly theme: string;
-  /** The bug, as a verb phrase whose subject is the node. */
+  /** What the faulty node does, as a verb phrase that completes "The node …". */
   readonly does: string;
-  /** The text that forbids this behaviour, or the project that had this bug. */
+  /** The publication that forbids this behaviour, or the project that had this bug. */
   readonly source: string;
 }
 
@@ -20,7 +20,7 @@ export const mutants: readonly NamedMutant[] = Object.entries(listed).flatMap(([
   Object.entries(mutations).map(([name, { does, source }]) => ({ name, theme, does, source })),
 );
 
-/** The number of similar names that the error for an unknown name lists. */
+/** How many similar names to suggest in the error for an unknown mutant name. */
 const suggestionsMax = 4;
 
 /** @throws LabError `usage` if there is no mutant of this name */

@@ -1,6 +1,6 @@
 /**
- * Import this first: it throws a clear error on an unsupported Node version, before other code fails
- * obscurely.
+ * Import this module first. On an unsupported Node.js version it throws a clear error, before other code can
+ * fail with a confusing one.
  */
 const oldestNode = 24;
 

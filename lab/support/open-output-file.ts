@@ -4,8 +4,8 @@ import { LabError, messageOf } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
 /**
- * Checks that `replaceFile` can write `file`, before anything runs. Creates its folder, but does not change
- * the file.
+ * Checks that `replaceFile` will be able to write `file`, so that a bad path is reported before any test
+ * runs. Creates the file's folder, but does not change the file.
  * @param option the flag that names the file, such as `--junit`
  * @throws LabError `store` if the disk is full, and `usage` for any other problem
  */

@@ -42,7 +42,10 @@ test('the calibrated factor is a multiple of 0.5 from 1 to 4', () => {
 });
 
 describe('confirm', () => {
-  /** Each attempt times out under the next of `loads`, and passes once none is left. */
+  /**
+   * Runs `confirm` on a test whose attempt number i times out under `loads[i]`, or passes if `loads` has no
+   * such entry. Returns the outcome, and the time limit factor of each attempt.
+   */
   async function timeOutUnder(loads: readonly Load[], repeat?: Parameters<typeof confirm>[1]) {
     const factors: number[] = [];
     const confirmation = await confirm((factor) => {

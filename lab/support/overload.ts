@@ -1,7 +1,7 @@
 /**
- * The overload policy: when the machine, rather than the node, may have caused a failure, and what the lab does then.
- * Overload never turns a failure into a pass. The check is repeated or its time limit is extended, and if neither
- * helps, the result is inconclusive. This module is pure; `load-meter.ts` does the measuring.
+ * The overload policy. It decides when a busy machine, rather than the node, may have caused a failure. The
+ * lab then repeats the check or extends its time limit. If neither helps, the result is inconclusive;
+ * overload never turns a failure into a pass. This module is pure; `load-meter.ts` does the measuring.
  */
 
 /** The load on the machine during one interval. */
@@ -14,33 +14,60 @@ export interface Load {
   readonly stalledMs: number;
 }
 
-/** An event loop delay above this is a stall. Shorter delays do not distort time limits, which are in seconds. */
+/**
+ * An event loop delay above this counts as a stall. Shorter delays hardly affect time limits, which are
+ * seconds long.
+ */
 export const stallMsMin = 100;
 
-/** CPU waits below this, per second, are not recorded in the history: they are too short to explain a failure. */
+/**
+ * If processes waited for a CPU for less than this within one second, the wait is not recorded in the run's
+ * history. It is too short to explain a failure.
+ */
 export const cpuWaitMsMin = 100;
 
-/** The share of an interval that CPU waits and stalls may take together. Above it, correct nodes respond late. */
+/**
+ * The machine counts as overloaded if CPU waits and event loop stalls together exceed this fraction of an
+ * interval. Beyond that, even correct nodes respond late.
+ */
 const lostShareMax = 1 / 4;
 
-/** The share of an interval that stalls alone may take. It is lower because a stalled lab observes nothing. */
+/**
+ * The machine also counts as overloaded if event loop stalls alone exceed this fraction of an interval. This
+ * limit is lower, because the lab cannot observe the nodes while it is stalled.
+ */
 const stalledShareMax = 1 / 10;
 
-/** CPU waits extend a time limit by at most this factor, so a node that keeps all CPUs busy still times out. */
+/**
+ * Time spent waiting for a CPU extends a time limit, but only up to this multiple of the limit. So a node
+ * that keeps all CPUs busy still times out.
+ */
 export const limitFactorMax = 3;
 
-/** A stall restarts a time limit. The whole wait is capped at this multiple: room for one full restart. */
+/**
+ * A stall of the lab's event loop restarts a time limit, but the total wait is capped at this multiple of the
+ * limit. That is enough for one restart of a fully extended limit.
+ */
 export const waitFactorMax = 2 * limitFactorMax;
 
-/** Calibration extends time limits by at most this factor, so that grading on a slow machine still terminates. */
+/**
+ * On a slow machine, all time limits are multiplied by a measured factor. This is its maximum, so that
+ * grading still finishes.
+ */
 const calibratedFactorMax = 4;
 
-/** How often a grading job runs before an inconclusive result is final. Each attempt may be a whole cluster run. */
+/**
+ * How often a grading job is tried before an inconclusive result becomes final. The number is small, because
+ * each attempt may be a whole cluster run.
+ */
 export const jobAttemptsMax = 3;
 
-/** The ways in which `confirm` repeats an attempt. Each lists the factor for the time limits of every attempt. */
+/**
+ * The retry schedules of `confirm`. Each array has one entry per attempt: the factor by which that attempt
+ * multiplies its time limits.
+ */
 const repeatSchedules = {
-  /** For short tests. Load comes in bursts, so one of five attempts is likely to be quiet. */
+  /** For short tests. Load comes in bursts, so one of five attempts is likely to run on an idle machine. */
   'same-limits': [1, 1, 1, 1, 1],
   /** For slow steps such as a build, where five attempts would take too long. */
   'longer-limits': [1, limitFactorMax],
@@ -53,27 +80,32 @@ export function wasOverloaded({ ms, cpuWaitMs, stalledMs }: Load): boolean {
   return cpuWaitMs + stalledMs > lostShareMax * ms || stalledMs > stalledShareMax * ms;
 }
 
-/** Returns the time limit for a step that has `limitMs` on an idle machine, given the CPU waits during the step. */
+/**
+ * Returns a time limit, extended by the time spent waiting for a CPU. `limitMs` is the limit on an idle
+ * machine.
+ */
 export function extendedLimitMs(limitMs: number, cpuWaitMs: number): number {
   return Math.min(limitMs + cpuWaitMs, limitMs * limitFactorMax);
 }
 
 /**
- * Returns the factor for all time limits on a machine that is `slowdown` times slower than the reference. It is
- * rounded up to a multiple of 0.5, so that measurement noise rarely changes it.
+ * Returns the factor by which to multiply all time limits on a machine that is `slowdown` times slower than
+ * the reference machine. It is rounded up to a multiple of 0.5, so that measurement noise rarely changes it.
  */
 export function calibratedFactor(slowdown: number): number {
   return Math.min(calibratedFactorMax, Math.max(1, Math.ceil(slowdown * 2) / 2));
 }
 
-/** A failure whose evidence depends on timing, with the load while it happened. */
+/** A failure whose evidence depends on timing, and the load on the machine at that time. */
 export interface TimingFailure {
   /**
    * - `timeout`: a step exceeded its time limit.
-   * - `ordering`: a violation was inferred from the order of captured messages. After a stall the lab receives many
-   *   messages at once, possibly reordered. CPU waits alone do not excuse such a violation.
-   * - `no-progress`: a node among fake peers did not reach an expected state. Besides overload, a single stall can
-   *   cause this: it silences the fake peers, which may cost the node its leadership.
+   * - `ordering`: a violation was inferred from the order of captured messages. A stall of the lab can cause
+   *   this, because the lab then receives many messages at once, possibly reordered. CPU waits alone cannot
+   *   cause it.
+   * - `no-progress`: a node with fake peers did not reach an expected state. Overload can cause this, and so
+   *   can a single stall of the lab: the fake peers are silent during a stall, so the node may lose its
+   *   leadership.
    */
   readonly kind: 'timeout' | 'ordering' | 'no-progress';
   readonly load: Load;
@@ -93,7 +125,9 @@ export function loadCouldExplain({ kind, load }: TimingFailure): boolean {
 
 export interface Attempt<Result> {
   readonly result: Result;
-  /** Empty if the attempt passed, or if its failure is proven regardless of timing. */
+  /**
+   * The failures that depend on timing. Empty if the attempt passed, or if it failed regardless of timing.
+   */
   readonly timingFailures: readonly TimingFailure[];
 }
 
@@ -105,8 +139,10 @@ export interface Confirmation<Result> {
 }
 
 /**
- * Repeats `attempt` until it passes, or fails in a way that load cannot explain. Errors are not caught.
- * @param attempt must multiply its time limits by `limitFactor`, which is 1 except with `longer-limits`
+ * Repeats `attempt` until it passes, fails in a way that machine load cannot explain, or has used up the
+ * schedule `repeat`. Errors are not caught.
+ * @param attempt must multiply its time limits by `limitFactor`, which is 1 unless `repeat` is
+ * `longer-limits`
  */
 export async function confirm<Result>(
   attempt: (limitFactor: number) => Promise<Attempt<Result>>,
@@ -114,7 +150,8 @@ export async function confirm<Result>(
 ): Promise<Confirmation<Result>> {
   const run = async (limitFactor: number): Promise<Confirmation<Result>> => {
     const { result, timingFailures } = await attempt(limitFactor);
-    // The longest limits already compensate for CPU waits. Otherwise a node could escape them by keeping all CPUs busy.
+    // With the longest time limits, CPU waits no longer excuse a failure, because those limits already allow
+    // for them. Otherwise a faulty node could avoid failing by keeping all CPUs busy.
     const isInconclusive = timingFailures.some(({ kind, load }) =>
       loadCouldExplain({ kind, load: limitFactor === limitFactorMax ? { ...load, cpuWaitMs: 0 } : load }),
     );

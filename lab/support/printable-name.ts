@@ -2,8 +2,9 @@
 import { isUtf8 } from 'node:buffer';
 
 /**
- * Returns a form of the name that can be shown and typed. Invalid UTF-8, control characters, and a `%` that
- * would look like an escape are percent-encoded, as in `%E9`. Different names give different results.
+ * Returns a form of a file name that can be shown and typed. Invalid UTF-8 and control characters are
+ * percent-encoded, as in `%E9`. A literal `%` before two hex digits is encoded too, so that different names
+ * give different results.
  */
 export function printableName(name: Buffer): string {
   let text = '';

@@ -1,11 +1,13 @@
-/** Lists an untrusted folder. It never follows a symlink, and opens only folders. */
+/**
+ * Lists an untrusted folder, such as a student's submission. It never follows symlinks and never opens files.
+ */
 import { isUtf8 } from 'node:buffer';
 import { lstat, readdir } from 'node:fs/promises';
 import { LabError } from './lab-error.ts';
 import { printableName } from './printable-name.ts';
 
 export interface FolderEntry {
-  /** Relative to the folder. */
+  /** The entry's path, relative to the listed folder. */
   readonly path: string;
   readonly kind: 'file' | 'program' | 'link';
   readonly bytes: number;
@@ -18,7 +20,8 @@ export interface FolderLimits {
 }
 
 /**
- * The folder's content cannot be accepted. The message is addressed to its author, and includes the remedy.
+ * Thrown if a submitted folder cannot be accepted. The message is addressed to the student, and includes the
+ * remedy.
  */
 export class FolderError extends Error {
   override readonly name = 'FolderError';
@@ -28,11 +31,11 @@ const mebibyte = 2 ** 20;
 const separator = Buffer.from('/');
 
 /**
- * Returns every file and link under a folder, sorted by path.
+ * Returns every file and symlink under a folder, sorted by path.
  * @param isLeftOut returns true for the name of a file or folder to ignore
- * @throws FolderError if a limit is exceeded, or an entry is not a file, folder or link
+ * @throws FolderError if a limit is exceeded, or an entry is not a file, folder or symlink
  * @throws LabError `environment` if a name is not UTF-8 or the folder is unreadable. Both result from how the
- * folder was copied to this machine, so they are not the author's fault.
+ * folder was copied to this machine, so they are not the student's fault.
  */
 export async function readFolder(
   folder: string,

@@ -4,8 +4,8 @@ import { writeError } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
 /**
- * Replaces a file atomically, and creates its folder if needed. Rejects with a `LabError` `store` whose
- * message has the file, the cause and `advice`.
+ * Replaces a file atomically, and creates its folder if needed. On failure, rejects with a
+ * `LabError('store')` whose message contains the file's path, the cause and `advice`.
  */
 export async function replaceFile(
   file: string,
