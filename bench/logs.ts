@@ -1,7 +1,7 @@
 /**
  * `make bench-logs`: measures the CPU time to check a stored run and write its reports, with node logs of two
- * sizes. Exits with code 1 if ten times the size takes more than twelve times as long. Arguments: the larger
- * total log size in MiB, and a substring that selects log shapes by name.
+ * sizes. Exits with code 1 if logs of ten times the size take more than twelve times as long. The first
+ * argument is the larger total log size in MiB. The second selects the kinds of log whose name contains it.
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,14 +14,15 @@ const sizeRatio = 10;
 const timeRatioMax = 12;
 const repeats = 3;
 const nodes = ['n1', 'n2', 'n3'];
-/** A failed run, so that its report quotes the logs. */
+/** The stored run to check. It is a failed run, because only then does the report quote the node logs. */
 const storedRun = join(home, 'docs/released/testdata/6d462f2c/runs/sim-stale-read');
 const judge = fileURLToPath(new URL('judge-run.ts', import.meta.url));
 const directory = temporaryDirectory('raft-lab-bench-logs');
 
 function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {
   cpSync(storedRun, directory, { recursive: true });
-  // With the simulator's own violation in results.json, the traces would not be searched for the cause.
+  // Remove results.json. It names the violation that the simulator found, which would make the lab skip the
+  // search of the node logs for a cause.
   rmSync(join(directory, 'results.json'));
   mkdirSync(join(directory, 'nodes'), { recursive: true });
   for (const node of nodes)

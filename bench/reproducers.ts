@@ -1,7 +1,7 @@
 /**
- * Measures shrinking. For each mutant it makes a run with processes, shrinks the run if it failed, and replays the
- * reproducer ten times against the mutant and against correct nodes. Each mutant has its own folder, so an interrupted
- * benchmark resumes where it stopped.
+ * Measures shrinking. For each mutant it tests a cluster of real processes, shrinks the run if it failed, and
+ * replays the reproducer ten times against the mutant and against correct nodes. Each mutant has its own
+ * folder, so an interrupted benchmark resumes where it stopped.
  *
  *     node --conditions=raft-lab:source bench/reproducers.ts [OPTIONS]
  *
@@ -25,7 +25,8 @@ import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';
 
 /**
- * Mutants that a default run may catch (docs/power.md). Only the last five were used while developing the search.
+ * The mutants that `raft-lab test` can catch with its default options (docs/power.md). Only the last five
+ * were used while developing the shrinker, so the others give an unbiased measurement.
  */
 const mutants = [
   ...['empty-is-null', 'outlives-its-lease', 'tells-read-index-as-follower'],
@@ -70,7 +71,7 @@ const correctNodes: readonly Choice[] = [
   { course: join(home, 'examples/tinykv') },
 ];
 
-/** The result for one mutant. It has only a name if the run did not fail. */
+/** The result for one mutant. If the mutant's run did not fail, only `name` is set. */
 interface Result {
   readonly name: string;
   /** The duration of the whole `shrink` command. */
@@ -80,7 +81,7 @@ interface Result {
   readonly reproducer?: Awaited<ReturnType<typeof measureReproducer>>;
 }
 
-/** Runs the command line and returns its stderr. Throws unless it exits with a verdict, from 0 to 3. */
+/** Runs `raft-lab` and returns its stderr. Throws unless the exit code is a verdict, from 0 to 3. */
 function raftLab(...argv: readonly string[]): string {
   const { status, stderr } = spawnSync(join(home, 'raft-lab'), argv, { encoding: 'utf8' });
   if (status === null || status > 3)
@@ -88,12 +89,15 @@ function raftLab(...argv: readonly string[]): string {
   return stderr;
 }
 
-/** Returns the outcome of each replay. For a correct node, a busy loop runs during half of them to provoke false alarms. */
+/**
+ * Replays a reproducer repeatedly and returns each outcome. Against a correct node, half of the replays run
+ * alongside a busy loop, to provoke false alarms.
+ */
 async function replayOutcomes(reproducer: Reproducer, choice: Choice): Promise<readonly string[]> {
   const node = await chooseNode({ cluster: 'process', ...choice }, () => undefined);
   await using nodes = await NodeLauncher.prepare({ ...node, env: {} });
   await using runner = new TestRunner(nodes);
-  // The same as `raft-lab replay --times 1`.
+  // Each call of `replay` does the same as `raft-lab replay --times 1`.
   const replay = () =>
     runner.run(testCaseOf(reproducer), { confirms: reproducer.steps[0]?.do === 'question' });
   const outcomes: string[] = [];

@@ -1,4 +1,7 @@
-/** The test oracle: tries every order without memoization, and is short enough to verify by reading. */
+/**
+ * A brute-force linearizability checker that serves as the test oracle. It tries every order without
+ * memoization, and is short enough to verify by reading.
+ */
 import type { Model, ModelState } from './model.ts';
 import { deadline, type Operation } from './operation.ts';
 import { validateOperations } from './validate.ts';

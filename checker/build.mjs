@@ -1,6 +1,7 @@
 /**
- * Compiles the package into `dist/` or the given folder: ES modules with type declarations, a CommonJS bundle
- * for `require`, and a bundle of the CLI, which cuts its start-up time by a third.
+ * Compiles the package into `dist/`, or into the folder given as argument. The output is ES modules with type
+ * declarations, a CommonJS bundle for `require`, and a bundle of the CLI. Bundling cuts the CLI's start-up
+ * time by a third.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, writeFileSync } from 'node:fs';

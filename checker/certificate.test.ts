@@ -11,7 +11,7 @@ const model = casRegister<number>({ initial: 0 });
 const history = simulate(seededDraw(5), { operations: 200, clients: 4, infoPercent: 10, failPercent: 10 });
 const order = checkOperations(model, history).partitions[0]?.order ?? [];
 
-/** Expects a rejection that names the operation, and compares its wording with the golden file. */
+/** Expects `verifyOrder`'s error message to name operation `id`, and compares it with the golden file. */
 function expectRejected(problem: string | undefined, id: number | undefined): void {
   expect(problem).toMatch(`operation ${id} `);
   expectGolden(problem);

@@ -1,4 +1,4 @@
-/** Verifies a linearization independently of the engines, relying only on the model's `step`. */
+/** Verifies a linearization independently of the algorithm that found it, using only the model's `step`. */
 import type { Model, ModelState } from './model.ts';
 import { deadline, type Operation } from './operation.ts';
 import { validateOperations } from './validate.ts';

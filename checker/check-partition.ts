@@ -1,6 +1,7 @@
 /**
- * Checks one partition of a history. Registers with unique values use the block algorithm, which takes linear
- * time. Models with their own `decide` use that. Everything else is searched, in exponential time at worst.
+ * Checks one partition (the operations on one key) of a history. Registers with unique values use the block
+ * algorithm, which takes linear time. A model that defines `decide` is checked with that function. All other
+ * cases go to the general search, which takes exponential time at worst.
  */
 import { checkRegister } from './blocks/check-blocks.ts';
 import { verifyOrder } from './certificate.ts';
@@ -33,8 +34,8 @@ export function checkPartition(
 }
 
 /**
- * Fast path: validates and checks a history in a single pass. Returns `undefined` if the model cannot do
- * that.
+ * Fast path: validates and checks a history in a single pass, using the model's `decideAtOnce`. Returns
+ * `undefined` if the model has no such function, or the function cannot decide this history.
  */
 export function checkAtOnce(model: Model, operations: readonly Operation[]): PartitionResult | undefined {
   const { decideAtOnce, partition: keyOf = () => '' } = model;
@@ -47,8 +48,9 @@ export function checkAtOnce(model: Model, operations: readonly Operation[]): Par
 }
 
 /**
- * The linearization is computed lazily. One that the model supplies is returned only if `verifyOrder` accepts
- * it.
+ * Converts the verdict of the model's `decide` function into a `PartitionResult`. The linearization is
+ * computed on first access. If the model supplies none, or `verifyOrder` rejects the supplied one, it is
+ * found by search.
  */
 function resultOfDecision(
   model: Model,
@@ -75,7 +77,10 @@ function resultOfDecision(
   };
 }
 
-/** Step budget for an explanation, which is computed lazily and may take longer than the verdict. */
+/**
+ * The maximum number of search steps for locating a violation when it is explained. Explanations are computed
+ * on first access, and can take longer than the verdict.
+ */
 const explanationSteps = 500_000;
 
 /** Converts a search result into a `PartitionResult`, whose violation is explained lazily. */
@@ -110,8 +115,8 @@ export function resultOfSearch(
 }
 
 /**
- * Finds the first operation whose response made the history illegal. A search that used `foresee` cannot
- * tell.
+ * Returns the index of the first operation whose response made the history illegal. This takes extra
+ * searches, because a verdict that used the model's `foresee` or `decide` does not identify that operation.
  */
 function findFirstIllegal(model: Model, operations: readonly Operation[]): number | undefined {
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');

@@ -54,7 +54,8 @@ describe('with more than 32 concurrent operations', () => {
 
 describe('on long histories', () => {
   const shapes: readonly (SimulationOptions & { readonly name: string })[] = [
-    // Regression test: keys that were packed into one number used to overflow beyond 16,384 operations.
+    // Regression test: the search's memoization keys, packed into one number, used to overflow beyond 16,384
+    // operations.
     { name: 'five clients', operations: 20_000, clients: 5 },
     { name: 'unknown outcomes', operations: 2_000, clients: 5, infoPercent: 5, failPercent: 5 },
     { name: 'twenty clients', operations: 1_000, clients: 20 },

@@ -12,13 +12,25 @@ import type { CheckResult, PartitionResult, VerboseResult } from './result.ts';
 import { Allowance, type Budget, type StopSignal } from './search/budget.ts';
 
 export interface CheckOptions {
-  /** `search` forces the search even for registers, in order to compare it with the linear algorithm. */
+  /**
+   * Which algorithm to use. `best`, the default, picks the fastest one that applies. `search` always uses the
+   * general search, so that it can be compared with the linear-time algorithm for registers.
+   */
   readonly engine?: 'best' | 'search';
-  /** Whether to stop at the first illegal key. The remaining keys may then be undecided. */
+  /**
+   * Whether to stop at the first key whose history is not linearizable. The remaining keys may then be
+   * undecided.
+   */
   readonly stopAtIllegal?: boolean;
-  /** Limits of the search; the linear algorithm for registers needs none. Default: `defaultBudget`. */
+  /**
+   * Step and memory limits for the search. Default: `defaultBudget`. The linear-time algorithm for registers
+   * ignores them.
+   */
   readonly budget?: Partial<Budget>;
-  /** Polled before each key and about every thousand steps. A check that it aborts is undecided. */
+  /**
+   * Aborts the check, whose verdict is then `undecided`. The signal is polled before each key and about every
+   * thousand search steps.
+   */
   readonly signal?: StopSignal;
 }
 
@@ -55,9 +67,9 @@ export function checkEvents<State extends ModelState, Input, Output>(
 }
 
 /**
- * Like `checkOperations`, but also finds the longest linearizable prefix of every key, which
- * `visualizeHistory` uses to mark the response that made the history illegal. This costs a second pass over
- * the illegal keys, from the same budget.
+ * Like `checkOperations`, but also finds the longest linearizable prefix of each key's history.
+ * `visualizeHistory` uses the prefix to mark the response that made the history illegal. Finding it takes a
+ * second pass over the illegal keys, which counts against the same budget.
  */
 export function checkOperationsVerbose<State extends ModelState, Input, Output>(
   typedModel: Model<State, Input, Output>,
@@ -77,7 +89,7 @@ export function checkOperationsVerbose<State extends ModelState, Input, Output>(
   );
 }
 
-/** Like `checkOperationsVerbose`, for a list of calls and returns. Positions are indices into `events`. */
+/** Like `checkOperationsVerbose`, for a list of calls and returns. Each event's index serves as its time. */
 export function checkEventsVerbose<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   events: readonly OperationEvent<Input, Output>[],
@@ -86,10 +98,15 @@ export function checkEventsVerbose<State extends ModelState, Input, Output>(
   return checkOperationsVerbose(model, toOperations(events), options);
 }
 
-/** Search steps for each key in the first pass. Most keys need none, or only a few. */
+/**
+ * The number of search steps that each key gets in the first pass of `checkKeys`. Most keys need few or none.
+ */
 const stepsAtFirst = 50_000;
 
-/** Checks all keys. A hard key is deferred to a second pass, so that it does not delay the others. */
+/**
+ * Checks all keys. A key that needs more than `stepsAtFirst` search steps is deferred to a second pass, so
+ * that it does not delay the other keys.
+ */
 function checkKeys(
   model: Model,
   partitions: readonly Partition[],

@@ -1,4 +1,7 @@
-/** Counts the leading items that satisfy `fits`, by binary search. No later item may satisfy it. */
+/**
+ * Counts the leading items that satisfy `fits`, by binary search. All items that satisfy `fits` must come
+ * before all items that do not.
+ */
 export function countWhile<Item>(items: ArrayLike<Item>, fits: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {

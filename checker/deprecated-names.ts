@@ -1,8 +1,9 @@
 import type { Model, ModelState } from './model.ts';
 
 /**
- * Makes a built-in model's `isValidOutput` available under its released name, `isAnswer`. The property is not
- * enumerable, so that `{ ...kv(), isValidOutput }` is not overridden by a copy of it.
+ * Exposes a built-in model's `isValidOutput` under its deprecated name, `isAnswer`. The alias is not
+ * enumerable. Otherwise `{ ...kv(), isValidOutput }` would copy it, and the copy would override the caller's
+ * function.
  */
 export function withDeprecatedNames<State extends ModelState, Input, Output>(
   model: NoInfer<Model<State, Input, Output>>,

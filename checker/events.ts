@@ -22,9 +22,9 @@ export interface ReturnEvent<Output> {
 export type OperationEvent<Input, Output> = CallEvent<Input> | ReturnEvent<Output>;
 
 /**
- * Pairs events into operations, sorted by call, with event indices as positions. A call without a return is
- * `info`.
- * @throws HistoryError if an id is called twice or returns without a call, or an event has an invalid kind.
+ * Pairs call and return events into operations, sorted by call. Each event's index serves as its time. A call
+ * without a return gets the outcome `info`.
+ * @throws HistoryError if two calls have the same id, a return has no call, or an event has an invalid kind.
  */
 export function toOperations<Input, Output>(
   events: readonly OperationEvent<Input, Output>[],

@@ -55,7 +55,7 @@ test('a circular value is rejected', () => {
   circle.push(circle);
   const model: Model<number> = { name: 'counter', init: () => 0, step: count };
   const unknown = { ...one(circle, undefined), outcome: 'info' } as const;
-  // Only the inputs of pending operations are compared, because equal ones are interchangeable.
+  // The operation needs an unknown outcome, because the search compares only the inputs of such operations.
   expectError(() => checkOperations(model, [unknown, one('get', 1, 1)]), 'bad-input');
 });
 
@@ -87,7 +87,8 @@ describe('with many keys', () => {
     }));
     const history = [...hard, one({ key: 'easy' }, 'never', 1_000)];
     let polls = 0;
-    // Polled about every thousand steps, so it works as a deterministic time limit.
+    // The search polls the signal about every thousand steps, so counting polls gives a deterministic time
+    // limit.
     const signal = {
       get aborted() {
         return ++polls > 100;

@@ -6,8 +6,9 @@ import type { Operation } from './operation.ts';
 export type ModelState = string | number | bigint | boolean | symbol | object | null;
 
 /**
- * Whether a history is linearizable; `undefined` if a search is needed. Instead of true, it may be a function
- * that returns the operation ids in linearization order.
+ * The result of a model's own checking algorithm: true if the history is linearizable, false if it is not,
+ * and `undefined` if a search is needed. In place of true, the algorithm can return a function that computes
+ * the linearization as a list of operation ids.
  */
 export type Decision = boolean | undefined | (() => readonly number[] | undefined);
 
@@ -16,7 +17,7 @@ export type Decision = boolean | undefined | (() => readonly number[] | undefine
  * and equal arguments always give equal results.
  */
 export interface Model<State extends ModelState = ModelState, Input = unknown, Output = unknown> {
-  /** Used in error messages. */
+  /** The model's name, for error messages. */
   readonly name: string;
   /**
    * The supported values of `input.f`, if inputs have that field. A history with any other value is rejected.
@@ -39,8 +40,8 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
    */
   readonly equal?: (a: State, b: State) => boolean;
   /**
-   * Equal states must have equal hashes. Define it with `equal`, or each state is compared with all earlier
-   * ones.
+   * Hashes a state; equal states must have equal hashes. If you define `equal`, define `hash` too. Otherwise
+   * the search compares each state with all earlier ones.
    */
   readonly hash?: (state: State) => string | number;
   /**
@@ -48,40 +49,43 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
    */
   readonly partition?: (input: Input) => string;
   /**
-   * Whether the operation, perhaps only with this output, never changes the state. This speeds up the search
-   * a lot. It is verified: an operation is linearized early only if its step returned an equal state.
+   * Whether the operation never changes the state, given its input and, if known, its output. The search
+   * linearizes such an operation as soon as its response matches, which is much faster. As a safeguard, it
+   * does so only if `step` really returns an equal state.
    */
   readonly readOnly?: (input: Input, output?: Output) => boolean;
   /**
-   * Returns the component of its key's object that an operation touches, or `undefined` if it may touch all.
-   * Operations on different components must be independent, like those on different elements of a set. If
-   * every operation has a component, each component is searched separately.
+   * Splits the object of one key into independent components, such as the elements of a set. Returns the
+   * component that an operation touches, or `undefined` if it may touch all of them. If every operation has a
+   * component, each component is searched separately.
    */
   readonly component?: (input: Input) => string | number | undefined;
   /**
-   * Preprocesses a key's history before the search, and returns the same operations with less uncertainty:
-   * unknown outcomes resolved from other responses, narrower intervals, equal inputs for indistinguishable
-   * operations. Both histories must have the same linearizations. Returns `undefined` if there are none. The
-   * return type is wider than the model's operations, so that a model with more inputs is assignable to one
-   * with fewer.
+   * Simplifies a key's history before the search. It returns the same operations with less uncertainty: it
+   * may resolve unknown outcomes, narrow intervals, or give indistinguishable operations equal inputs. The
+   * result must have the same linearizations as the original, or be `undefined` if there are none. The return
+   * type is a plain `Operation`, so that a model with more inputs is assignable to one with fewer.
    */
   readonly settle?: (operations: readonly Operation<Input, Output>[]) => readonly Operation[] | undefined;
   /**
-   * Analyzes a key's history before the search, and returns a pruning predicate. The predicate is false for a
-   * state from which some response is impossible in every order of the remaining operations, and true if in
-   * doubt. The search never enters a rejected state, so it tests only successors of accepted states.
+   * Analyzes a key's history before the search, and returns a predicate that prunes states. The predicate
+   * must return false only if no order of the remaining operations can lead from that state to all recorded
+   * responses. The search never continues from a rejected state, so the predicate may assume that the
+   * previous state was accepted.
    */
   readonly foresee?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /**
-   * Analyzes a key's history before the search, and returns a predicate that is false for a state in which no
-   * pending operation can come next in any linearization. The search then tries none in that state.
+   * Analyzes a key's history before the search, and returns a predicate on states. If the predicate returns
+   * false, the search does not try operations with an unknown outcome in that state. So it must return false
+   * only if no linearization has such an operation next.
    */
   readonly admitUnknown?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /** Checks the history of one key with a specialized algorithm that is faster than the search. */
   readonly decide?: (operations: readonly Operation<Input, Output>[]) => Decision;
   /**
-   * Validates and checks a whole history in a single pass. Must also return `undefined` if an operation is
-   * invalid, is out of order, or has a different key.
+   * Like `decide`, but for a whole history that has not been validated, so that one pass does both jobs. It
+   * must return `undefined` if an operation is invalid, is out of order, or has a different key than the
+   * others.
    */
   readonly decideAtOnce?: (
     operations: readonly Operation<Input, Output>[],
@@ -92,11 +96,14 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
   /** Maps operations to register actions, so that histories with unique values are checked in linear time. */
   readonly register?: RegisterView<Input, Output>;
   readonly describeOperation?: (input: Input, output: Output | undefined) => string;
-  /** By default a state is described as plain data. */
+  /** Formats a state for the visualization. By default the state is printed as plain data. */
   readonly describeState?: (state: State) => string;
 }
 
-/** Erases a model's types. The engines only pass states, inputs and outputs back to the same model. */
+/**
+ * Erases a model's type parameters. This is safe because the checker passes states, inputs and outputs only
+ * to the model that they belong to.
+ */
 export function anyModel<State extends ModelState, Input, Output>(model: Model<State, Input, Output>): Model {
   return model as unknown as Model;
 }

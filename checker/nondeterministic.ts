@@ -2,7 +2,10 @@
 import type { Model, ModelState } from './model.ts';
 import { structuralKey } from './search/structural-key.ts';
 
-/** Like `Model`, but `init` and `step` return all possible states, or none. States must be plain data. */
+/**
+ * Like `Model`, but `init` and `step` return a list of all possible states. `step` returns an empty list if
+ * the response is impossible. States must be plain data.
+ */
 export interface NondeterministicModel<State extends ModelState, Input, Output> {
   readonly name: string;
   readonly init: () => readonly State[];

@@ -21,8 +21,9 @@ export interface Operation<Input = unknown, Output = unknown> {
   /** The response; `undefined` unless the outcome is `ok`. */
   readonly output: Output | undefined;
   /**
-   * The call time: a timestamp or a position in the recording. An operation precedes another iff its `return`
-   * is less than the other's `call`. Equal positions count as concurrent.
+   * The call time: a timestamp, or the index of the call event in the recording. An operation precedes
+   * another iff its `return` is less than the other's `call`. If the two are equal, the operations are
+   * concurrent.
    */
   readonly call: number;
   /**
@@ -50,8 +51,8 @@ export function openOperation<Input>(
 }
 
 /**
- * Completes an operation. Avoids object spread, which uses more memory, since histories have millions of
- * them.
+ * Returns a completed copy of an operation. It lists the fields instead of using object spread, which would
+ * use more memory in histories with millions of operations.
  */
 export function withEnd<Input, Output>(
   { id, process, input, call }: Operation<Input>,

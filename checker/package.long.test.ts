@@ -73,8 +73,8 @@ describe('the package', () => {
     const checked = await checkPackage(createPackageFromTarballData(new Uint8Array(readFileSync(tarball))));
     if (!checked.types) throw new Error('Missing type declarations.');
     expect(Object.keys(checked.entrypoints)).toEqual(['.', './workers']);
-    // Expected problems: `./workers` is ESM only, and module resolution that predates "exports" cannot find
-    // it.
+    // Two problems are expected for `./workers`: it is ESM only, and old module resolvers that ignore the
+    // "exports" field cannot find it.
     const isMeant = (problem: object) =>
       'entrypoint' in problem &&
       problem.entrypoint === './workers' &&

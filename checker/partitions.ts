@@ -19,7 +19,8 @@ export type Partition = readonly [key: string, operations: readonly Operation[]]
  */
 export function splitByKey(model: Model, operations: readonly Operation[]): readonly Partition[] {
   const { name, partition: keyOf } = model;
-  // A register view rejects unsupported operations itself. Checking them here too would cost 10% more time.
+  // A model with `register` rejects unsupported operations later, when it converts them. So skip that part of
+  // the validation here, which saves 10% of the time.
   const { isByCall, onlyKey } = validateOperations(
     model.register === undefined || keyOf === undefined ? model : { name, partition: keyOf },
     operations,

@@ -1,7 +1,7 @@
 /**
  * Finds the longest linearizable prefix of a history. Every extension of an illegal prefix is illegal, so
- * there is one return at which the history becomes illegal. The monitor finds it in one pass for registers,
- * and a binary search finds it for everything else.
+ * there is a single return event at which the history becomes illegal. For registers, the online monitor
+ * finds that event in one pass. For other models, a binary search finds it.
  */
 import { checkRegister } from './blocks/check-blocks.ts';
 import { findIllegalReturn, prefix } from './explain/find-illegal-return.ts';
@@ -13,8 +13,9 @@ import type { Allowance } from './search/budget.ts';
 import { orderOf } from './search/search.ts';
 
 /**
- * @param operations the operations on one key, sorted by call time.
- * @returns `undefined` if the verdict is undecided, or the budget ran out.
+ * Returns the longest linearizable prefix of one key's history, or `undefined` if the verdict is undecided or
+ * the budget ran out.
+ * @param operations the operations on the key, sorted by call time.
  */
 export function longestPrefix(
   model: Model,
@@ -49,8 +50,9 @@ function findFirstIllegal(
       if (report.verdict === 'undecided') break;
     }
   }
-  // The monitor does not apply, so a search is needed. The first search knew the later responses of open
-  // operations, so the prefix ends at the return where that search failed, or at a later one.
+  // The monitor does not apply, so use binary search, starting at `completing`, where the main search failed.
+  // That search already knew the responses of operations that were still open, so it may have failed before
+  // the true end of the prefix, but never after it.
   const { operation, isFirst } = findIllegalReturn(model, possible, allowance, completing);
   return isFirst ? operation : undefined;
 }

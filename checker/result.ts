@@ -1,20 +1,20 @@
-/** The result of a check: a verdict, with a linearization on a pass and an explanation on a violation. */
+/** The result of a check: a verdict, with a linearization if one exists, and otherwise an explanation. */
 
 /** `undecided` means that the search ran out of budget or was stopped. It never counts as a pass. */
 export type Verdict = 'linearizable' | 'illegal' | 'undecided';
 
 /** The type of a violation. `checker/docs/anomalies.md` describes each with an example. */
 export type Anomaly =
-  /** A read that was invoked after a newer value had been written returned the older value. */
+  /** A read returned an old value, although a newer value had been written before the read was invoked. */
   | 'stale read'
   /** A read saw the new value, and a later read saw the old one again. */
   | 'new then old'
   /**
-   * An acknowledged write was never observed, although more than one operation should have observed it; or a
-   * compare-and-set replaced a value that had already been replaced.
+   * An acknowledged write was never observed, although at least two operations should have observed it. Also
+   * reported if a compare-and-set succeeded on a value that had already been replaced.
    */
   | 'lost update'
-  /** A value was read that only a failed operation or an unmatched compare-and-set tried to write. */
+  /** A read returned a value whose only write failed, or was a compare-and-set that did not swap. */
   | 'aborted read'
   /** A value was read that was never written. */
   | 'phantom'
@@ -29,11 +29,17 @@ export type Anomaly =
   /** No linearization exists, and none of the anomalies above applies. */
   | 'no order';
 
-/** Customizes how explanations name clients and times. The defaults are process numbers and positions. */
+/**
+ * Customizes how explanations name clients and times. By default they show an operation's `process`, `call`
+ * and `return` as plain numbers.
+ */
 export interface Wording {
-  /** The client that ran the operation: "process 3 on n2". */
+  /** Names the client that ran the operation with this id, for example "process 3 on n2". */
   readonly who?: (id: number) => string;
-  /** Format the call and return time of an operation: "1.204 s". The explanation puts "at" before it. */
+  /**
+   * These two format an operation's call and return time, for example "1.204 s". The explanation puts "at"
+   * before the result.
+   */
   readonly began?: (id: number) => string;
   readonly ended?: (id: number) => string;
 }
@@ -41,18 +47,20 @@ export interface Wording {
 export interface Violation {
   readonly anomaly: Anomaly;
   /**
-   * Ids of the operations that demonstrate the violation, in call order. For `no order`: operations whose
-   * responses, together with those of `support`, are impossible however the others took effect.
+   * The ids of the operations that demonstrate the violation, in call order. For the anomaly `no order`, the
+   * responses of these operations and of `support` are impossible together, regardless of whether and when
+   * the other operations took effect.
    */
   readonly core: readonly number[];
   /**
-   * The core operations whose times matter: if any one could run at any time, the core would be linearizable.
+   * The operations in `core` whose call and return times matter. If any one of them could run at any time,
+   * `core` would be linearizable.
    */
   readonly bounding: readonly number[];
   /**
-   * The operations that the core depends on, such as the chain of compare-and-sets back to a plain write. The
-   * core is illegal with them regardless of their times. For `no order`: operations of a long history that
-   * shrinking could not eliminate within its budget.
+   * Further operations that `core` depends on, such as the chain of compare-and-sets back to a plain write.
+   * Their call and return times do not matter. For the anomaly `no order`, these are the operations that
+   * could not be eliminated before the budget for shrinking the violation ran out.
    */
   readonly support: readonly number[];
   /** Returns a human-readable explanation of one or two sentences. */
@@ -66,14 +74,20 @@ export interface PartitionResult {
   readonly engine: 'blocks' | 'patterns' | 'search';
   /** Why the verdict is undecided, and how to get a decision. */
   readonly reason?: string;
-  /** For `linearizable`: the operation ids in linearization order. `verifyOrder` can check it. */
+  /**
+   * The operation ids in linearization order, if the verdict is `linearizable`. `verifyOrder` can check them.
+   */
   readonly order?: readonly number[] | undefined;
-  /** For `illegal`. A violation found by the search is computed lazily, when you read this field. */
+  /**
+   * The violation, if the verdict is `illegal`. One that the search found is computed when you first read
+   * this field.
+   */
   readonly violation?: Violation;
   /**
-   * For `illegal` from the search: the operation at whose return no linearization was left, given the later
-   * responses of the operations that were open then. Use a verbose check to find the response at which an
-   * observer would first have noticed the violation.
+   * The id of the operation at whose return the search ran out of possible orders, if the search found the
+   * history illegal. The search knows the responses of operations that were still open then, so this can be
+   * earlier than a live observer could have noticed the violation. For that moment, use
+   * `checkOperationsVerbose`.
    */
   readonly completing?: number | undefined;
 }
@@ -88,8 +102,8 @@ export interface CheckResult {
 /** The longest linearizable prefix of one key's history. */
 export interface LongestPrefix {
   /**
-   * The history is linearizable before this position, but not once the return at this position is included.
-   * `Infinity` if the whole history is linearizable.
+   * The return time at which the history becomes illegal: it is linearizable before this time, but not once
+   * that return is included. `Infinity` if the whole history is linearizable.
    */
   readonly until: number;
   /** The operation that returned at `until`, if the history is illegal. */
@@ -102,7 +116,9 @@ export interface LongestPrefix {
 }
 
 export interface VerbosePartition extends PartitionResult {
-  /** Missing if the verdict is `undecided`, or the budget was used up before it was found. */
+  /**
+   * The longest linearizable prefix. Missing if the verdict is `undecided`, or if the budget ran out first.
+   */
   readonly prefix?: LongestPrefix;
 }
 

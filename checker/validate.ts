@@ -16,7 +16,8 @@ interface ValidatedModel {
 }
 
 /**
- * Facts collected during validation. A long history exceeds the CPU caches, so a second pass would be costly.
+ * Properties of the history that are collected during validation. This saves a second pass, which is slow
+ * because a long history does not fit in the CPU caches.
  */
 interface Survey {
   /** Whether the operations are sorted by call time. */
@@ -55,9 +56,9 @@ export function validateOperations(model: ValidatedModel, operations: readonly O
 export type KeyOf = (input: never) => string;
 
 /**
- * Whether an operation has a valid outcome and times, follows the previous one by call time and id, and has
- * the same key. Only its input and output then remain to be validated, and the history needs no separate
- * pass.
+ * Whether an operation has a valid outcome and times, has the same key as `before`, and follows `before` in
+ * call time and id. Checking algorithms call this in their own loop, so that the history needs no separate
+ * validation pass. They must still validate the input and output.
  */
 export function follows(operation: Operation, before: Operation | undefined, keyOf: KeyOf): boolean {
   if (!hasEnded(operation)) return false;
@@ -80,7 +81,10 @@ export function isOutcome(value: unknown): value is Outcome {
   return value === 'ok' || value === 'info' || value === 'fail';
 }
 
-/** @param where identifies the operation at the start of the message. */
+/**
+ * Returns the error for an invalid outcome.
+ * @param where names the operation; the message starts with it.
+ */
 export function wrongOutcome(outcome: unknown, where: string): HistoryError {
   return new HistoryError(
     'bad-outcome',
@@ -96,12 +100,18 @@ function isKnown(knows: ValidatedModel['knows'], input: unknown): boolean {
   return false;
 }
 
-/** Prefers `isAnswer`, so that it still overrides the check of a built-in model that a caller has spread. */
+/**
+ * Returns the model's function for validating outputs. The deprecated `isAnswer` takes precedence, so that
+ * older code such as `{ ...kv(), isAnswer }` still overrides the built-in function.
+ */
 function outputValidatorOf({ isAnswer, isValidOutput }: ValidatedModel): ValidatedModel['isValidOutput'] {
   return isAnswer ?? isValidOutput;
 }
 
-/** Without this check, an output with a missing field would be reported as a violation. */
+/**
+ * Whether the output has the shape that the model expects. Without this check, an output with a missing field
+ * would be reported as a linearizability violation.
+ */
 function hasValidOutput(isValidOutput: ValidatedModel['isValidOutput'], operation: Operation): boolean {
   const { input, output, outcome } = operation;
   if (isValidOutput === undefined || outcome !== 'ok') return true;
@@ -130,7 +140,9 @@ function hasEnded({ call, outcome, return: end }: Operation): boolean {
   return Number.isFinite(call) && (outcome === 'ok' ? isEnd(end, call) : isOutcome(outcome));
 }
 
-/** Checks the type explicitly, because a numeric string would also pass the comparison. */
+/**
+ * Whether `value` is a valid return time. The type is checked because a numeric string would also pass `>=`.
+ */
 function isEnd(value: unknown, call: number): boolean {
   return typeof value === 'number' && value >= call;
 }

@@ -9,7 +9,9 @@ import {
   type RegisterOutput,
 } from 'porcupine-ts';
 
-/** The fields of a client event that the checker needs. The lab's history has more. */
+/**
+ * The fields of a client event that the checker needs. Events in the lab's history files have further fields.
+ */
 export type RegisterEvent = {
   readonly index: number;
   readonly process: number;
@@ -32,13 +34,13 @@ export type RegisterEvent = {
 
 export type RegisterOperation = Operation<CasRegisterInput<string | null>, RegisterOutput<string | null>>;
 
-/** Registers that hold `null` until they are written. */
+/** The checker's model of the workload: registers that hold `null` until they are written. */
 export const registersModel = casRegister({ initial: null });
 
 /**
- * Pairs invocations with completions. An operation's id is the index of its invocation. Its interval uses the
- * indices of its two events, because indices are totally ordered and timestamps are not. An operation without
- * a completion is `info`.
+ * Pairs invocations with completions to build operations. An operation's id is the index of its invocation
+ * event. Event indices also serve as call and return times, because they are totally ordered and timestamps
+ * are not. An operation without a completion gets the outcome `info`.
  */
 export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation[] {
   const operations: RegisterOperation[] = [];

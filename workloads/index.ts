@@ -1,4 +1,7 @@
-/** Generates client requests, and defines the model that the responses must satisfy. Pure and seeded. */
+/**
+ * Generates client requests, and defines the model that the responses must satisfy. The package does no I/O,
+ * and all its randomness comes from a seed.
+ */
 export {
   checkRegisters,
   registersModel,

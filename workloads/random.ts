@@ -39,8 +39,8 @@ export function seededRandom(seed: number): Random {
 }
 
 /**
- * Derives the seed of an independent stream from `name` (FNV-1a), so that using one stream does not shift
- * another.
+ * Derives a new seed from `seed` and `name`, using FNV-1a. Each name thus gets its own random sequence, so
+ * that consuming values from one sequence does not change the others.
  */
 export function forkSeed(seed: number, name: string): number {
   let hash = 0x811c9dc5 ^ seed;

@@ -6,8 +6,8 @@ import { Monitor } from 'porcupine-ts';
 import { inputOf, outputOf, type RegisterEvent, registersModel } from './check-registers.ts';
 
 /**
- * The history of `key` is linearizable before the event with index `event`, but not once that event is
- * included.
+ * A violation found during a run. The history of `key` is linearizable before the event with index `event`,
+ * but not once that event is included.
  */
 export interface LiveViolation {
   readonly key: string;
@@ -26,9 +26,9 @@ export interface RegistersMonitor {
 }
 
 /**
- * Returns an online checker with the same model as `checkRegisters` and bounded memory. `checkRegisters`
- * confirms every violation that it reports, and may find more: the monitor cannot check a key on which a
- * value is written again while it is still readable.
+ * Returns an online checker with bounded memory, which uses the same model as `checkRegisters`. Every
+ * violation that the monitor reports is also found by `checkRegisters`. The reverse is not true: the monitor
+ * cannot check a key on which a value is written again while the earlier write is still readable.
  */
 export function registersMonitor(): RegistersMonitor {
   const monitor = new Monitor(registersModel);

@@ -1,17 +1,18 @@
 /**
- * The register workload: about 40% reads, with a third of the writes being compare-and-sets, on a few keys
- * that share one log. Each value is written to a key only once, so every read identifies its write. One of
- * the values is the empty string, which must not be confused with an unwritten key.
+ * The register workload, on a few keys that share one Raft log. About 40% of the requests are reads, and a
+ * third of the rest are compare-and-sets. Each value is written to a key only once, so every read identifies
+ * its write. One of the values is the empty string, which a node must not confuse with an unwritten key.
  */
 import { forkSeed, seededRandom, type Random } from './random.ts';
 import type { ClientRole, Generator, GeneratorOptions, RegisterRequest } from './workload.ts';
 
 const casShareOfWrites = 1 / 3;
 /**
- * The share of compare-and-sets that deliberately expect an older value. A mismatch is checked like a read.
+ * The fraction of compare-and-sets that deliberately expect an outdated value. When such a request does not
+ * swap, its response is checked like a read.
  */
 const staleComparisonShare = 0.1;
-/** The probability that a write uses the empty string, until that has happened once for the key. */
+/** The probability that a write uses the empty string as its value. This happens at most once per key. */
 const emptyShare = 0.05;
 
 export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Generator {
@@ -35,8 +36,8 @@ export function registersGenerator({ seed, roles, keys }: GeneratorOptions): Gen
       if (random === undefined || role === undefined)
         throw new RangeError(`client ${client} is not one of the ${roles.length} of this workload`);
       const key = random.pick(names);
-      // Every request consumes the same number of random values, so that responses do not shift a client's
-      // later requests.
+      // Make all random choices up front, even those that go unused. Every request then consumes the same
+      // number of random values, so a client's later requests do not depend on the responses.
       const reads = random.chance(role.readShare);
       const compares = random.chance(casShareOfWrites);
       const stale = random.chance(staleComparisonShare);
@@ -63,20 +64,21 @@ export function registerKeys(count: number): string[] {
   return Array.from({ length: count }, (_, i) => `x${i}`);
 }
 
-/** Each client's share of reads if there are no read-only clients. */
+/** The fraction of each client's requests that are reads, if there are no read-only clients. */
 const readShareAlone = 0.42;
-/** One in this many clients waits for the full request timeout. */
+/** One in this many clients waits for the full request timeout. The others give up earlier. */
 const patientEvery = 4;
 /**
- * The other clients' share of reads if a third of all clients are read-only. The total is again about 40%.
+ * The fraction of reads for clients that also write, if there are read-only clients. With a third of all
+ * clients read-only, reads again make up about 40% of all requests.
  */
 const readShareBesideReaders = 0.13;
 
 /**
- * Assigns the client roles. One client is pinned to each node, and then one read-only client if there are
- * enough. A client that writes soon blocks at an isolated node, whereas a read-only client keeps reading and
- * finds the stale values of a deposed leader. All other clients follow the leader, which keeps the log
- * growing on the majority side.
+ * Assigns the client roles. One client is pinned to each node. If there are enough clients, each node also
+ * gets a read-only client. That helps at a partitioned node: a writing client soon blocks there, whereas a
+ * read-only client keeps reading and can catch a deposed leader serving stale values. All other clients
+ * follow the leader, which keeps the log growing on the majority side.
  */
 export function clientRoles(clients: number, nodes: readonly string[]): ClientRole[] {
   const readers = clients >= 2 * nodes.length;

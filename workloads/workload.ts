@@ -6,8 +6,8 @@ export type RegisterRequest =
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
 /**
- * How a client picks its node: it is pinned to one, or follows the leader. A loyal client stays with the node
- * that last responded to it, until that node rejects a request.
+ * How a client picks its node: it is pinned to one, or follows the leader. With `isLoyal`, a client that
+ * follows the leader stays with the node that last responded to it, until that node rejects a request.
  */
 export type Route =
   { readonly kind: 'pinned'; readonly node: string } | { readonly kind: 'leader'; readonly isLoyal: boolean };
@@ -15,9 +15,11 @@ export type Route =
 /** The behaviour of one client in a run. */
 export interface ClientRole {
   readonly route: Route;
-  /** The share of reads among its requests, from 0 to 1. */
+  /** The fraction of the client's requests that are reads, from 0 to 1. */
   readonly readShare: number;
-  /** Whether the client waits for the plan's full request timeout. Other clients give up earlier. */
+  /**
+   * Whether the client waits for the full request timeout of the test plan. Other clients give up earlier.
+   */
   readonly isPatient: boolean;
 }
 
@@ -25,7 +27,10 @@ export interface ClientRole {
 export interface Generator {
   /** Returns the next request of a client. Clients are numbered from 0. */
   next(client: number): RegisterRequest;
-  /** Reports a value that a client read or wrote, so that later compare-and-sets can match it. */
+  /**
+   * Notifies the generator of a value that a client read or wrote, so that later compare-and-sets can expect
+   * it.
+   */
   saw(key: string, value: string | null): void;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The benchmark histories: each cell is one configuration, grouped into families. Rerun the results after a
- * change.
+ * Defines the histories of the checker benchmark. A cell is one configuration, such as 1,000 operations by 5
+ * clients, and a family is a group of related cells. After changing them, regenerate the results with `make
+ * bench-checker`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +17,9 @@ export type Peer = 'porcupine' | 'etcd' | 'fastlin' | 'fptlin';
 
 export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
   readonly object: ObjectName;
-  /** Distinguishes this cell from others of the same size. */
+  /** A label that distinguishes this cell in the results from others of the same size. */
   readonly detail: string | undefined;
-  /** A recorded history is measured once. Other histories are generated for each seed. */
+  /** Whether the history comes from a file. It is then measured only once, instead of once per seed. */
   readonly isRecorded?: boolean;
   /** Generates the history deterministically from the seed. `scale` multiplies its length. */
   readonly history: (seed: number, scale: number) => readonly Operation[];
@@ -31,9 +32,9 @@ interface Family {
   /** The checker to compare with. Default: Porcupine. */
   readonly peer?: Peer;
   /**
-   * The peer's time limit for one check. With the default of ten seconds the whole table takes half an hour.
-   * A minute helps only with many short keys: with 20 clients the peer was still undecided after sixty
-   * seconds, and long histories exceed its memory limit.
+   * The other checker's time limit for one history, in seconds. With the default of 10, the whole benchmark
+   * takes half an hour. Raising it to 60 helps only for histories with many short keys: with 20 clients the
+   * other checker was still undecided after 60 seconds, and long histories exceed its memory limit.
    */
   readonly peerSeconds?: number;
 }
@@ -43,7 +44,10 @@ interface CellShape extends Shape {
   readonly of?: keyof typeof histories;
 }
 
-/** Expands to one cell for each combination of its list values. The first list varies slowest. */
+/**
+ * A `CellShape` whose fields may be lists of values. It expands to one cell for each combination of those
+ * values, with the first list varying slowest.
+ */
 type Grid = { readonly [Field in keyof CellShape]: CellShape[Field] | readonly CellShape[Field][] };
 
 const growing = [1_000, 4_000, 16_000, 64_000, 256_000, 1_000_000];
@@ -76,8 +80,8 @@ export const families: Readonly<Record<string, Family>> = {
     'adversarial: many writes open at once',
     [8, 12, 16].map((clients) => ({ operations: clients * 20, clients, readPercent: 50, casPercent: 0 })),
   ),
-  // With Zipf-distributed keys, a tenth of the operations are on the first key. At a million operations that
-  // is more than the peer can decide.
+  // With Zipf-distributed keys, a tenth of the operations are on the first key. In a history of a million
+  // operations, that key is too long for Porcupine to decide.
   J: {
     ...generatedFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
     peerSeconds: 60,
@@ -177,7 +181,7 @@ function combinations(grid: Grid): readonly CellShape[] {
   return (list as readonly unknown[]).flatMap((value) => combinations({ ...grid, [field]: value }));
 }
 
-/** Scaling never makes a history shorter than this. */
+/** The minimum number of operations in a history, however small `--scale` is. */
 const fewestOperations = 50;
 
 function generatedCell({ of = 'register', ...shape }: CellShape, detail: string | undefined): Cell {

@@ -19,8 +19,8 @@ export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdI
   const key = () => `key${draw(keys)}`;
   const put = () => ({ f: 'put', key: key(), value: String(++fresh) }) as const;
   /**
-   * Four actions on different keys. As in etcd's tests at least one is a put, so no two transactions are
-   * equal.
+   * Returns four actions on different keys, for one transaction. As in etcd's tests, at least one is a put of
+   * a new value, so no two transactions are equal.
    */
   const several = () => {
     const first = draw(keys);
@@ -80,7 +80,7 @@ export function recordedByEtcd({
   return: end,
 }: Operation<EtcdInput, EtcdOutput>): string {
   const Output = output === undefined ? { Error: 'no response' } : responseOf(input, output);
-  // A pending request needs some return time after its call. The reader replaces it.
+  // The format requires a return time even for a request without a response. Both checkers ignore its value.
   const Return = output === undefined ? call + 1 : end;
   return JSON.stringify({
     ClientId: process,

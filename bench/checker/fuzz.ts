@@ -37,12 +37,16 @@ const jobs = Number(values.jobs);
 const peerSeconds = 3;
 const peerMegabytes = 6_000;
 /**
- * Long histories with more clients than this skip the comparison with the search, which would be exponential.
+ * Long histories with more clients than this are not cross-checked with the general search, whose time grows
+ * exponentially with the number of clients.
  */
 const mostSearched = 8;
 const searchBudget = { steps: 3_000_000, bytes: 500_000_000 };
 
-/** Yields this process's share of `count` seeds, each with its ordinal number. */
+/**
+ * Yields the seeds that this process tests, out of `count` in total. Each comes with its number, counted from
+ * 1.
+ */
 function* seeds(count: number): Generator<readonly [seed: number, nth: number]> {
   for (let nth = cluster.worker?.id ?? 1; nth <= count; nth += jobs)
     yield [Number(values.seed) + nth - 1, nth];
@@ -77,7 +81,7 @@ function longHistory(draw: Draw): RegisterOperation[] {
   );
 }
 
-/** Compares the engines on small histories, cycling through the models. */
+/** Compares the checking algorithms with brute force on small histories, cycling through the models. */
 function fuzzSmall(count: number): void {
   const objects = Object.entries(smallObjects).filter(([name]) => name.startsWith(values.model));
   if (objects.length === 0)

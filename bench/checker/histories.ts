@@ -22,11 +22,11 @@ import { etcdHistory } from './etcd-history.ts';
 import { markOf, marksIn, type ObjectName } from './objects.ts';
 
 export interface Shape extends SimulationOptions {
-  /** Where the incorrect response is injected, as a percentage of the history. */
+  /** How far into the history the incorrect response is injected, in percent of its length. */
   readonly wrongAtPercent?: number | undefined;
   /**
-   * For registers: the incorrect read returns an overwritten value, the initial value, or a value never
-   * written.
+   * What the incorrect read of a register returns: an overwritten value (`stale read`), the initial value
+   * (`lost writes`), or a value that was never written (`phantom`).
    */
   readonly fault?: 'stale read' | 'lost writes' | 'phantom';
   /** The number of registers. Operations are distributed over them with a Zipf distribution. */
@@ -35,7 +35,7 @@ export interface Shape extends SimulationOptions {
 
 type History = readonly Operation[];
 
-/** Each kind of history, with its object and its generator. */
+/** Maps each kind of history to the name of its model in `objects` and to its generator. */
 export const histories = {
   register: ['register', registerHistory],
   shortRegister: [
@@ -56,7 +56,7 @@ export const histories = {
   ],
   stack: ['stack', containerHistory('push', 'pop', (held) => held.pop())],
   ownStack: ['ownStack', containerHistory('push', 'pop', (held) => held.pop())],
-  // Multiples of one prime modulo another are distinct and unordered.
+  // The inserted numbers are multiples of one prime modulo another, which makes them distinct and unordered.
   priorityQueue: [
     'priorityQueue',
     containerHistory('insert', 'extract', takeSmallest, (nth) => (nth * 7_919) % 1_000_003),
@@ -86,7 +86,8 @@ function inTurn(keys: number): () => string {
 }
 
 /**
- * Replaces the first response after `wrongAtPercent` of the history for which `wrong` returns a replacement.
+ * Injects one incorrect response. Starting `wrongAtPercent` percent into the history, it replaces the first
+ * response for which `wrong` returns a replacement.
  */
 function withIncorrectResponse<Input, Output>(
   history: readonly Operation<Input, Output>[],
@@ -105,7 +106,8 @@ function registerHistory(draw: Draw, shape: Shape): History {
   if (keys !== undefined) return spread(draw, shape, keys);
   const history = simulate(draw, shape);
   const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
-  // Far enough back that the earlier read's value has certainly been overwritten.
+  // A stale read copies the response of a read this many operations earlier, which is far enough back that
+  // the value has certainly been overwritten.
   const distance = Math.min(200, (history.length * wrongAtPercent) / 200);
   return withIncorrectResponse(history, shape, (_, { id, input }) => {
     if (input.f !== 'read') return undefined;
@@ -127,10 +129,11 @@ function spread(draw: Draw, shape: Shape, keys: number): RegisterOperation[] {
 }
 
 /**
- * Inserts and removes numbers. Removals are slightly more frequent, so the container stays small.
- * @param takeFrom removes one of the contained numbers, which are ordered oldest first.
- * @param valueOf returns the nth inserted number.
- * @param wrong returns an incorrect response for a removed number; by default one that was returned before.
+ * Returns a generator of queue or stack histories. Removals are slightly more frequent than insertions, so
+ * that few elements accumulate.
+ * @param takeFrom removes one of the stored numbers, which are ordered oldest first.
+ * @param valueOf returns the nth number to insert.
+ * @param wrong returns an incorrect response for a removed number; by default, a number inserted earlier.
  */
 function containerHistory(
   put: string,
@@ -165,13 +168,13 @@ function takeSmallest(held: number[]): number | undefined {
 }
 
 /**
- * The lock holder's next operation is a release. All other clients try to acquire, and fail while the lock is
- * held.
+ * Generates the history of a lock. The client that holds the lock releases it next. All other clients try to
+ * acquire it, and fail while it is held.
  */
 function mutexHistory(draw: Draw, shape: Shape): History {
   let holder: number | undefined;
   return simulateObject<MutexInput, MutexOutput>(draw, shape, {
-    // Owners start at 1, because 0 means "no owner" in the peer's file.
+    // Owners are numbered from 1, because 0 means "no owner" in Porcupine's input file.
     next: (client) => ({ f: holder === client ? 'release' : 'acquire', key, owner: String(client + 1) }),
     apply: ({ f }, client) => {
       if (f === 'acquire' && holder !== undefined) return undefined;
@@ -181,7 +184,7 @@ function mutexHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** A few elements that are added and removed repeatedly. */
+/** Generates the history of a set in which a few elements are added and removed repeatedly. */
 function setHistory(draw: Draw, shape: Shape): History {
   const elements = 8;
   return simulateObject<SetInput, SetOutput>(draw, shape, {
@@ -194,7 +197,7 @@ function setHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** Every element is added once, and removed at most once while it is in the set. */
+/** Generates the history of a set in which each element is added once, and then removed at most once. */
 function distinctSetHistory(draw: Draw, shape: Shape): History {
   const recent = 10;
   const held = new Set<number>();
@@ -233,7 +236,7 @@ function listHistory(draw: Draw, shape: Shape): History {
   });
 }
 
-/** Strings that grow by appending unique marks. */
+/** Generates the history of a key-value store whose strings grow by appending unique tokens (marks). */
 function textHistory(draw: Draw, shape: Shape, nextKey: () => string) {
   const held = new Map<string, string>();
   let fresh = 0;
@@ -251,14 +254,14 @@ function textHistory(draw: Draw, shape: Shape, nextKey: () => string) {
   });
 }
 
-/** Returns the string as it was when it had half of its marks. */
+/** Turns a get's response into a stale one, which has only the first half of the appended tokens. */
 function oldText({ value }: KvOutput): KvOutput | undefined {
   const marks = marksIn(value ?? '');
   const half = marks.slice(0, marks.length / 2);
   return half.length < 4 ? undefined : { value: half.map(markOf).join('') };
 }
 
-/** Each transaction reads or writes two of a few registers, or one of them twice. */
+/** Generates transactions of two random reads or writes each, on five registers. */
 function transactionHistory(draw: Draw, shape: Shape) {
   const registers = 5;
   const held = new Map<string, number>();

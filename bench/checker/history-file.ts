@@ -4,10 +4,10 @@
  */
 import type { Operation } from 'porcupine-ts';
 
-/** A pending operation has neither an output nor a return time. */
+/** The JSON array on one line. An operation with an unknown outcome has neither `output` nor `end`. */
 type Fields = readonly [process: number, input: unknown, call: number, output?: unknown, end?: number];
 
-/** @param operation must not be a failed operation. */
+/** Serializes an operation as one line. The format cannot represent failed operations. */
 export function lineOf({ process, input, call, output, return: end, outcome }: Operation): string {
   return JSON.stringify(outcome === 'ok' ? [process, input, call, output, end] : [process, input, call]);
 }

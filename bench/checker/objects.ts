@@ -20,14 +20,16 @@ import { recordedByEtcd } from './etcd-history.ts';
 interface MeasuredObject {
   readonly model: Model;
   /**
-   * Returns the line for the peer's input file, or `undefined` for a pending read, which cannot affect the
-   * verdict.
+   * Encodes an operation as a line of the other checker's input file. Returns `undefined` for a read without
+   * a response, which cannot affect the verdict.
    * @param key the number of the operation's key.
    */
   peerLine(operation: Operation, key: number): string | undefined;
 }
 
-/** The effect of an operation. `bench/peers/porcupine/objects.go` defines these numbers for each object. */
+/**
+ * An operation encoded as integers. `bench/peers/porcupine/objects.go` defines their meaning for each object.
+ */
 type Effect = readonly [kind: number, a: number, b: number, ...list: number[]];
 
 /**
@@ -50,7 +52,7 @@ function inNumbers<State extends ModelState, Input, Output>(
   };
 }
 
-/** Encodes a value that the response does not include, and the front of an empty queue. */
+/** The number that stands for a value missing from the response, or for the response "empty" of a queue. */
 const nothing = -1;
 
 function putOrTake(input: object, output: { readonly value?: unknown } | undefined): Effect {
@@ -61,7 +63,7 @@ export const markOf = (mark: number): string => `x ${mark} y`;
 export const marksIn = (text: string): number[] =>
   [...text.matchAll(/x (\d+) y/g)].map(([, mark]) => Number(mark));
 
-/** Keyed by the object names that the peers accept. */
+/** The benchmarked objects, keyed by the names that the other checkers accept on their command line. */
 export const objects = {
   register: inNumbers(casRegister<number>({ initial: 0 }), (input, output) => {
     if (input.f === 'read') return output?.value === undefined ? undefined : [0, output.value, 0];
@@ -84,7 +86,7 @@ export const objects = {
       ? [1, Number(input.value), 0]
       : output && [2, 0, 0, ...(output.value ?? []).map(Number)],
   ),
-  /** A string of appended marks, as in Porcupine's own key-value test data. */
+  /** A string that grows by appending unique tokens, as in Porcupine's own key-value test data. */
   text: inNumbers(kv({ absent: '' }), (input, output) => {
     if (input.f === 'delete') throw new RangeError('The benchmark does not support deletions.');
     if (input.f === 'get') return output && [2, 0, 0, ...marksIn(output.value ?? '')];
@@ -106,8 +108,8 @@ export const objects = {
 export type ObjectName = keyof typeof objects;
 
 /**
- * Returns the operations for both checkers, each with its peer line. Porcupine cannot express failed
- * operations.
+ * Returns the operations that both checkers get, each with its line for the other checker's input file.
+ * Failed operations are dropped, because Porcupine cannot express them.
  */
 export function forBothSides(name: ObjectName, history: readonly Operation[]) {
   const object: MeasuredObject = objects[name];

@@ -11,7 +11,10 @@ import { run } from '../session.ts';
 import type { Cell } from './cells.ts';
 import { markOf } from './objects.ts';
 
-/** The files are in the module cache once Go has built the Porcupine peer. */
+/**
+ * Returns one benchmark cell for each of Porcupine's test histories. The files are in Go's module cache only
+ * after `bench/peers/porcupine` has been built.
+ */
 export function porcupineCells(): readonly Cell[] {
   const list = ['list', '-C', 'bench/peers/porcupine', '-m', '-f', '{{.Dir}}'];
   const data = join(run('go', [...list, 'github.com/anishathalye/porcupine']).trim(), 'test_data');
@@ -44,7 +47,10 @@ function read(file: string, format: Format, model: string, translate: (event: Re
   return pairing.operations;
 }
 
-/** Renumbers each mark with one number instead of two, which is the form that the peer reads. */
+/**
+ * Returns a function that rewrites each appended token `x 3 17 y` to a token with a single number, such as `x
+ * 5 y`. The benchmark's Porcupine adapter reads only that form.
+ */
 function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
   const numbers = new Map<string, number>();
   const numbered = (mark: string) => {
@@ -58,8 +64,9 @@ function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
 }
 
 /**
- * In these logs a failed compare-and-set observed a different value. Values are shifted by 1, since registers
- * start at 0.
+ * Adapts an event of Porcupine's Jepsen logs. In those logs, a failed compare-and-set is one that found a
+ * different value, so it becomes a successful operation that did not swap. All values are increased by 1,
+ * because the benchmark uses 0 for an unwritten register.
  */
 function asRegisterEvent(event: ReadEvent): ReadEvent {
   if (event.type === 'fail' && event.f === 'cas') return { ...event, type: 'ok', value: false };

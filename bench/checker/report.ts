@@ -15,16 +15,16 @@ export interface Row {
   readonly family: string;
   readonly n: number;
   readonly clients: number;
-  /** Percent of operations whose outcome stays unknown. */
+  /** The percentage of operations with an unknown outcome. */
   readonly info: number;
   readonly detail?: string | undefined;
   readonly seed: number;
   readonly verdict: string;
   readonly peer: Peer;
-  /** `ms` is the fastest of several rounds, and `reason` is why the peer was undecided. */
+  /** The other checker's result. `ms` is its fastest round, and `reason` explains an undecided verdict. */
   readonly theirs: Measurement & { readonly ms: number; readonly reason?: string };
   readonly ours: Measurement & { readonly msWarm: number };
-  /** The peer's warm time divided by ours; null if either checker was undecided. */
+  /** The other checker's time divided by ours, both after warm-up; null if either checker was undecided. */
   readonly ratio: number | null;
 }
 
@@ -55,8 +55,8 @@ function summarizeFamily(rows: readonly Row[]) {
 }
 
 /**
- * Returns the least-squares slope of log time over log length, or null without measurements at different
- * lengths.
+ * Returns the exponent with which time grows with history length: the least-squares slope on a log-log scale.
+ * Returns null if all histories have about the same length.
  */
 function growth(times: readonly { readonly n: number; readonly ms: number }[]): number | null {
   const measured = times.filter(({ n, ms }) => n > 0 && ms > 0);

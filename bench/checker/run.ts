@@ -6,9 +6,9 @@
  *
  * Requires Go 1.23 or newer for Porcupine, Go 1.26 for etcd's model, and git and g++ 12 for fastlin and fptlin
  * (set `FASTLIN=FOLDER` and `FPTLIN=FOLDER` to use existing sources). `--scale` multiplies the history length:
- * 0.05 gives a quick trial. `--seconds` lowers the peer's time limit. `--tries 3` takes the fastest of three
- * processes per checker, for a busy machine. Writes checker.json and checker.md, and keeps the existing rows of
- * families that were not run.
+ * 0.05 gives a quick trial. `--seconds` lowers the time limit of the other checkers. `--tries 3` takes the
+ * fastest of three processes per checker, for a busy machine. Writes checker.json and checker.md, and keeps
+ * the existing rows of families that were not run.
  */
 import { createWriteStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -41,7 +41,7 @@ const sources = {
   fptlin: { commit: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9', standard: 'c++23' },
 } as const;
 
-/** Builds the peer's executable into `directory`, named after the peer. */
+/** Builds another checker's executable as the file `directory/PEER`. */
 function build(peer: Peer): void {
   const program = join(directory, peer);
   if (peer === 'porcupine' || peer === 'etcd') {

@@ -28,7 +28,10 @@ const host = '127.0.0.1';
 const startLimitMs = 120_000;
 const pollMs = 50;
 const responseTimeoutMs = 3_000;
-/** In Linux's `/proc/PID/stat`: the indices of the CPU time fields after the command name, and their unit. */
+/**
+ * The indices of the CPU time fields in Linux's `/proc/PID/stat`, counted from after the command name. The
+ * fields are in clock ticks of `msPerClockTick` milliseconds.
+ */
 const [userTimeField, systemTimeField] = [11, 12];
 const msPerClockTick = 10;
 
@@ -132,7 +135,10 @@ export class Cluster implements Disposable {
     return ticks.reduce((sum, each) => sum + each, 0) * msPerClockTick;
   }
 
-  /** Sends SIGTERM, since the profiler writes its file only on a clean exit. */
+  /**
+   * Stops the members with SIGTERM instead of SIGKILL, since the CPU profiler writes its file only on a clean
+   * exit.
+   */
   [Symbol.dispose](): void {
     for (const member of this.#members) member.kill();
   }

@@ -4,7 +4,7 @@ import { home } from '../session.ts';
 
 /** etcd's defaults, used for both systems. The election timeout is between `electionMs` and twice that. */
 export const timing = { heartbeatMs: 100, electionMs: 1_000 } as const;
-/** Number of entries between snapshots, which is also etcd's default. */
+/** The number of log entries between snapshots, for both systems. It is etcd's default. */
 export const snapshotEntries = 100_000;
 
 /** A member's name, data directory and addresses (`host:port`). */
@@ -63,7 +63,7 @@ export const referenceNode = (execArgv: readonly string[]): System => ({
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Debian's etcd, through its JSON gateway. */
+/** etcd as packaged by Debian. Clients use its JSON gateway instead of gRPC. */
 export const etcd: System = {
   name: 'etcd',
   command: ({ id, directory, peer, client }, all) => [

@@ -1,5 +1,6 @@
 /**
- * A register history as typed arrays: the values that each operation observes and writes, as small integers.
+ * Encodes a register history as typed arrays. The values that operations observe and write are replaced by
+ * small integers, called value numbers.
  */
 import { deadline, HistoryError, type Operation, type Outcome } from '../operation.ts';
 import type { RegisterAction, RegisterValue, RegisterView } from './register-view.ts';
@@ -7,34 +8,38 @@ import { ValueNumbers } from './value-numbers.ts';
 
 /** Sentinel for a missing operation or value. */
 export const none = -1;
-/** The initial value of the register always has number 0. */
+/** The value number of the register's initial value, which is always 0. */
 export const initialValue = 0;
 
 /** The encoding of outcomes in `Actions.outcome`. */
 export const outcomeNumbers = { ok: 0, info: 1, fail: 2 } as const satisfies Record<Outcome, number>;
 
-/** The arrays are indexed by operation, in order of call time. */
+/** A register history as parallel arrays, with one entry per operation, sorted by call time. */
 export interface Actions {
   readonly valueCount: number;
-  /** Encoded with `outcomeNumbers`. */
+  /** The outcome of each operation, encoded with `outcomeNumbers`. */
   readonly outcome: Uint8Array;
-  /** The value that the operation must observe, because it read it or swapped from it; `none` for a write. */
+  /** The value that each read or compare-and-set must find in the register; `none` for a write. */
   readonly sees: Int32Array;
   /** The value that the operation writes; `none` for a read. */
   readonly leaves: Int32Array;
   /**
-   * For an `ok` compare-and-set that did not match and did not return the current value: the value it
-   * expected. `none` for other operations. The array is `undefined` if there is no such compare-and-set.
+   * The expected value of each `ok` compare-and-set that did not swap and whose response omits the current
+   * value. The entry is `none` for all other operations. The whole array is `undefined` if the history has no
+   * such compare-and-set.
    */
   readonly misses: Int32Array | undefined;
   readonly call: Float64Array;
   /** The return time, or Infinity if the operation may take effect at any later time. */
   readonly end: Float64Array;
-  /** An `ok` compare-and-set that did not swap although it observed the expected value, or `none`. */
+  /**
+   * The index of the first `ok` compare-and-set that did not swap although it observed its expected value, or
+   * `none` if there is no such operation.
+   */
   readonly contradiction: number;
 }
 
-/** Actions together with the original operations, which explanations need. */
+/** `Actions` plus the original operations and values, which are needed to explain a violation. */
 export interface RecordedActions extends Actions {
   readonly operations: readonly Operation[];
   /** The register values, indexed by value number. */
@@ -43,7 +48,7 @@ export interface RecordedActions extends Actions {
   readonly intent: (index: number) => RegisterAction;
 }
 
-/** @param operations sorted by call time. */
+/** Encodes the operations, which must be sorted by call time, as `RecordedActions`. */
 export function readActions(view: RegisterView, operations: readonly Operation[]): RecordedActions {
   const count = operations.length;
   const outcome = new Uint8Array(count);
@@ -110,9 +115,9 @@ export function readActions(view: RegisterView, operations: readonly Operation[]
 }
 
 /**
- * Returns the effect of an operation, as far as its response shows it.
- * @throws HistoryError if the register does not support the operation, or an `ok` read or compare-and-set has
- * no output.
+ * Returns what an operation did to the register. If the operation is not `ok`, returns what it tried to do.
+ * @throws HistoryError if the register does not support the operation, or if an `ok` read or compare-and-set
+ * has no output.
  */
 export function actionOf(
   view: RegisterView,
@@ -141,7 +146,10 @@ export function at(array: Int32Array, index: number): number {
   return array[index] ?? none;
 }
 
-/** Like `at`, for times. A single function for both array types would be polymorphic, and slower. */
+/**
+ * Reads an in-bounds index of an array of times. This is separate from `at`, because V8 runs a function more
+ * slowly if it is called with two different array types.
+ */
 export function timeAt(array: Float64Array, index: number): number {
   return array[index] ?? none;
 }

@@ -1,6 +1,6 @@
 /**
- * Each anomaly name makes a claim about the history. These tests verify the claims on small histories by
- * brute force, using only inputs and outputs.
+ * Each anomaly name, such as "stale read", makes a claim about the history. These tests verify those claims
+ * by brute force on small histories, using only the operations' inputs and outputs.
  */
 import { expect, test } from '@jest/globals';
 import { bruteForce } from '../brute-force.ts';
@@ -27,7 +27,8 @@ function saw({ input, outcome, output }: RegisterOperation): number | undefined 
   return input.f === 'cas' && output?.swapped === true ? input.from : output?.value;
 }
 /**
- * Like `saw`, but for a pending compare-and-set returns the value it must have observed if it took effect.
+ * Returns the value that the operation observed. For a compare-and-set with an unknown outcome, returns the
+ * value that it must have observed if it took effect.
  */
 const found = (operation: RegisterOperation) =>
   operation.outcome === 'info' && operation.input.f === 'cas' ? operation.input.from : saw(operation);
@@ -53,14 +54,17 @@ function mustFind(
 interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
-  /** Among the bounding operations: the one invoked last, and those that returned before its invocation. */
+  /**
+   * Of the operations in `violation.bounding`, `late` is the one invoked last, and `before` holds those that
+   * returned before `late` was invoked.
+   */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];
   /** The operation that the explanation names first. */
   readonly blamedId: number | undefined;
 }
 
-/** Returns the acknowledged write that `late` contradicts, if its value was never observed. */
+/** Returns the last write in `before`, provided that no operation ever observed the value it wrote. */
 function unseenProof({ history, before }: Case): RegisterOperation | undefined {
   const last = before.filter(isChange).sort((a, b) => b.return - a.return)[0];
   return last === undefined || history.some((each) => saw(each) === intended(last)) ? undefined : last;
@@ -75,7 +79,7 @@ function isLost(given: Case): boolean {
     )
   );
 }
-/** Whether the explanation blames the operation that was invoked last, and that operation is of this kind. */
+/** Whether the explanation blames `late`, the operation invoked last, and `late` satisfies `isOfKind`. */
 const isBlamed = ({ late, blamedId }: Case, isOfKind: (operation: RegisterOperation) => boolean) =>
   late !== undefined && isOfKind(late) && blamedId === late.id;
 

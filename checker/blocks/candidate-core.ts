@@ -1,4 +1,7 @@
-/** Selects the operations that may demonstrate a violation. `core.ts` then works out whose times matter. */
+/**
+ * Selects a few operations that together demonstrate a violation on a register. `core.ts` then determines for
+ * which of them the call and return times matter.
+ */
 import { at, none, timeAt } from './actions.ts';
 import type { Finding } from './finding.ts';
 import type { LinkedHistory } from './linked-history.ts';
@@ -6,16 +9,17 @@ import type { LinkedHistory } from './linked-history.ts';
 /** The anomaly, with the operations that its explanation names. */
 export type AnomalyDetail =
   /**
-   * `reader` observed a value that only the unsuccessful operation `denied` tried to write, or `none` did.
+   * `reader` observed a value that was never written. `denied` is an operation that tried to write the value
+   * but had no effect, or `none` if no operation tried.
    */
   | { readonly kind: 'unwritten'; readonly reader: number; readonly denied: number }
   | Extract<Finding, { kind: 'contradiction' | 'two swaps' | 'circle' }>
   /** `early` depends on the value of `writer`, but returned before `writer` was invoked. */
   | { readonly kind: 'future'; readonly early: number; readonly writer: number }
   /**
-   * `stale` observed an old value after `proof`, which wrote or read a newer one, had returned. `isUnseen` is
-   * true if no operation ever observed the value that `proof` wrote. In that case `missedBy` is a second
-   * operation that must have observed it and did not, or `none`.
+   * `stale` observed an old value, although `proof` had already written or read a newer value and returned.
+   * `isUnseen` is true if no operation ever observed the value that `proof` wrote. In that case, `missedBy`
+   * is a second operation that should have observed the newer value, or `none` if there is no such operation.
    */
   | {
       readonly kind: 'stale';
@@ -33,11 +37,14 @@ export interface CandidateCore {
 }
 
 /**
- * Handles two blocks that must each precede the other. The block with the later call holds the stale value.
+ * Selects the operations that show that two blocks must each precede the other. (A block is a write, the
+ * compare-and-sets that build on it, and the reads of their values.) Each block has an operation that was
+ * invoked after one in the other block returned; the later of these two is reported as stale.
  */
 export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, number]): CandidateCore {
   /**
-   * Returns the first operation of `block`, in chain order, that was invoked after one of `other` returned.
+   * Returns the first operation of `block`, in chain order, that was invoked after some operation of the
+   * block `other` had returned.
    */
   const firstAfter = (block: number, other: number) => {
     const firstEnd = history.firstEnd(other);
@@ -49,19 +56,23 @@ export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, 
     : chooseStale(history, inB, inA);
 }
 
-/** Handles an ordering violation within one block. The core is two operations and the chain between them. */
+/**
+ * Selects the operations for a violation within one chain of compare-and-sets: `broken` precedes `later` in
+ * the chain, but was invoked after `later` returned. The result is two such operations and the
+ * compare-and-sets between them.
+ */
 export function chooseInside(history: LinkedHistory, broken: number, later: number): CandidateCore {
   const block = history.blockOf(history.chainValueOf(later));
   const operations = history.operationsOf(block);
   const isLate = (operation: number) => history.call(operation) > history.end(later);
-  // Among the operations that precede `later` in the chain but were invoked after it returned, pick one on
-  // the value closest to `later`. Prefer the writer of that value, so that the core has no redundant
-  // operation.
+  // Several operations may precede `later` in the chain although they were invoked after it returned. Pick
+  // one that is closest to `later` in the chain. Prefer a value's writer to its readers, so that the
+  // explanation has no redundant operation.
   let earlier = broken;
   for (const operation of operations) {
     const isReadOf = (other: number) =>
       history.isRead(operation) && history.chainValueOf(operation) === history.chainValueOf(other);
-    // Reads of the same value are unordered, so only the writer of that value precedes `later`.
+    // Reads of the same value may come in any order, so other reads of `later`'s value do not precede it.
     if (operation === later || isReadOf(later)) break;
     if (isLate(operation) && !isReadOf(earlier)) earlier = operation;
   }
@@ -77,12 +88,12 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
 }
 
 /**
- * Builds the core of a stale read: the operation that observed the old value, and the last operation to
- * return before it that proves the value was replaced. The bug occurred between the two, so the closer they
- * are, the better.
- * @param stale observed a value that had been replaced before its invocation.
- * @param renewal an operation of the replacing block that was invoked after the old value was written. Needed
- * only if no single operation was invoked after that write and returned before `stale`.
+ * Selects the operations that demonstrate a stale read: the operation that observed the old value, and the
+ * last earlier operation that proves that the value had been replaced. The bug occurred between these two, so
+ * the closer together they are, the more useful the explanation is.
+ * @param stale the operation that observed a value that had been replaced before it was invoked.
+ * @param renewal an operation in the newer value's block that was invoked after the old value was written. It
+ * is used only if no single operation was both invoked after that write and returned before `stale`.
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
@@ -125,11 +136,11 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
 }
 
 /**
- * Returns the last operation that returned before `stale` was invoked and proves on its own that the value
- * was outdated. Writes and swaps are preferred to reads.
+ * Returns the last operation that returned before `stale` was invoked and that, on its own, proves that the
+ * value `stale` observed was outdated. Writes and compare-and-sets are preferred to reads.
  * @param oldBlock the block of the old value.
  * @param later the values derived from the old value by compare-and-sets.
- * @param old the operations that prove the old value was written: those on it or on one of its ancestors.
+ * @param old the operations that wrote or read the old value, or an earlier value in its chain.
  */
 function newestProof(
   history: LinkedHistory,
@@ -156,8 +167,8 @@ function newestProof(
     const value = history.chainValueOf(operation);
     const block = at(blockOf, value);
     if (block === none || !(history.end(operation) < history.call(stale))) continue;
-    // An operation of another block is newer only if it was invoked after the old value was written, and its
-    // own block had not been replaced by then.
+    // An operation in another block proves a newer value only if it was invoked after the old value was
+    // written, and the old value's block had not already overwritten that other block.
     const isNewer =
       block === oldBlock
         ? later.has(value)
@@ -172,15 +183,16 @@ function newestProof(
 }
 
 /**
- * Finds out whether the value that `proof` wrote was never observed, and if so, whether an operation other
- * than `stale` must have observed it. A single response cannot distinguish a stale read from a lost update.
+ * Looks for evidence that the write `proof` was lost: no operation ever observed its value (`isUnseen`), and
+ * a second operation besides `stale` should have observed it (`missedBy`). The second operation is needed
+ * because a single response cannot distinguish a stale read from a lost update.
  */
 function signsOfLoss(history: LinkedHistory, proof: number, stale: number) {
   const { actions, chains } = history;
   const left = at(actions.leaves, proof);
   const isUnseen = left !== none && chains.firstRead[left] === none && chains.nextValue[left] === none;
   if (!isUnseen) return { isUnseen, missedBy: none };
-  // From this time on, another write may have replaced the value.
+  // `until` is the earliest time at which another write may have replaced the value that `proof` wrote.
   let until = Infinity;
   for (let operation = 0; operation < actions.call.length; operation++) {
     if (operation === proof || history.isRead(operation)) continue;

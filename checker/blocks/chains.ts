@@ -1,6 +1,6 @@
 /**
- * Links the values of each block into a chain: a first value, the compare-and-sets that follow, and their
- * reads.
+ * Links the values of a register into chains. A chain starts with a written value and continues with each
+ * value that a compare-and-set put in place of the previous one. The operations on one chain form a block.
  */
 import { type Actions, at, initialValue, none } from './actions.ts';
 import type { Finding } from './finding.ts';
@@ -10,11 +10,12 @@ export interface Chains extends Writers {
   /** For each value, the value that a compare-and-set replaced it with, or `none`. */
   readonly nextValue: Int32Array;
   /**
-   * Linked lists of reads: the first read of each value, and for each read the next read of the same value.
+   * The reads of each value, as a linked list: `firstRead` maps a value to its first read, and `nextRead`
+   * maps a read to the next read of the same value.
    */
   readonly firstRead: Int32Array;
   readonly nextRead: Int32Array;
-  /** The values that start a block: the initial value, and every value of a plain write. */
+  /** The values that start a chain: the initial value, and every value written by a plain write. */
   readonly firstValues: Int32Array;
 }
 
@@ -57,7 +58,10 @@ export function linkChains(actions: Actions, writers: Writers): Chains | Finding
   return findCircle(actions, chains) ?? chains;
 }
 
-/** Each value has at most one predecessor and one successor, so values that no block reaches form a cycle. */
+/**
+ * Finds compare-and-sets that depend on each other in a cycle. Each value has at most one predecessor and one
+ * successor, so a written value that is not reachable from the start of any chain must lie on a cycle.
+ */
 function findCircle(actions: Actions, chains: Chains): Finding | undefined {
   const { writer, nextValue, firstValues } = chains;
   const reached = new Uint8Array(nextValue.length);
@@ -76,7 +80,10 @@ function findCircle(actions: Actions, chains: Chains): Finding | undefined {
   return { kind: 'circle', swaps: swaps.reverse() };
 }
 
-/** Visits each operation of a block in chain order. Reads of the same value may come in any order. */
+/**
+ * Visits the operations on the chain that starts at `firstValue`: for each value, its writer and then its
+ * reads.
+ */
 export function walkBlock(chains: Chains, firstValue: number, visit: (operation: number) => void): void {
   for (let value = firstValue; value !== none; value = at(chains.nextValue, value)) {
     const operation = at(chains.writer, value);

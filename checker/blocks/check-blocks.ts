@@ -8,8 +8,8 @@ import { explainCore } from './explain.ts';
 import { type RegisterView, valueAfter } from './register-view.ts';
 
 /**
- * Returns the operation ids in call order if that order is a linearization. It usually is for short
- * histories, which then need no typed arrays.
+ * Returns the operation ids in call order if that order is a linearization, and `undefined` otherwise. This
+ * shortcut usually succeeds for short histories, and saves allocating typed arrays for them.
  */
 function tryCallOrder(view: RegisterView, operations: readonly Operation[]): readonly number[] | undefined {
   const order: number[] = [];
@@ -27,8 +27,10 @@ function tryCallOrder(view: RegisterView, operations: readonly Operation[]): rea
 }
 
 /**
- * @param operations the operations on one register, sorted by call time.
- * @returns the result, or, if the block algorithm does not apply, the parsed actions for the search to reuse.
+ * Checks one register with the linear-time block algorithm.
+ * @param operations the operations on the register, sorted by call time.
+ * @returns the result. If the algorithm does not apply, returns the encoded `actions` instead, so that the
+ * general search can reuse them.
  */
 export function checkRegister(
   view: RegisterView,

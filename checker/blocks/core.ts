@@ -1,4 +1,4 @@
-/** Reduces a violation of the block algorithm to the few operations that demonstrate it. */
+/** Reduces a violation that the block algorithm found to the few operations that demonstrate it. */
 import {
   type Actions,
   at,
@@ -13,7 +13,10 @@ import { type BlocksResult, decideBlocks } from './decide-register.ts';
 import { LinkedHistory } from './linked-history.ts';
 import { leftBy, sameValue } from './register-view.ts';
 
-/** Operations are indices into `Actions`. `Violation` defines the three groups. */
+/**
+ * The operations that demonstrate a violation, as indices into `Actions`. See `Violation` for the meaning of
+ * `core`, `support` and `bounding`.
+ */
 export interface Core {
   readonly core: readonly number[];
   readonly support: readonly number[];
@@ -64,16 +67,18 @@ function deniedWriter({ operations, values, leaves, intent }: RecordedActions, v
 }
 
 /**
- * If the core has more links (writers along the chain) than this, only the first, which wrote the oldest
- * value, is tested. The others count as support.
+ * The maximum number of links (the writers along a chain of compare-and-sets) that `bound` tests one by one.
+ * With more links it tests only the first, and reports the others as `support`.
  */
 const mostTriedLinks = 32;
 
 /**
- * Finds by trial which operations' times matter. First, all operations except the candidates may run at any
- * time. Each candidate is then unconstrained too if the history stays illegal without its times; the
- * remaining candidates are the bounding operations. Finally each link gets its times back unless they are
- * redundant.
+ * Determines by trial which operations' call and return times are needed to make the history illegal.
+ * 1. Only the candidates keep their times. All other operations may run at any time.
+ * 2. A candidate loses its times too if the history stays illegal without them. The candidates that keep
+ * their times are the result's `bounding` operations.
+ * 3. Each writer that links the candidates gets its times back, unless that would make the times of a
+ * bounding operation redundant.
  */
 function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);
@@ -101,13 +106,16 @@ function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core 
   return { core, support, bounding, detail: choice.detail };
 }
 
-/** Earlier than all calls, but finite, so that the initial value (at -Infinity) still precedes it. */
+/**
+ * A call time earlier than all real calls. It is finite, so that the initial value, which counts as written
+ * at -Infinity, still precedes it.
+ */
 const beforeAll = -Number.MAX_VALUE;
 
 /**
- * Builds a history from a subset of the operations, for one trial.
- * @param indices operations that did not fail, in ascending order.
- * @param timed the operations that keep their times. The others may run at any time.
+ * Builds a history from a subset of the operations, so that `bound` can test whether the subset is illegal.
+ * @param indices the operations to include, in ascending order. None of them may have failed.
+ * @param timed the operations that keep their call and return times. The others may run at any time.
  */
 function restrict(actions: Actions, indices: readonly number[], timed: ReadonlySet<number>): Actions {
   const count = indices.length;
@@ -123,7 +131,7 @@ function restrict(actions: Actions, indices: readonly number[], timed: ReadonlyS
     numbers.set(value, number);
     return number;
   };
-  // The result must be sorted by call time, so the unconstrained operations come first.
+  // The result must be sorted by call time, so the operations that may run at any time come first.
   const byCall = [
     ...indices.filter((index) => !timed.has(index)),
     ...indices.filter((index) => timed.has(index)),

@@ -1,9 +1,9 @@
 /**
- * Checks a register in which every value is written at most once, in O(n), as Gibbons and Korach (1997) do
- * for reads and writes. A block is a written value, the chain of compare-and-sets that starts from it, and
- * all reads of those values. It is contiguous in every linearization, because an overwritten value never
- * returns. So the history is linearizable iff every block is consistent internally and no two blocks must
- * each precede the other. `docs/theorem.md` has the proof.
+ * Checks in O(n) a register in which every value is written at most once, as Gibbons and Korach (1997) do for
+ * reads and writes. A block consists of a write, the chain of compare-and-sets that starts from its value,
+ * and all reads of those values. A block is contiguous in every linearization, because an overwritten value
+ * never reappears. So the history is linearizable iff every block is consistent internally and no two blocks
+ * must each precede the other. `docs/theorem.md` has the proof.
  */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, linkChains, walkBlock } from './chains.ts';
@@ -21,7 +21,8 @@ export type BlocksResult =
       readonly chains?: Chains;
     }
   /**
-   * The algorithm does not apply: values repeat, or an unmatched compare-and-set did not return the value.
+   * The algorithm does not apply, either because a value is written twice, or because a compare-and-set did
+   * not swap and its response omits the value that it found.
    */
   | { readonly kind: 'unsuited' };
 
@@ -54,11 +55,14 @@ export function decideBlocks(actions: Actions): BlocksResult {
 interface Bounds {
   readonly earliestEnd: Float64Array;
   readonly latestCall: Float64Array;
-  /** For each operation, the block whose latest call it is, or `none`. */
+  /** Maps the last-invoked operation of each block to that block. All other operations map to `none`. */
   readonly lastOf: Int32Array;
 }
 
-/** Checks each block internally: no operation may return before a predecessor in the chain is invoked. */
+/**
+ * Computes the earliest return and the latest call of each block. Returns a `Finding` instead if an operation
+ * returned before one that precedes it in its chain of compare-and-sets was invoked.
+ */
 function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
   const { call, end } = actions;
   const { writer, nextValue, firstRead, nextRead, firstValues } = chains;
@@ -96,9 +100,10 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
 }
 
 /**
- * Orders the blocks by their zones, in one sweep by latest call. A block with a forward zone (its earliest
- * return precedes its latest call) occupies the whole interval between the two. A block with a backward zone
- * needs one instant between its latest call and its earliest return that lies in no forward zone.
+ * Orders the blocks in one sweep, or finds two blocks that must each precede the other. A block's zone is the
+ * interval between its earliest return and its latest call. If the return comes first (a forward zone), the
+ * block occupies the register for that whole interval. Otherwise (a backward zone), the block needs only one
+ * instant in the interval, which must not lie inside any forward zone.
  */
 function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
   const { earliestEnd, latestCall, lastOf } = bounds;
@@ -132,7 +137,8 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
     } else if (next === none || timeAt(latestCall, block) <= timeAt(earliestEnd, next)) {
       order[ordered++] = block;
     } else {
-      // This block's latest call lies inside the zone of `next`, so it is ordered right after `next`.
+      // This block's latest call falls while the block `next` occupies the register, so this block can only
+      // be ordered after `next`.
       if (timeAt(earliestEnd, block) < timeAt(latestCall, next))
         return { kind: 'between', blocks: [next, block] };
       waiting.push(block);

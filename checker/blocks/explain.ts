@@ -9,7 +9,10 @@ import type { Core } from './core.ts';
 import type { AnomalyDetail } from './candidate-core.ts';
 import { describeValue, type RegisterValue } from './register-view.ts';
 
-/** @param key the key of the register; empty if there is only one. */
+/**
+ * Builds the `Violation` that is reported to the user: the anomaly's name, its operations and an explanation.
+ * @param key the key of the register; empty if the history has only one register.
+ */
 export function explainCore(actions: RecordedActions, core: Core, key: string): Violation {
   const ids = (indices: readonly number[]) => indices.map((index) => operationAt(actions, index).id);
   return {
@@ -46,7 +49,8 @@ function anomalyOf(actions: RecordedActions, detail: AnomalyDetail): Anomaly {
 }
 
 /**
- * Returns a hint if a phantom value was written with another type, such as the number 1 and the string "1".
+ * Returns a hint for a value that was read but never written, if the history has the same value with another
+ * type, such as the number 1 and the string "1". Otherwise returns an empty string.
  */
 function twinOf({ values }: RecordedActions, seen: RegisterValue): string {
   const twin = values.find((each) => each !== seen && String(each) === String(seen));

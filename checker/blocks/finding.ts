@@ -1,6 +1,6 @@
 /** The violations that the block algorithm can find. `explain.ts` turns them into sentences. */
 
-/** Operations are indices into `Actions`, and values are its value numbers. */
+/** A violation on a register. Operations are given as indices into `Actions`, and values as value numbers. */
 export type Finding =
   /** `reader` observed a value that was never written. */
   | { readonly kind: 'unwritten'; readonly reader: number }
@@ -9,7 +9,10 @@ export type Finding =
   | { readonly kind: 'two swaps'; readonly first: number; readonly second: number }
   /** A cycle of compare-and-sets, each of which observed the value that the previous one wrote. */
   | { readonly kind: 'circle'; readonly swaps: readonly number[] }
-  /** Within one block, `earlier` must precede `later`, but `later` returned before `earlier` was invoked. */
+  /**
+   * `earlier` precedes `later` in a chain of compare-and-sets, but `later` returned before `earlier` was
+   * invoked.
+   */
   | { readonly kind: 'inside'; readonly earlier: number; readonly later: number }
   /** Two blocks, identified by their first values, must each precede the other. */
   | { readonly kind: 'between'; readonly blocks: readonly [number, number] };

@@ -1,8 +1,14 @@
-/** Queries on a register history whose values are linked into chains. Used only to build explanations. */
+/**
+ * Queries on a register history whose values are linked into chains of compare-and-sets. They are used only
+ * to explain violations.
+ */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, walkBlock } from './chains.ts';
 
-/** Operations are indices into `Actions`. A block is identified by its first value. */
+/**
+ * Methods take operations as indices into `Actions`, and identify a block (all operations on one chain) by
+ * the chain's first value.
+ */
 export class LinkedHistory {
   readonly actions: Actions;
   readonly chains: Chains;
@@ -24,9 +30,7 @@ export class LinkedHistory {
     return at(this.actions.leaves, operation) === none;
   }
 
-  /**
-   * Returns the value that positions an operation in its chain: the value it wrote, or else the one it read.
-   */
+  /** Returns the value that an operation wrote or, for a read, the value that it read. */
   chainValueOf(operation: number): number {
     return at(this.isRead(operation) ? this.actions.sees : this.actions.leaves, operation);
   }
@@ -53,9 +57,9 @@ export class LinkedHistory {
   }
 
   /**
-   * @param operations operations that belong to this block.
-   * @returns `links`, the writers of all values from the earliest to the latest of the operations, and
-   * `ancestry`, the writers of the values before those.
+   * Returns the writes and compare-and-sets that connect `operations`, which must all belong to `block`.
+   * `links` holds the writers of the values from the first to the last of those operations, in chain order.
+   * `ancestry` holds the writers of all earlier values in the chain.
    */
   pathThrough(block: number, operations: readonly number[]) {
     const wanted = new Set(operations.map((operation) => this.chainValueOf(operation)));

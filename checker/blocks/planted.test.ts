@@ -20,7 +20,7 @@ const change = (wanted: RegisterOperation | undefined, to: Partial<RegisterOpera
   history.map((each) => (each === wanted ? { ...each, ...to } : each));
 const after = (near: number, holds: (operation: RegisterOperation) => boolean) =>
   history.find((each) => each.id >= near && holds(each));
-/** Inserts sequential operations right after the call of operation `at`, before any other event. */
+/** Returns the history with `added` inserted one after another, right after the call of operation `at`. */
 const insert = (at: number, added: readonly Pick<RegisterOperation, 'input' | 'output' | 'outcome'>[]) => {
   const start = history[at]?.call ?? 0;
   const step = 1 / (added.length * 2 + 1);

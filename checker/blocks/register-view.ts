@@ -4,21 +4,24 @@
 export type RegisterValue = string | number | bigint | boolean | null;
 
 export type RegisterAction =
-  /** Observed a value without changing it. Includes an unmatched compare-and-set that returned the value. */
+  /**
+   * Observed a value without changing it: a read, or a compare-and-set that did not swap and returned the
+   * current value.
+   */
   | { readonly does: 'read'; readonly value: RegisterValue }
   | { readonly does: 'write'; readonly value: RegisterValue }
   /** Observed `from` and wrote `to`. */
   | { readonly does: 'swap'; readonly from: RegisterValue; readonly to: RegisterValue }
-  /** Observed some value other than `expected`, and did not return it. */
+  /** A compare-and-set that did not swap, because it found an unreported value other than `expected`. */
   | { readonly does: 'mismatch'; readonly expected: RegisterValue }
-  /** Observed `expected` and still did not swap, which no correct register does. */
+  /** A compare-and-set that found `expected` and still did not swap, which no correct register does. */
   | { readonly does: 'contradict'; readonly expected: RegisterValue }
   /** No visible effect: a read without a response. */
   | { readonly does: 'nothing' };
 
 export interface RegisterView<Input = unknown, Output = unknown> {
   readonly initial: RegisterValue;
-  /** Returns the effect of the operation or, if `output` is `undefined`, the effect that it would have. */
+  /** Returns what the operation did to the register or, if `output` is `undefined`, what it tried to do. */
   action(input: Input, output: Output | undefined): RegisterAction;
 }
 

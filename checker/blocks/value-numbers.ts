@@ -1,17 +1,26 @@
 /** Interns the values of a register as small integers, in order of first appearance. */
 import type { RegisterValue } from './register-view.ts';
 
-/** Integers below this multiple of the history length are looked up in an array, other values in a `Map`. */
+/**
+ * Integer values below `mostSpread` times the history length are looked up in an array, for speed. All other
+ * values are looked up in a `Map`.
+ */
 const mostSpread = 4;
 /** Histories shorter than this use only the `Map`, since allocating the array would not pay off. */
 const shortHistory = 32;
 
-/** Values are compared like `Map` keys: `NaN` equals itself, and `0` equals `-0`. */
+/**
+ * Assigns a number to each distinct value. Values are compared like `Map` keys: `NaN` equals itself, and `0`
+ * equals `-0`.
+ */
 export class ValueNumbers {
   readonly values: RegisterValue[] = [];
   readonly #numbers = new Map<RegisterValue, number>();
   readonly #mostPlaces: number;
-  /** Indexed by small integer values: the value's number plus one, or 0 if it has not been seen yet. */
+  /**
+   * Lookup table for small integer values. Entry `v` is the number assigned to `v` plus one, or 0 if `v` has
+   * no number yet.
+   */
   #places: Int32Array;
 
   /**

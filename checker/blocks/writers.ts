@@ -6,7 +6,8 @@ import type { Finding } from './finding.ts';
 
 export interface Writers {
   /**
-   * For each value, the operation that wrote it, or `none`. Pending writes of unobserved values are omitted.
+   * For each value, the operation that wrote it, or `none`. A write with an unknown outcome is included only
+   * if its value was observed.
    */
   readonly writer: Int32Array;
   /** For each value, an operation that observed it and certainly took effect, or `none`. */
@@ -23,8 +24,8 @@ export type WritersResult =
 export function findWriters(actions: Actions): WritersResult {
   const { outcome, sees, leaves, valueCount } = actions;
   const count = outcome.length;
-  // A linked list of the possible writers of each value, last writer first. `writerBefore` is allocated only
-  // if some value has two writers.
+  // The possible writers of each value form a linked list: `lastWriter` is its head, and `writerBefore` holds
+  // the links. `writerBefore` is allocated only if some value has two writers.
   const lastWriter = new Int32Array(valueCount).fill(none);
   let writerBefore: Int32Array | undefined;
   for (let index = 0; index < count; index++) {
@@ -57,13 +58,14 @@ export function findWriters(actions: Actions): WritersResult {
       if (sole === none) {
         return { kind: 'finding', finding: { kind: 'unwritten', reader: at(neededBy, value) }, neededBy };
       }
-      // A sole writer must have taken effect, so the value that it observed is needed too. With several
-      // writers none is certain, but then values repeat and the algorithm does not apply anyway.
+      // If an observed value has only one writer, that writer must have taken effect, so the value that it
+      // observed must have been written too. With several writers none is certain, but then values repeat and
+      // the algorithm does not apply anyway.
       if (oneBefore(sole) === none) need(sole);
     }
   }
 
-  // The lists are no longer needed after this pass, so their array is reused for the result.
+  // The lists of writers are not needed after this loop, so `lastWriter` is reused to hold the result.
   const writer = lastWriter;
   for (let value = 0; value < valueCount; value++) {
     let only: number = none;

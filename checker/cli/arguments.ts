@@ -32,7 +32,7 @@ Exit codes: 0 linearizable, 1 illegal, 3 undecided or nothing to check, 64 usage
 70 the program failed.
 `;
 
-/** A file argument is a path, or `-` for standard input. */
+/** Parses and validates the arguments. Each entry of `files` is a path, or `-` for standard input. */
 export function parseArguments(argv: readonly string[]) {
   const { values, positionals } = parse(argv);
   const [command, file, ...more] = positionals;
@@ -86,7 +86,8 @@ function parse(argv: readonly string[]) {
       },
     });
   } catch (error) {
-    // Keep only Node's first sentence. The rest is about positional arguments that start with a hyphen.
+    // Keep only the first sentence of Node's error. The rest is irrelevant advice on positional arguments
+    // that start with a hyphen.
     const isError = typeof error === 'object' && error !== null && 'message' in error;
     const [sentence = ''] = String(isError ? error.message : error).split('. ');
     throw new UsageError(`${sentence.replace(/\.$/, '')}.`);

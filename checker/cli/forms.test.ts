@@ -1,4 +1,6 @@
-/** The history formats that users bring: each is either parsed correctly or rejected with a reason. */
+/**
+ * Tests the CLI on many variants of history files. Each must be parsed correctly or rejected with a reason.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { Readable } from 'node:stream';
 import { type CheckOptions, checkOperations } from '../check.ts';
@@ -168,7 +170,7 @@ describe('the order of lines', () => {
   });
 
   test('is used if a call was merely logged late', async () => {
-    // By their timestamps, the second write could have come first.
+    // The timestamps alone would allow the second write to come first. The line order rules that out.
     const history = [
       [1, 'invoke', 'write', { value: 1, time: 10 }],
       [2, 'invoke', 'read', { time: 11 }],

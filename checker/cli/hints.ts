@@ -5,13 +5,20 @@ import type { CheckResult } from '../result.ts';
 import type { Arguments } from './arguments.ts';
 import type { ReadHistory } from './read-history.ts';
 
-/** For each key-value model: the other model, and what that one returns for an absent key. */
+/**
+ * Maps each of the two key-value models to the other model, and to the other model's response for an absent
+ * key.
+ */
 const otherStore = new Map([
   ['kv', { absent: '', model: 'kv-empty' }],
   ['kv-empty', { absent: null, model: 'kv' }],
 ]);
 
-/** @param check checks a reordered version of the history. */
+/**
+ * Returns hints for an illegal history that might be linearizable with another `--initial`, another
+ * `--model`, or another order of lines with equal timestamps.
+ * @param check checks a reordered version of the history.
+ */
 export function hintsOn(
   { partitions }: CheckResult,
   { model, initial }: Pick<Arguments, 'model' | 'initial'>,
@@ -44,7 +51,10 @@ export function hintsOn(
   return hints;
 }
 
-/** @param check checks a reordered version of the history. */
+/**
+ * Returns a warning if sorting the lines by their timestamps would change the verdict.
+ * @param check checks a reordered version of the history.
+ */
 export function timeOrderHint(
   { verdict }: CheckResult,
   { inTimeOrder }: ReadHistory,
@@ -56,7 +66,7 @@ export function timeOrderHint(
   return `The verdict depends on the order of the lines, which contradicts their timestamps: in timestamp order the history is ${other}. If the timestamps are correct, sort the lines by them.`;
 }
 
-/** Whether the response contains a value whose write had not yet been invoked. */
+/** Whether the operation returned a value before any write of that value had been invoked. */
 function sawUnwritten({ input, output, return: end }: Operation, history: readonly Operation[]): boolean {
   const key = fieldOf(input, 'key');
   return partsOf(fieldOf(output, 'value')).some(

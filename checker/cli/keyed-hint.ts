@@ -1,4 +1,4 @@
-/** Adds a hint about `--keyed` to an error if adding or removing that flag would make the value valid. */
+/** Appends a hint to a parse error if adding or removing the `--keyed` flag would make the event valid. */
 import type { Translator } from '../formats/event.ts';
 import { keyAndValue, type ReadEvent } from '../formats/event-reader.ts';
 import { HistoryError } from '../operation.ts';
@@ -21,7 +21,8 @@ export function withKeyedHint(
   };
   const hinted = (hint: string) => new HistoryError(error.code, `${error.message} ${hint}`);
   if (isKeyed) {
-    // The key has already been converted to a string. In case it was a list, also try the value in its place.
+    // Test whether the original pair would be valid without `--keyed`. Its first element has already been
+    // converted to a string key, and may have been a list, so also try `value` as the first element.
     const isWhole = fits([key, value]) || fits([value, value]);
     return isWhole
       ? hinted('Its first element was treated as a key. If the values have no keys, leave out --keyed.')

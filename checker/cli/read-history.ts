@@ -16,13 +16,19 @@ const chunkBytes = 1 << 22;
 /** A parsed history, with the timestamps and client names that explanations use. */
 export interface ReadHistory {
   readonly history: readonly Operation[];
-  /** The time of a position in nanoseconds, if it has one. */
+  /**
+   * Converts an operation's `call` or `return` to nanoseconds, or to `undefined` if the event has no
+   * timestamp.
+   */
   readonly timeOf: (position: number) => number | undefined;
-  /** The names of clients, by the process numbers assigned to them. */
+  /** Maps each process number that was assigned to a named client back to the client's name. */
   readonly names: ReadonlyMap<number, string>;
   /** Warnings about the file, printed below the verdict. */
   readonly warnings: readonly string[];
-  /** Returns the history with events of equal timestamps reordered, if the line order is not certain. */
+  /**
+   * Returns the history with events of equal timestamp in another order, or `undefined` if the line order is
+   * certain.
+   */
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
   /** Returns the history in timestamp order, if the timestamps contradict the line order. */
   readonly inTimeOrder?: () => readonly Operation[] | undefined;
@@ -68,7 +74,7 @@ export async function readHistory(
   }
   if (reader.timeWarning !== undefined) warnings.push(reader.timeWarning);
   const history = pairing.operations;
-  // A pending operation has no return event, so its position (Infinity) is kept.
+  // A pending operation has no return event to take a timestamp from, so its `return` stays Infinity.
   const timeOf = (event: number) => times[event] ?? event;
   const inTime = () =>
     history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));
@@ -90,7 +96,7 @@ export async function readHistory(
   return { history: inTime(), timeOf: (position) => position, names, warnings };
 }
 
-/** Reads requests in the format of etcd's robustness tests. Positions are timestamps. */
+/** Reads requests in the format of etcd's robustness tests, in which `call` and `return` are timestamps. */
 export async function readRequests({ files }: Arguments, standardInput: Chunks): Promise<ReadHistory> {
   const reader = new EtcdReader();
   for (const name of files) {

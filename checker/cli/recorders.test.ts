@@ -1,5 +1,6 @@
 /**
- * Histories from other recorders: other names for the time field, keys inside values, and compressed files.
+ * Tests the CLI on histories recorded by other tools, which may use other names for the time field, put keys
+ * inside values, or compress the file.
  */
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
@@ -28,7 +29,10 @@ type Stamp = (second: number) => object;
 const operation = (process: number, f: string, value: unknown, second = 0, stamp: Stamp = () => ({})) =>
   line({ process, type: 'invoke', f, value, ...stamp(second) }) +
   line({ process, type: 'ok', f, value, ...stamp(second + 1) });
-/** Two clients' logs, one after the other. Line order and time order give opposite verdicts. */
+/**
+ * The concatenated logs of two clients. The history is linearizable in timestamp order, but not in line
+ * order.
+ */
 const correct = (stamp: Stamp) =>
   operation(0, 'write', 'a', 0, stamp) +
   operation(0, 'write', 'b', 4, stamp) +

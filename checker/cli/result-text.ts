@@ -4,12 +4,13 @@ import type { CheckResult, PartitionResult, Wording } from '../result.ts';
 import type { ReadHistory } from './read-history.ts';
 
 /**
- * Names clients and times in explanations: seconds if the events have timestamps, otherwise event numbers.
+ * Returns the functions that format clients and times in explanations. A time is shown in seconds or as a
+ * date if the event has a timestamp, and otherwise as the event's number.
  */
 export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
   const nanosecondsInSecond = 1e9;
   const nanosecondsInMillisecond = 1e6;
-  /** Times from this value on are Unix timestamps, and are printed as dates. */
+  /** Times of at least this many nanoseconds are treated as Unix timestamps, and are printed as dates. */
   const earliestDate = 1e18;
   const when = (position: number) => {
     const time = timeOf(position);
@@ -32,7 +33,10 @@ export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
   };
 }
 
-/** Adapts a result for the command line. A history without any successful operation is undecided. */
+/**
+ * Adapts a result for the command line: a history without any successful operation becomes undecided, and the
+ * reason for an undecided verdict names flags instead of library options.
+ */
 export function asChecked(result: CheckResult, history: readonly Pick<Operation, 'outcome'>[]): CheckResult {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
     const reason = 'no operation completed successfully, so nothing was checked';
@@ -47,7 +51,7 @@ export function asChecked(result: CheckResult, history: readonly Pick<Operation,
   return result.reason === undefined ? result : { ...result, reason: inOptions(result.reason) };
 }
 
-/** Rewrites the library options that a reason mentions into the corresponding command-line flags. */
+/** Maps phrases that mention library options to phrases that mention the corresponding command-line flags. */
 const options = {
   'a larger budget.steps': 'a larger --steps',
   'a larger budget.bytes': 'a larger --bytes',

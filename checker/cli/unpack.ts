@@ -7,8 +7,8 @@ import { packingOf, signatureBytes } from '../formats/packing.ts';
 export type Chunks = AsyncIterable<Uint8Array>;
 
 /**
- * Histories compress 10 to 30 times. A higher ratio beyond `unlimitedBytes` is treated as a decompression
- * bomb.
+ * The maximum compression ratio; real histories compress 10 to 30 times. Input that exceeds this ratio by
+ * more than `unlimitedBytes` of output is rejected as a decompression bomb.
  */
 const ratioMax = 200;
 const unlimitedBytes = 64 * 2 ** 20;
@@ -66,6 +66,7 @@ async function* gunzipped(chunks: Chunks, name: string): AsyncGenerator<Uint8Arr
     const { code, message } = error as NodeJS.ErrnoException;
     throw code?.startsWith('Z_') === true ? damaged(message) : error;
   }
-  // zlib may silently stop at trailing bytes that are not a gzip member. Those bytes could be events.
+  // zlib may silently ignore trailing bytes that are not gzip data. Those bytes could be events of the
+  // history, so the file is rejected.
   if (gunzip.bytesWritten < packedBytes) throw damaged('other bytes follow the compressed ones');
 }

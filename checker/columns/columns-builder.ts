@@ -19,7 +19,9 @@ export class ColumnsBuilder {
     numberOf(this.#values, initial);
   }
 
-  /** Adds an invoked operation with the effect that it would have, and returns its row. */
+  /**
+   * Adds a row for a newly invoked operation, and returns the row's index. `action` is what it tries to do.
+   */
   begin(id: number, process: number, key: string, call: number, action: RegisterAction): number {
     const open = { return: Infinity, outcome: outcomes.indexOf('info') };
     const fields = { id, process, key: numberOf(this.#keys, key), call, value: 0, swappedTo: 0, seen: 0 };
@@ -28,8 +30,8 @@ export class ColumnsBuilder {
   }
 
   /**
-   * Completes the operation in this row. `action` is its effect or, if it failed, the effect it would have
-   * had.
+   * Records the outcome of the operation in this row. `action` is what the operation did or, if it failed,
+   * what it tried to do.
    * @throws HistoryError if the outcome is invalid.
    */
   end(row: number, outcome: Outcome, position: number, action: RegisterAction): void {
@@ -39,7 +41,8 @@ export class ColumnsBuilder {
     fields.return = position;
     fields.outcome = outcomes.indexOf(outcome);
     if (action.does === 'read' && fields.action === actions.indexOf('swap')) {
-      // An unmatched compare-and-set keeps the arguments of its call.
+      // This compare-and-set did not swap, and returned the current value. The row keeps its arguments, and
+      // the returned value goes into `seen`.
       fields.action = actions.indexOf('mismatch');
       fields.seen = numberOf(this.#values, action.value) + 1;
     } else {
@@ -67,7 +70,8 @@ export class ColumnsBuilder {
   }
 
   /**
-   * Returns the value numbers of an action. An unmatched compare-and-set keeps the `swappedTo` of its call.
+   * Returns the `value` and `swappedTo` columns for an action. `swappedTo` is omitted for a compare-and-set
+   * that did not swap, so that the row keeps the one recorded at its call.
    */
   #valuesOf(action: RegisterAction): Partial<Row> {
     const number = (value: RegisterValue) => numberOf(this.#values, value);

@@ -19,22 +19,26 @@ export interface RegisterColumns {
   readonly id: Float64Array;
   readonly process: Float64Array;
   readonly call: Float64Array;
-  /** Ignored unless the outcome is `ok`. */
+  /** The return time. It is ignored unless the outcome is `ok`. */
   readonly return: Float64Array;
-  /** 0 `ok`, 1 `info`, 2 `fail`. */
+  /** An index into `outcomes`: 0 for `ok`, 1 for `info`, 2 for `fail`. */
   readonly outcome: Uint8Array;
   /** An index into `keys`. */
   readonly key: Uint32Array;
   readonly keys: readonly string[];
-  /** 0 nothing visible, 1 read, 2 write, 3 swap, 4 mismatch, 5 contradiction. */
+  /**
+   * What the operation did, as an index into `actions`: 0 nothing visible, 1 read, 2 write, 3 compare-and-set
+   * that swapped, 4 compare-and-set that did not match, 5 compare-and-set that matched but did not swap.
+   */
   readonly action: Uint8Array;
   /** An index into `values`: the value that was read, written or compared with; 0 if there is none. */
   readonly value: Uint32Array;
   /** An index into `values`: the new value of a compare-and-set, even if it did not swap; otherwise 0. */
   readonly swappedTo: Uint32Array;
   /**
-   * The value that an unmatched compare-and-set observed, as its index in `values` plus one. 0 if the
-   * response did not include it, and for all other operations. A missing column means all zeros.
+   * For a compare-and-set that did not swap, the value that it found, as an index into `values` plus one. The
+   * entry is 0 if the response omitted that value, and for all other operations. If the column is missing,
+   * all entries count as 0.
    */
   readonly seen?: Uint32Array;
   /** The distinct values. The first is the initial value of all registers. */

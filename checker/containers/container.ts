@@ -1,6 +1,7 @@
 /**
- * Checks queues, stacks and priority queues with distinct elements in O(n log n), without a search.
- * `checker/docs/containers.md` has the proofs, and `Lifetimes` defines time slots.
+ * Checks queues, stacks and priority queues with distinct elements in O(n log n), without a search. Time is
+ * divided into slots, one between each call and the next; see `Lifetimes`. `checker/docs/containers.md` has
+ * the proofs.
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
@@ -20,7 +21,7 @@ interface ContainerInput {
 
 export type ContainerOperation = Operation<ContainerInput, { readonly value?: RegisterValue }>;
 
-/** Returns the model fields that all containers share. */
+/** Returns the model fields that the queue, stack and priority queue models share. */
 export function containerModel(rules: Rules) {
   return {
     isValidOutput: (input, output) => input.f === rules.put || output.value !== undefined,
@@ -36,19 +37,20 @@ export function containerModel(rules: Rules) {
 }
 
 /**
- * @param keyOf given if the operations have not yet been validated or partitioned by key.
- * @returns undefined if elements repeat, an operation is invalid or unsupported, or the verdict depends on
- * which elements pending operations removed.
+ * Decides whether the history of a queue, stack or priority queue is linearizable, without a search.
+ * @param keyOf pass this if the operations have not yet been validated or partitioned by key.
+ * @returns undefined if a search is needed: elements repeat, an operation is invalid or unsupported, or the
+ * verdict depends on which elements were taken by removals with an unknown outcome.
  */
 function decideContainer(rules: Rules, operations: readonly ContainerOperation[], keyOf?: KeyOf): Decision {
   const { put, take, peek } = rules;
   const count = operations.length;
   const never = count + 1;
-  // Number 0 is reserved for null, the response of an empty container.
+  // Element number 0 is reserved for null, which is the response when the queue or stack is empty.
   const numbers = new ValueNumbers(null, count);
-  /** Call and return times, indexed by slot. */
+  /** The call and return time of each operation. Index `n` is the nth call, which starts time slot `n`. */
   const [calls, ends] = [new Float64Array(never), new Float64Array(never)];
-  /** For each element, the call slots of its insertion and of its removal. */
+  /** For each element, the time slots in which its insertion and its removal were called. */
   const [putBy, takenBy] = [new Int32Array(never), new Int32Array(never)];
   const [empties, unknown, peekPairs]: [number[], number[], number[]] = [[], [], []];
   let [slot, isPossible] = [0, true];
@@ -82,7 +84,7 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
   for (let at = 0; at < elements; at++) {
     const [into = 0, out = 0] = [putBy[at + 1], takenBy[at + 1]];
     const last = out === 0 ? never : lastSlot(out, calls, ends);
-    // The element was never inserted, or was removed before its insertion.
+    // The history is illegal if the element was never inserted, or was removed before its insertion.
     if (into === 0 || last < into) isPossible = false;
     inAfter[at] = into;
     inBefore[at] = Math.min(lastSlot(into, calls, ends), last);
@@ -99,7 +101,7 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
     peeks.set(at, its);
     inBefore[at] = Math.min(inBefore[at] ?? 0, last);
     outAfter[at] = Math.max(outAfter[at] ?? 0, call);
-    // A peek saw the element before its insertion or after its removal.
+    // The history is illegal if a peek saw the element before its insertion or after its removal.
     if (last < (inAfter[at] ?? 0) || call > (outBefore[at] ?? 0)) isPossible = false;
   }
   if (!isPossible) return false;
@@ -122,8 +124,8 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
 }
 
 /**
- * Returns the last slot in which an operation can take effect. Uses exponential search, since most operations
- * return soon after their call.
+ * Returns the last time slot in which the operation called in `slot` can take effect, which is the slot in
+ * which it returns. Uses exponential search, since most operations return soon after their call.
  */
 function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number {
   const end = ends[slot] ?? 0;
@@ -135,8 +137,9 @@ function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number
 }
 
 /**
- * Assigns the elements that must have been removed to the pending removals, earliest deadline to earliest
- * call.
+ * Decides a history in which some removals have an unknown outcome. An element that blocked another one must
+ * have been taken by such a removal. The element that had to be gone first is assigned to the removal that
+ * was called first, and so on.
  */
 function assignPendingRemovals(
   lifetimes: Lifetimes,
@@ -158,8 +161,8 @@ function assignPendingRemovals(
   }
   const order = explain({ ...lifetimes, outAfter, takenBy });
   if (order !== false) return order;
-  // The history is certainly illegal only if it stays so when the first pending removal may take every
-  // element.
+  // This assignment failed, but another might succeed. So report a violation only if the history stays
+  // illegal even when the first pending removal is allowed to take any number of elements.
   const freed = lifetimes.outAfter.map((slot, at) =>
     slot < never || at >= elements ? slot : Math.max(inAfter[at] ?? 0, unknown[0] ?? 0),
   );
@@ -167,8 +170,9 @@ function assignPendingRemovals(
 }
 
 /**
- * Returns the linearization as call slots. Within a slot, elements inserted earlier are removed first, then
- * come elements that are inserted and removed in that slot, and last the insertions that outlast it.
+ * Returns the linearization, identifying each operation by the time slot of its call. Within one slot, the
+ * order is: removals of elements inserted earlier, then elements that are both inserted and removed in the
+ * slot, then insertions of elements that are removed later.
  */
 function inOrder(
   { begins, ends, ranks, peekSlots }: Placement,
@@ -183,7 +187,7 @@ function inOrder(
     if (at < elements) steps.push([begin, isThrough ? through : into, isThrough ? at : rank, put]);
     for (const [nth, { call }] of (peeks.get(at) ?? []).entries()) {
       const slot = peekSlots?.get(at)?.[nth] ?? end;
-      // A peek is linearized after all elements above are removed, or before any is pushed on top.
+      // Place a peek right after its element is pushed, or else after all elements above it are popped.
       if (isThrough) steps.push([slot, through, at, call]);
       else steps.push(slot === begin ? [slot, into, rank + 0.5, call] : [slot, out, -rank - 0.5, call]);
     }

@@ -1,5 +1,6 @@
 /**
- * Queue and stack histories that are too long for brute force. Each pass is verified by its linearization.
+ * Tests queue and stack histories that are too long for brute force. Each "linearizable" verdict is confirmed
+ * by verifying the linearization that comes with it.
  */
 import { describe, expect, test } from '@jest/globals';
 import { verifyOrder } from '../certificate.ts';

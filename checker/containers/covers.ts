@@ -2,8 +2,9 @@
 export class Covers {
   readonly #leaves: number;
   /**
-   * For each tree node, the count that all its positions share and that no ancestor holds. The minimum of two
-   * siblings is moved to their parent, so a position is uncovered iff all counts on its path are 0.
+   * The count of each tree node. The number of intervals that cover a position is the sum of the counts on
+   * the path from its leaf to the root. The minimum of two siblings is always moved to their parent, so a
+   * position is uncovered iff all counts on its path are 0.
    */
   readonly #counts: Int32Array;
 

@@ -1,4 +1,4 @@
-/** Priority queues: an element can be removed only in a slot in which no smaller element is present. */
+/** Checks priority queues: an element can be extracted only while no smaller element is in the queue. */
 import { FreeSlots } from './free-slots.ts';
 import type { Rules, Lifetimes } from './lifetimes.ts';
 
@@ -9,7 +9,8 @@ export const priorityQueueRules: Rules = {
   place: ({ inBefore, outAfter, outBefore, elements, values, never }) => {
     const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
     const free = new FreeSlots(never);
-    // A larger element never blocks a smaller one, so each is checked only against the smaller ones.
+    // A larger element never blocks the extraction of a smaller one, so process the elements in ascending
+    // order.
     const sorted = fromSmallest(values);
     for (let rank = 0; rank < outAfter.length; rank++) {
       const at = sorted[rank] ?? rank;
@@ -20,7 +21,8 @@ export const priorityQueueRules: Rules = {
       if (at >= elements) continue;
       ranks[at] = rank;
       begins[at] = Math.min(into, slot);
-      // Smaller elements already occupy the slots from `out` to `slot`, so only these need to be marked.
+      // Mark the time slots in which this element is in the queue. Those from `out` to `slot` are already
+      // marked for smaller elements.
       free.take(into, out);
     }
     return { begins, ends, ranks };

@@ -1,4 +1,4 @@
-/** Queues: elements are dequeued in the order in which they were enqueued. */
+/** Checks FIFO queues: elements must be dequeued in the order in which they were enqueued. */
 import { FreeSlots } from './free-slots.ts';
 import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
 
@@ -13,7 +13,9 @@ export const queueRules: Rules = {
 };
 
 /**
- * Assigns each "empty" response a free slot, as if an element had been enqueued and dequeued in that slot.
+ * Assigns each "empty" response a time slot in which the queue can have been empty, and from then on treats
+ * the response as an element that was enqueued and dequeued in that slot. Returns undefined if a response has
+ * no such slot.
  */
 function part(lifetimes: Lifetimes): Lifetimes | undefined {
   const { elements, never } = lifetimes;
@@ -31,9 +33,10 @@ function part(lifetimes: Lifetimes): Lifetimes | undefined {
 }
 
 /**
- * Builds the FIFO order. The next element is the remaining one with the earliest enqueue deadline, or else
- * the one with the earliest dequeue deadline. If neither can be next, one was certainly enqueued before the
- * other and dequeued after it, which is a violation.
+ * Builds the FIFO order of the elements greedily. There are two candidates for the next element: the one
+ * whose enqueue must take effect first, and the one whose dequeue must take effect first. If neither can be
+ * next, then some element was certainly enqueued before another and dequeued after it, and the result is
+ * undefined.
  */
 function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Lifetimes): Placement | undefined {
   const count = inAfter.length;

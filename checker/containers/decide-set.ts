@@ -1,6 +1,6 @@
 /**
- * Checks sets in which each element is added at most once and removed at most once. The history may use
- * `contains`, or read the whole set if it never removes.
+ * Checks sets in which each element is added at most once and removed at most once. The history may include
+ * `contains` operations. It may include reads of the whole set only if it has no removals.
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
@@ -13,16 +13,17 @@ type Operations<Value> = readonly Operation<
 >[];
 
 /**
- * Number of times stored per element. They share one array, since millions of small objects would burden the
- * garbage collector. Times whose minimum is needed are stored negated, so that every field starts as `never`
- * and is updated with a maximum.
+ * The number of timestamps stored per element; the next line names their offsets. All elements share one
+ * array, since millions of small objects would burden the garbage collector. Timestamps whose minimum is
+ * needed are stored negated, so that every field can start at -Infinity and be updated with `Math.max`.
  */
 const width = 6;
 const [adding, firstIn, removing, removed, lastSeen, lastMissed] = [0, 1, 2, 3, 4, 5];
 const never = -Infinity;
 
 /**
- * @param keyOf given if the operations have not yet been validated or partitioned by key.
+ * Returns whether the history of a set is linearizable, without a search.
+ * @param keyOf pass this if the operations have not yet been validated or partitioned by key.
  * @returns undefined if a search is needed, or an operation is invalid.
  */
 export function decideSet<Value extends RegisterValue>(
@@ -32,7 +33,8 @@ export function decideSet<Value extends RegisterValue>(
   const numbers = new ValueNumbers(null, operations.length);
   let times = new Float64Array(width * (2 + operations.length / 3)).fill(never);
   /**
-   * Triples (offset in `times`, call, return) for each `contains` that missed an element after it was added.
+   * The `contains` operations that returned false after their element had been added. Each takes three
+   * entries: the element's offset in `times`, the call time and the return time.
    */
   const missed: number[] = [];
   let before: (typeof operations)[number] | undefined;
@@ -81,9 +83,10 @@ export function decideSet<Value extends RegisterValue>(
 }
 
 /**
- * Adds the element as late and removes it as early as its observations allow, which satisfies the most
- * negative `contains` responses. Stores the removal time in `lastSeen`.
- * @returns false if no times for the addition and removal are possible.
+ * Chooses when the element at offset `at` was added and removed. It is added as late and removed as early as
+ * possible, which satisfies the most `contains` operations that returned false. Stores the removal time in
+ * the `lastSeen` field.
+ * @returns false if no choice of times fits the history.
  */
 function settle(times: Float64Array, at: number): boolean {
   const [added, seen] = [times[at + adding] ?? 0, times[at + lastSeen] ?? 0];
@@ -91,7 +94,8 @@ function settle(times: Float64Array, at: number): boolean {
   if (latestIn === Infinity && seen === never) return true;
   if (added === never || latestIn < -added) return false;
   const [called, gone] = [times[at + removing] ?? 0, times[at + removed] ?? 0];
-  // The element can stay in the set if its removal is pending, or may precede its addition.
+  // The element can stay in the set forever if its removal has an unknown outcome, or could have taken effect
+  // before the addition.
   const mayStay = called <= latestIn || gone === Infinity;
   if (mayStay && (times[at + lastMissed] ?? 0) <= latestIn) return true;
   if (called === never) return false;
@@ -101,8 +105,8 @@ function settle(times: Float64Array, at: number): boolean {
 }
 
 /**
- * Checks a grow-only set: each read must include every smaller read, and its extra elements were added
- * between them.
+ * Checks a set without removals. Sorted by size, each read must contain all elements of the previous read,
+ * and its extra elements must have been added between the two reads.
  */
 function decideGrowing<Value>(operations: Operations<Value>): boolean | undefined {
   const additions = new Map<Value | undefined, Operation>();

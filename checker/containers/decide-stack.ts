@@ -1,4 +1,6 @@
-/** Stacks: of two elements that were on the stack together, the one pushed first is popped last. */
+/**
+ * Checks stacks: of two elements that were on the stack together, the one pushed first must be popped last.
+ */
 import { Covers } from './covers.ts';
 import { Highest } from './highest.ts';
 import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
@@ -11,16 +13,19 @@ export const stackRules: Rules = {
 };
 
 /**
- * Splits the elements into groups that were never certainly on the stack together, so that the stack can be
- * empty between groups. Each group needs a bottom element, which may have been pushed before any other was
- * certainly present and popped after all of them. Any such element will do. Removing it splits the rest into
- * groups again.
+ * Finds push and pop times that nest properly, or returns undefined if there are none. It splits the elements
+ * into groups such that the stack can be empty between groups. Each group needs a bottom element: one whose
+ * push can precede, and whose pop can follow, all others in the group. Any such element will do. That element
+ * is set aside, and the rest of the group is split again.
  */
 function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetimes): Placement | undefined {
   const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
   // An element that may have been popped right after its push constrains no other element.
   const byIn = bySlot(inBefore, never).filter((at) => (inBefore[at] ?? 0) < (outAfter[at] ?? 0));
-  /** For each slot, how many elements were certainly on the stack, and how many had certainly been pushed. */
+  /**
+   * For each time slot, `inside` counts the elements that were certainly on the stack, and `entered` counts
+   * those that had certainly been pushed.
+   */
   const [inside, entered] = [new Int32Array(never + 1), new Int32Array(never + 1)];
   const count = (counts: Int32Array, slot: number, by: number) => (counts[slot] = (counts[slot] ?? 0) + by);
   for (const at of byIn) {
@@ -34,12 +39,17 @@ function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetime
     count(entered, slot, entered[slot - 1] ?? 0);
   }
   const covers = new Covers(inside);
-  /** The pop deadlines of the candidates for the bottom of the first group. */
+  /**
+   * For each element that could be at the bottom of the stack, the last time slot in which it can be popped.
+   */
   const lowest = new Highest(byIn.length);
   const called = byIn.map((at) => inAfter[at] ?? 0);
   const byCall = bySlot(called, never);
   const peekSlots = new Map<number, readonly number[]>();
-  /** Candidates that were covered by another element during one of their peeks. They are retried later. */
+  /**
+   * Elements that cannot be chosen as the bottom yet, because a peek saw them while another element would be
+   * on top. They are retried after the next bottom element is chosen.
+   */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {
     const first = byIn[from] ?? 0;

@@ -1,6 +1,11 @@
-/** A union-find over the slots in which no element was certainly in the container. */
+/**
+ * Tracks the time slots in which a queue can have been empty ("free" slots), using a union-find structure.
+ */
 export class FreeSlots {
-  /** For each slot, a slot at or after it that may be free. Following the links leads to a free slot. */
+  /**
+   * For each slot, a link to itself if it is free, or else to a later slot. Following the links leads to the
+   * next free slot.
+   */
   readonly #next: Int32Array;
 
   constructor(never: number) {

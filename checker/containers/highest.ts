@@ -1,4 +1,4 @@
-/** A tournament tree that finds the maximum in a range of an array that changes. */
+/** A tournament tree over a mutable array, which finds the maximum in any range of indices. */
 export class Highest {
   readonly #numbers: Int32Array;
   /** For each tree node, the index of the maximum below it. The leaves hold the indices themselves. */

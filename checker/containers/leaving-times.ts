@@ -1,19 +1,22 @@
 /**
- * Finds for each element the slot by which it must have been removed, because otherwise it would have blocked
- * the removal of another element.
+ * Finds the time by which each element must have left a queue or stack. An element that stayed longer would
+ * have blocked a removal that returned another element.
  */
 import type { Rules, Lifetimes } from './lifetimes.ts';
 
-/** @returns the deadline of each element; `never` if it may stay in the container. */
+/**
+ * Returns the last time slot in which each element can be removed, or `never` if the element can stay
+ * forever.
+ */
 export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {
   const { inBefore, outAfter, outBefore, elements, never } = lifetimes;
   const [ranks, bars] = [rules.ranks(lifetimes), rules.bars(lifetimes)];
-  // Every element must be removed before a response that the container is empty.
+  // An "empty" response gets the highest rank, because every element must be removed before it.
   const rankOf = (at: number) => (at < elements ? (ranks[at] ?? 0) : Infinity);
   const leaving = [...outBefore.keys()].filter((at) => (outBefore[at] ?? 0) < never);
   leaving.sort((a, b) => (rankOf(a) === rankOf(b) ? 0 : rankOf(b) - rankOf(a)));
   /**
-   * A Fenwick tree over suffixes of slots: the earliest deadline of the removals that start in the suffix.
+   * A Fenwick tree that gives, for a time slot, the earliest deadline of all removals that start after it.
    */
   const earliest = new Int32Array(never + 1).fill(never);
   const latest = new Int32Array(elements);

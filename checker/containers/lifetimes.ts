@@ -1,25 +1,31 @@
 /**
- * The lifetimes of a container's elements as a history constrains them, and the rules of each container type.
+ * Types that describe when each element can have entered and left a queue, stack or priority queue, and the
+ * ordering rules of each of these data structures.
  */
 
 /**
- * Times are slots: slot `n` lies between the nth call and the next, slot 0 before all calls, and `never`
- * after everything. An operation takes effect in a slot between its call and its return. Operations in the
- * same slot may take effect in any order.
+ * The times at which each element can have been inserted and removed, according to the history. Time is
+ * measured in slots: slot `n` lies between the nth call and the next, slot 0 is before all calls, and slot
+ * `never` is after everything. An operation takes effect in a slot between its call and its return.
+ * Operations in the same slot may take effect in any order.
  *
- * "Empty" responses are stored after the elements, as if each had removed an element that was there from the
- * start. Each field is an array, since millions of small objects would burden the garbage collector.
+ * Each field is an array indexed by element, since millions of small objects would burden the garbage
+ * collector. "Empty" responses are stored after the elements, as if each had removed an element that was
+ * there from the start.
  */
 export interface Lifetimes {
   /**
-   * The first and last slot in which each element can have been inserted. The first is the slot of the call.
+   * The first and last time slot in which each element can have been inserted. The first is the slot in which
+   * the insertion was called.
    */
   readonly inAfter: Int32Array;
   readonly inBefore: Int32Array;
-  /** The first and last slot in which each element can have been removed; `never` if it was not removed. */
+  /**
+   * The first and last time slot in which each element can have been removed; `never` if it was not removed.
+   */
   readonly outAfter: Int32Array;
   readonly outBefore: Int32Array;
-  /** The call slot of the operation that removed the element, or 0. */
+  /** For each element, the time slot in which its removal was called, or 0 if it was not removed. */
   readonly takenBy: Int32Array;
   /** For each element, the peeks that saw it. */
   readonly peeks: ReadonlyMap<number, readonly Peek[]>;
@@ -30,38 +36,43 @@ export interface Lifetimes {
 }
 
 export interface Peek {
-  /** The first and last slot in which the peek can have taken effect. */
+  /** The first and last time slot in which the peek can have taken effect. */
   readonly call: number;
   readonly last: number;
 }
 
-/** The slots in which each element is inserted and removed in one linearization. */
+/** The time slots in which each element is inserted (`begins`) and removed (`ends`) in one linearization. */
 export interface Placement {
   readonly begins: Int32Array;
   readonly ends: Int32Array;
-  /** Orders the insertions within one slot: the lower rank comes first. */
+  /** Breaks ties between insertions in the same time slot: the element with the lower rank comes first. */
   readonly ranks: Int32Array;
   /**
-   * For each element, the slots of its peeks. By default they are in the slot of its insertion and removal.
+   * For each element, the time slots in which its peeks take effect. The default is the slot of its removal.
    */
   readonly peekSlots?: ReadonlyMap<number, readonly number[]>;
 }
 
 export interface Rules {
-  /** The names of the operations. */
+  /** The names of the operations that insert and remove an element, such as `push` and `pop`. */
   readonly put: string;
   readonly take: string;
   /** The name of the peek operation, if these rules support it. */
   readonly peek?: string;
-  /** Whether removals within one slot go from the highest rank to the lowest. */
+  /**
+   * Whether elements that are removed in the same time slot leave in reverse order of insertion, as in a
+   * stack.
+   */
   readonly isLastFirst: boolean;
   /**
-   * Returns undefined if no linearization exists. An element that is never removed may outlast all others.
+   * Chooses a time slot for each insertion and removal, or returns undefined if no linearization exists. An
+   * element that the history never removes is allowed to stay forever.
    */
   readonly place: (lifetimes: Lifetimes) => Placement | undefined;
   /**
-   * Element A must be removed before element B if B's rank exceeds A's bar, and B was removed after A had
-   * certainly been inserted.
+   * These two functions give each element a number, and together define which elements block which. Element A
+   * must be removed before element B if `ranks[B] > bars[A]` and B was removed after A had certainly been
+   * inserted.
    */
   readonly ranks: (lifetimes: Lifetimes) => Int32Array;
   readonly bars: (lifetimes: Lifetimes) => Int32Array;

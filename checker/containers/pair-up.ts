@@ -1,14 +1,17 @@
 /**
- * Linearizes a queue whose elements may repeat. It pairs the next enqueued element with the next dequeued
- * one, so the search state holds at most one element, however long the queue is. `checker/docs/containers.md`
- * has the proof.
+ * Linearizes the history of a queue whose elements may repeat. The algorithm pairs the next enqueued element
+ * with the next dequeued one, so its search state holds at most one element, however long the queue is.
+ * `checker/docs/containers.md` has the proof.
  */
 import type { Decision } from '../model.ts';
 import { type SlotSets, slotSets } from '../search/slot-sets.ts';
 import { buildTimeline, type Timeline } from '../search/timeline.ts';
 import type { ContainerOperation } from './container.ts';
 
-/** The linearized operations of one kind: all before return number `front`, plus the open ones in `taken`. */
+/**
+ * A set of linearized operations. It contains the first `front` operations in order of return time, plus the
+ * later ones in the `SlotSets` set `taken`.
+ */
 interface Front {
   readonly front: number;
   readonly taken: number;
@@ -24,11 +27,12 @@ interface PairingState {
   readonly before: PairingState | undefined;
 }
 
-/** Beyond this many states, the general search with its budget takes over. */
+/** The maximum number of states that `pairUp` visits before it leaves the history to the general search. */
 const mostStates = 100_000;
 const start: Front = { front: 0, taken: 0 };
 
 /**
+ * Decides whether the history of a queue is linearizable.
  * @param operations enqueues, dequeues and peeks, sorted by call time.
  * @returns `undefined` if an outcome is unknown, the history has `size` operations, or there are too many
  * states.
@@ -67,8 +71,9 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
       },
       ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
     });
-    // A peek or an "empty" response can be linearized greedily, since it changes nothing. The exception is a
-    // peek invoked after all linearized responses: it may have seen an equal element that was enqueued later.
+    // A matching peek or "empty" response changes nothing, so it can be linearized at once, without trying
+    // alternatives. The exception is a peek that was invoked after all linearized responses, because it may
+    // have seen an equal element that was enqueued later.
     const peek = open.find(({ input, output, call }) =>
       held === undefined
         ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestResponseCall, call)
@@ -77,7 +82,7 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
     if (peek !== undefined) left.push(reach(peek));
     else if (held !== undefined) left.push(...open.filter(({ output }) => output?.value === held).map(reach));
     else {
-      // All remaining responses concern the next element or later ones.
+      // No element is at the front of the queue, so try each enqueue that can supply the next one.
       const next = puts.open(enqueued).filter(({ call }) => call <= takes.firstEnd(responded));
       for (const by of next.reverse()) {
         left.push({ ...at, enqueued: puts.after(enqueued, by), held: by.input.value, by, before: at });
@@ -136,8 +141,9 @@ class Side {
 }
 
 /**
- * Merges both sequences into one linearization. An enqueue comes when its element is needed or real time
- * forces it.
+ * Merges the sequence of enqueues and the sequence of dequeues and peeks into one linearization. Each enqueue
+ * is placed as late as possible: just before a response needs its element, or earlier if real time requires
+ * it.
  */
 function merge(enqueues: readonly ContainerOperation[], last: PairingState): readonly number[] {
   const elements: ContainerOperation[] = [];

@@ -1,4 +1,7 @@
-/** Runs the reduction of hardness.md (formula to covering to history) and compares it with truth tables. */
+/**
+ * Tests the NP-hardness reduction in hardness.md. It turns Boolean formulas into interval covering problems
+ * and then into histories. Each history must be linearizable iff its formula is satisfiable.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { checkOperations } from '../check.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';

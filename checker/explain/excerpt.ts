@@ -2,15 +2,18 @@
 
 /** Strings up to this length are not truncated. */
 const longestWhole = 80;
-/** Characters kept of a longer string: from its start, before the first difference, and after it. */
+/**
+ * An excerpt keeps `head` characters from the start of the string, and `before` and `after` characters around
+ * the first difference from a similar string.
+ */
 const head = 12;
 const before = 20;
 const after = 40;
 
 /**
- * Returns a short string unchanged. For a long one, returns the part where it starts to differ from the most
- * similar of `others`.
- * @param others the strings that it is shown with. May include `text` itself.
+ * Returns a short string unchanged. Shortens a long string to the part where it starts to differ from the
+ * most similar string in `others`.
+ * @param others the other strings in the same explanation. The list may include `text` itself.
  */
 export function excerpt(text: string, others: Iterable<string> = []): string {
   if (text.length <= longestWhole) return text;

@@ -5,10 +5,10 @@ import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
 /**
+ * Returns the first operation whose return makes the history illegal. If the budget runs out, returns a
+ * possibly later operation at which the history is illegal, with `isFirst` false.
  * @param possible the operations of an illegal key, sorted by call time, without failed ones.
- * @param guess the id of an operation that returned no later than the one sought. It is tried first.
- * @returns an operation at whose return the history is illegal. It is the first one unless the budget ran
- * out.
+ * @param guess the id of an operation to try first. It must not have returned later than the one sought.
  */
 export function findIllegalReturn(
   model: Model,
@@ -35,7 +35,10 @@ export function findIllegalReturn(
   return { operation: ends[illegal], isFirst: true };
 }
 
-/** Returns the operations invoked by `position`. Those whose return time `isOver` rejects become pending. */
+/**
+ * Returns the history as it was at time `position`: the operations invoked by then. An operation becomes
+ * pending if `isOver` is false for its return time.
+ */
 export function prefix(
   possible: readonly Operation[],
   position: number,

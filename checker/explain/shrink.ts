@@ -5,18 +5,22 @@ import { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
 /**
- * Total budget for shrinking, in operations processed plus search steps. When it runs out, the current core
- * is kept.
+ * The total budget for shrinking, counted as operations processed plus search steps. When it runs out, the
+ * smallest violation found so far is reported.
  */
 const mostEffort = 500_000;
-/** Step budget for one attempt, because weakening an operation can make the search very long. */
+/**
+ * The step budget for one shrinking attempt. It is needed because ignoring an operation's response can make
+ * the search very long.
+ */
 const mostEffortOnce = 20_000;
 const mostBytes = 100_000_000;
 
 /**
- * Weakens operations as long as the history stays illegal. A weakened operation is treated as pending: its
- * response is ignored, and it may take effect at any time after its call, or never. Removing operations
- * instead would leave reads without their writes, and blame the reads.
+ * Shrinks a violation by weakening operations for as long as the history stays illegal. A weakened operation
+ * is treated as pending: its response is ignored, and it may take effect at any time after its call, or
+ * never. Operations are not simply removed, because a read whose write was removed would be a new, false
+ * violation.
  */
 export class Shrinker {
   readonly #model: Model;
@@ -61,7 +65,8 @@ export class Shrinker {
   }
 
   /**
-   * Returns `undefined` if the total budget is used up. An attempt that exceeds its own budget returns false.
+   * Returns whether the history stays illegal when only the responses of `kept` count. Returns false if this
+   * attempt exceeds its own budget, and `undefined` if the total budget is used up.
    */
   #isIllegal(kept: ReadonlySet<Operation>): boolean | undefined {
     const left = mostEffort - this.#effort - this.#operations.length;

@@ -6,17 +6,18 @@ import { excerpt } from './excerpt.ts';
 import { Shrinker } from './shrink.ts';
 import { describeWithModel, sentence, phrasesOf } from './wording.ts';
 
-/** A history with at most this many operations before the violation is shrunk as a whole. */
+/** If at most this many operations precede the violation, shrinking considers all of them at once. */
 const mostShrunkWhole = 40;
-/** In a longer history, this many most recently completed operations are weakened first, then the rest. */
+/** In a longer history, shrinking starts with this many of the most recently completed operations. */
 const windowLength = 32;
 /**
- * A long response is truncated to where it differs from those of the core and of this many earlier
- * operations.
+ * An explanation shortens a long response to the part that differs from nearby responses. This is the number
+ * of preceding operations whose responses are compared.
  */
 const comparedOperationsMax = 20;
 
 /**
+ * Shrinks an illegal history to a few contradictory responses, and returns them as a `Violation`.
  * @param operations sorted by call time.
  * @param completing the index of the operation at whose return the history became illegal; `undefined` for
  * the end of the history.
@@ -33,11 +34,11 @@ export function explainStuck(
   const shrinker = new Shrinker(model, alongside(possible, before), before);
   const isWhole = before.length <= mostShrunkWhole;
   const window = new Set(isWhole ? before : latest(before));
-  /** Whether no single operation can be removed from the core. */
+  /** Whether the history would become linearizable if any one of the remaining responses were ignored. */
   let isMinimal = shrinker.shrink(window, Math.max(1, window.size >> 1));
   const others = before.filter((operation) => !window.has(operation));
   const isDone = isWhole || shrinker.shrink(others, others.length);
-  // Now that more operations are weakened, more of the window may be unnecessary.
+  // Now that older responses have been dropped, some of the recent ones may be unnecessary too.
   if (!isWhole && isDone) isMinimal = shrinker.shrink(shrinker.kept, 1);
   const kept = operations.filter((each) => shrinker.kept.has(each));
   const coreOperations = kept.filter((each) => isDone || window.has(each));
@@ -75,7 +76,8 @@ export function explainStuck(
 }
 
 /**
- * Returns the operations invoked before the last of `before` returned, since that one may have observed them.
+ * Returns the operations that were invoked before the last operation in `before` returned. They are included
+ * because that last operation may have observed their effects.
  */
 function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;

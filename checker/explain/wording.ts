@@ -1,4 +1,4 @@
-/** Fills in defaults (process numbers and positions) for the caller's `Wording`. */
+/** Formats clients and times for explanations, using the caller's `Wording` or else plain numbers. */
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -7,7 +7,7 @@ import type { Wording } from '../result.ts';
 /** Phrases that name an operation's client and times in an explanation. */
 export interface Phrases {
   who(operation: Operation): string;
-  /** "began at …" and "ended at …". */
+  /** These two return the phrases "began at …" and "ended at …". */
   began(operation: Operation): string;
   ended(operation: Operation): string;
 }

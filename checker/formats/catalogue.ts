@@ -48,7 +48,7 @@ const texts = {
 /** The models that accept `--initial`. */
 export const withInitial: readonly string[] = ['register', 'cas-register', 'multi-register'];
 
-/** Keyed by the value of `--model`. */
+/** The factory for each model, keyed by the value of `--model`. Its argument is the value of `--initial`. */
 export const catalogue: Readonly<Record<string, (initial?: unknown) => CatalogueEntry>> = {
   register: (initial = null) =>
     entry(register<RegisterValue>({ initial: initialValue(initial) }), { read, write }),
@@ -90,7 +90,10 @@ export const catalogue: Readonly<Record<string, (initial?: unknown) => Catalogue
     }),
 };
 
-/** @param translators keyed by the `f` of the recorded operation. `any` is the fallback. */
+/**
+ * Combines a model with the translators for its recorded operations.
+ * @param translators keyed by the operation's name, `f`. The one under `any` handles all other names.
+ */
 function entry<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   translators: Readonly<Record<string, OperationTranslator>>,
@@ -102,7 +105,8 @@ function entry<State extends ModelState, Input, Output>(
     return translator;
   };
   return {
-    // Erasing the types is safe: the model receives only values from `input`, `output` or its own reader.
+    // Erasing the model's types is safe, because the model receives only values that the translators below or
+    // `EtcdReader` produced for it.
     model: anyModel(model),
     input: (call) => ({ f: call.f, key: call.key ?? '', ...translatorOf(call).input?.(call.value, call) }),
     output: (call, response) => (translatorOf(call).output ?? done)(response, call),
@@ -125,19 +129,22 @@ function initialValues(values: unknown): Readonly<Record<string, Scalar>> {
   return Object.fromEntries(entries);
 }
 
-/** Requires a boolean, because a response of 1 could also be the element echoed back. */
+/**
+ * Translates the response of a set's `contains`. It must be a boolean, because a response of 1 could mean
+ * true or be the element echoed back.
+ */
 function contains(response: unknown, call: RecordedCall): object {
   if (typeof response !== 'boolean') throw invalidResponse(response, call, 'true or false');
   return { contains: response };
 }
 
-/** The owner of a lock is optional, and may be any value. */
+/** Translates the argument of an acquire or release, which optionally names the lock's owner. */
 function owner(value: unknown): object {
   if (value === undefined || value === null) return {};
   return { owner: keyText(value) };
 }
 
-/** A compare-and-set is `{"from", "to"}`, or `[from to]` as Jepsen writes it. */
+/** Parses the argument of a compare-and-set: `{"from", "to"}`, or `[from to]` as Jepsen writes it. */
 function fromTo(value: unknown, call: RecordedCall): { readonly from: unknown; readonly to: unknown } {
   const { from, to } = (Array.isArray(value) ? { from: value[0], to: value[1] } : (value ?? {})) as {
     readonly from?: unknown;
@@ -148,7 +155,10 @@ function fromTo(value: unknown, call: RecordedCall): { readonly from: unknown; r
   return { from: scalar(from, call), to: scalar(to, call) };
 }
 
-/** Accepts true or false, `{swapped, value}`, or a plain acknowledgement, which means that it swapped. */
+/**
+ * Parses the response of a compare-and-set: true, false, `{swapped, value}`, or a plain acknowledgement such
+ * as "OK", which means that it swapped.
+ */
 function swapped(response: unknown, call: RecordedCall): RegisterOutput<Scalar | null> {
   if (typeof response === 'boolean') return { swapped: response };
   if (typeof response === 'object' && response !== null && 'swapped' in response) {
@@ -162,7 +172,7 @@ function swapped(response: unknown, call: RecordedCall): RegisterOutput<Scalar |
   return { swapped: true };
 }
 
-/** The names that Jepsen and Knossos use for micro-operations. */
+/** Maps the names that Jepsen and Knossos use for the reads and writes in a transaction to `r` and `w`. */
 const micro = new Map<unknown, 'r' | 'w'>([
   ['r', 'r'],
   ['read', 'r'],
@@ -170,7 +180,7 @@ const micro = new Map<unknown, 'r' | 'w'>([
   ['write', 'w'],
 ]);
 
-/** A transaction, as Jepsen writes it: `[["r", "x", null], ["w", "y", 3]]`. */
+/** Parses a transaction as Jepsen writes it: `[["r", "x", null], ["w", "y", 3]]`. */
 function microOperations(value: unknown, call: RecordedCall): readonly MicroOperation<Scalar>[] {
   const wanted = 'lists of [f key value] with f r or w';
   if (!Array.isArray(value)) throw unknownCall(call, wanted);

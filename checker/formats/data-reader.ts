@@ -61,7 +61,10 @@ export class DataReader implements Records {
   #depth = 0;
   /** The closing bracket of the outermost list, while the reader is inside one. */
   #around: string | undefined;
-  /** Whether the input has top-level JSON values. A later top-level list is then an ordinary value. */
+  /**
+   * Whether a JSON value has been read outside any outermost list, as in JSON Lines. From then on, a
+   * top-level list is treated as one value instead of a list of events.
+   */
   #isLines = false;
   /** The offset of the value that is being parsed. */
   #from = 0;
@@ -77,7 +80,8 @@ export class DataReader implements Records {
   }
 
   /**
-   * Parses a chunk. An incomplete last value is buffered for the next chunk. An outermost list is stripped.
+   * Parses a chunk and passes each complete value to `take`. An incomplete last value is buffered until the
+   * next chunk. If the input is one outermost list, its elements are passed one by one.
    */
   add(chunk: string, take: Take): void {
     const rest = this.#text.slice(this.#from);
@@ -159,7 +163,8 @@ export class DataReader implements Records {
     if (end === -1 || this.#text[this.#at] !== '{') return undefined;
     try {
       const event = JSON.parse(this.#text.slice(this.#at, end)) as Readonly<Record<string, unknown>>;
-      // Nanosecond timestamps may be rounded, since an error of a few hundred nanoseconds is harmless.
+      // Use the slow parser if `JSON.parse` may have rounded a number. The `time` field is exempt, since an
+      // error of a few hundred nanoseconds is harmless.
       for (const name in event) if (name !== 'time' && !isExact(event[name], deepest)) return undefined;
       this.#at = end;
       return event;
@@ -233,7 +238,10 @@ export class DataReader implements Records {
     return map;
   }
 
-  /** `#{…}` is a set. Other tags name the type of their value; records are read as maps. */
+  /**
+   * Parses an EDN value that starts with `#`. `#{…}` is a set. Any other tag only names the type of the value
+   * that follows and is ignored, so a Clojure record is read as a map.
+   */
   #tagged(): unknown {
     const next = this.#text[this.#at + 1];
     if (next === '{') {

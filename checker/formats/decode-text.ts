@@ -1,6 +1,7 @@
 /**
  * Decodes a text file in UTF-8, or in UTF-16 with a byte-order mark. Other encodings are rejected, because
- * their characters would be decoded incorrectly, or all to the same replacement character.
+ * their characters would be decoded incorrectly. Different characters could even become the same replacement
+ * character, which would make different values equal.
  */
 import { packingOf } from './packing.ts';
 
@@ -68,7 +69,7 @@ class FileDecoder {
       );
     }
     for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) this.#line++;
-    // Concatenated files each start with their own byte-order mark.
+    // If several files were concatenated, each may start with its own byte-order mark, so remove those marks.
     return text.includes('\uFEFF') ? text.replaceAll(/(?<=\n)\uFEFF/g, '') : text;
   }
 

@@ -21,7 +21,7 @@ export interface RequestRecord {
   readonly Output: Response;
 }
 
-/** `Type` determines which of the other fields is set. */
+/** A recorded etcd request. `Type` determines which one of the other fields is set. */
 interface Request {
   readonly Type: string;
   readonly Range: Range & { readonly Revision: number };
@@ -57,7 +57,7 @@ interface Action {
 
 interface Value {
   readonly Value?: string;
-  /** Recorded instead of a long value. */
+  /** The hash of the value, which etcd's tests record instead of `Value` if the value is long. */
   readonly Hash?: number;
 }
 
@@ -94,7 +94,8 @@ export function operationOf(
   const fields = { id, process: ClientId, input, call: Call };
   if ((Output.Error ?? '') === '')
     return { ...fields, output: outputOf(input, Output), return: Return, outcome: 'ok' };
-  // The id of a lease whose grant got no response is unknown, so no client can use that lease.
+  // If a lease grant got no response, its lease id is unknown and no client can use the lease. Such a grant
+  // is treated as failed.
   const isUnusable = input.f === 'leaseGrant' && input.lease === '0';
   return { ...fields, output: undefined, return: Infinity, outcome: isUnusable ? 'fail' : 'info' };
 }
@@ -137,7 +138,9 @@ function rangeOf({ Start, End, Limit, KeysOnly }: Range): EtcdRange {
   };
 }
 
-/** An expected version takes precedence over an expected revision. */
+/**
+ * Converts a transaction's condition. If it has both an expected version and revision, the version is used.
+ */
 function conditionOf({ Key, ExpectedRevision, ExpectedVersion = 0 }: Condition): EtcdCondition {
   return ExpectedVersion > 0
     ? { key: Key, version: ExpectedVersion }
@@ -207,7 +210,7 @@ function keyValueOf({ Key, Value, ModRevision, Version }: KeyValue): EtcdKeyValu
   };
 }
 
-/** etcd's tests record a hash instead of any value of at least this many bytes. */
+/** etcd's tests record only the hash of a value that has at least this many bytes. */
 const hashedFrom = 20;
 
 function valueOf({ Value = '', Hash = 0 }: Value): string {

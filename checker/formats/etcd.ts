@@ -14,7 +14,8 @@ export interface Recording {
 }
 
 /**
- * Parses the recordings into one history. Positions are nanoseconds, and ids are unique across recordings.
+ * Parses the clients' recordings into one history. Call and return times are in nanoseconds, and operation
+ * ids are unique across all recordings.
  */
 export function parseEtcd(recordings: readonly Recording[]): Operation<EtcdInput, EtcdOutput>[] {
   const reader = new EtcdReader();

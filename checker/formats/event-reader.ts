@@ -1,6 +1,6 @@
 /**
- * Parses the events of a history in any supported format. Lines that it does not understand are rejected,
- * because silently ignoring a field could make any history pass, or a correct one fail.
+ * Parses the events of a history in any supported format. A line that cannot be understood causes an error,
+ * because a misread line could make an incorrect history pass, or a correct one fail.
  */
 import { excerpt } from '../explain/excerpt.ts';
 import { formatValue } from '../format-value.ts';
@@ -32,7 +32,7 @@ export function formatOf(name: string, beginning: string): Format {
   return /\.edn(\.gz)?$/.test(name) && !/^[\s[{]*"[^"]*"\s*:/.test(beginning) ? 'edn' : 'jsonl';
 }
 
-/** A `HistoryEvent` with all fields of its line. Missing fields are `undefined`. */
+/** A `HistoryEvent` as parsed from one line, plus its `index`. Fields that the line omits are `undefined`. */
 export interface ReadEvent {
   readonly process: number;
   readonly type: 'invoke' | Outcome;
@@ -73,12 +73,13 @@ export class EventReader {
   /** The names of the start and end fields, if each line is a whole operation. */
   #times: ReturnType<typeof startAndEndIn>;
   #unit = 1;
-  /** The field used instead of `time`, if the first event has no `time`. */
+  /** The field that supplies the timestamps if the first event has no field named `time`. */
   #timeField: TimeField | undefined;
   #mayHaveUnreadTime = false;
 
   /**
-   * @param take is called with each client event. A `HistoryError` that it throws gets the line number added.
+   * @param take is called with each client event. If it throws a `HistoryError`, the reader adds the line
+   * number to the message.
    */
   constructor({ format, hasKeys = false }: ReadOptions, take: (event: ReadEvent) => void) {
     this.#records = notations[format]();
@@ -96,7 +97,10 @@ export class EventReader {
     return this.#withLine(() => this.#records.end(this.#read));
   }
 
-  /** Whether each line is a whole operation. If so, only the timestamps determine the order. */
+  /**
+   * Whether each line holds a whole operation with its start and end time, instead of one event. If so, the
+   * timestamps alone determine the order.
+   */
   get hasWholeOperations(): boolean {
     return this.#times !== undefined;
   }
@@ -106,12 +110,14 @@ export class EventReader {
     return this.#timeField !== undefined || this.#mayHaveUnreadTime;
   }
 
-  /** A warning about which field was used instead of `time`, or why it was not used. */
+  /**
+   * A warning that names the field that was used in place of `time`, or explains why that field was rejected.
+   */
   get timeWarning(): string | undefined {
     return this.#timeField?.warning;
   }
 
-  /** The names of clients, by the process numbers assigned to them. */
+  /** Maps each process number that was assigned to a named client back to the client's name. */
   get names(): ReadonlyMap<number, string> {
     return new Map([...this.#numbers].map(([name, number]) => [number, name]));
   }
@@ -199,7 +205,8 @@ export class EventReader {
     }
     const name = String(process);
     const earlierNumber = this.#numbers.get(name);
-    // An `info` event from a process that never invoked an operation is not from a client.
+    // A named process that logs `info` without ever invoking an operation is not a client, so it gets no
+    // number and its event is skipped.
     if (earlierNumber !== undefined || type === 'info') return earlierNumber;
     const number = -1 - this.#numbers.size;
     this.#numbers.set(name, number);

@@ -23,7 +23,7 @@ export interface RecordedCall {
   readonly key?: string;
 }
 
-/** Converts a key or other name to a string. It may be composite, for example a table and a row. */
+/** Converts a key or a lock owner to a string. The value may be composite, for example a table and a row. */
 export function keyText(key: unknown): string {
   if (typeof key === 'string') return key;
   return typeof key === 'object' ? structuralKey(key) : formatValue(key);
@@ -40,7 +40,10 @@ export interface Translator<Input, Output> {
   output(call: RecordedCall, response: unknown): Output;
 }
 
-/** Pairs invocations with completions. Ids and positions are indices of events. */
+/**
+ * Pairs invocations with completions to build operations. An operation's `id` and `call` are the index of its
+ * invocation event, and its `return` is the index of its completion event.
+ */
 export class Pairing<Input, Output> {
   readonly operations: Operation<Input, Output>[] = [];
   readonly #translator: Translator<Input, Output>;
@@ -101,8 +104,8 @@ const asRecorded: Translator<RecordedCall, unknown> = {
 };
 
 /**
- * Pairs invocations with completions. Ids and positions are event indices. An operation without a completion
- * is `info`.
+ * Pairs invocations with completions to build operations. Event indices serve as operation ids and as call
+ * and return times. An operation without a completion gets the outcome `info`.
  * @throws HistoryError if a process has two open operations, or completes one that it did not invoke.
  */
 export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedCall>[] {
@@ -116,7 +119,10 @@ export function pairEvents(events: readonly HistoryEvent[]): Operation<RecordedC
   return pairing.operations;
 }
 
-/** The inverse of `pairEvents`. The `info` events of pending operations come at the end of the history. */
+/**
+ * Converts operations back to events, as the inverse of `pairEvents`. The `info` events of operations with an
+ * unknown outcome are placed at the end of the history.
+ */
 export function eventsOf(operations: readonly Operation<RecordedCall>[]): HistoryEvent[] {
   const placed = operations.flatMap((operation) => {
     const { process, input, outcome } = operation;
@@ -129,6 +135,7 @@ export function eventsOf(operations: readonly Operation<RecordedCall>[]): Histor
       { at: endsAt, rank: 1, event: end },
     ];
   });
-  // Compare for equality first, because Infinity - Infinity is NaN. At equal positions, calls come first.
+  // Sort by time, with calls first at equal times. Test for equality before subtracting, because Infinity -
+  // Infinity is NaN.
   return placed.sort((a, b) => (a.at === b.at ? a.rank - b.rank : a.at - b.at)).map(({ event }) => event);
 }

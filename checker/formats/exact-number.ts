@@ -46,8 +46,8 @@ function smallNumber(text: string): number | undefined {
 }
 
 /**
- * Whether `JSON.parse` certainly lost no precision in any number of this value.
- * @param depth how deep to check. Deeper data counts as inexact.
+ * Whether all numbers in this parsed value are safe integers, so that `JSON.parse` cannot have rounded any.
+ * @param depth how many levels of nesting to check. A value that is nested deeper counts as inexact.
  */
 export function isExact(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return Number.isSafeInteger(value);

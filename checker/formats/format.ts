@@ -30,7 +30,10 @@ function edn(value: unknown): string {
   return typeof value === 'boolean' ? String(value) : 'nil';
 }
 
-/** Integers beyond the safe range are inexact, so they are written as floating-point numbers. */
+/**
+ * Formats a number as EDN. An integer beyond 2^53 may be inexact, so it is written as a floating-point
+ * number.
+ */
 function number(value: number): string {
   if (!Number.isFinite(value)) return 'nil';
   const digits = String(value);

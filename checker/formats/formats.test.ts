@@ -16,7 +16,7 @@ const value = fc.letrec((tie) => ({
     { maxDepth: 2 },
     fc.constantFrom(null, true, false),
     fc.integer(),
-    // Avoid unsafe integers: the parser reads them as bigints, so they would not round-trip.
+    // Avoid integers beyond 2^53: the parser reads them as bigints, so they would not round-trip.
     fc
       .double({ noNaN: true, noDefaultInfinity: true })
       .map((number) => (Number.isInteger(number) && !Number.isSafeInteger(number) ? 0.5 : number + 0)),

@@ -6,10 +6,13 @@ export interface Packing {
   readonly command: string;
 }
 
-/** All signatures lie within this many bytes from the start of the file. */
+/** The number of bytes at the start of a file that are enough to recognize any of the formats below. */
 export const signatureBytes = 512;
 
-/** Each signature is matched against the first bytes, read as Latin-1. */
+/**
+ * The known formats. Their signatures (magic numbers) are matched at offset `at` of the file, read as
+ * Latin-1.
+ */
 const packings: readonly (Packing & { readonly signatures: readonly string[]; readonly at?: number })[] = [
   { name: 'gzip', command: 'gunzip', signatures: ['\x1f\x8b'] },
   { name: 'zip', command: 'unzip', signatures: ['PK\x03\x04', 'PK\x05\x06'] },

@@ -1,6 +1,7 @@
 /**
- * Extracts a history from a Porcupine visualization, which is all that the tests of MIT's courses save of a
- * non-linearizable history. Operations are parsed from the descriptions that their key-value model prints.
+ * Extracts a history from Porcupine's HTML visualization. When the tests of MIT's distributed systems course
+ * find a non-linearizable history, they save only that visualization. The operations are parsed from the
+ * labels that the course's key-value model prints.
  */
 import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';

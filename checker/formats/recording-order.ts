@@ -1,6 +1,6 @@
 /**
- * Determines the order of the events in a recording. Normally it is the line order, which client timestamps
- * follow only roughly: a call may be logged after a response that it preceded by a few milliseconds. But if
+ * Determines the order of the events in a history file. Normally the line order is used, because timestamps
+ * are only approximate: a client may take its timestamp a few milliseconds before it writes the line. But if
  * the logs of several clients or runs were concatenated, the line order is meaningless.
  */
 import { HistoryError, type Operation } from '../operation.ts';
@@ -21,7 +21,10 @@ export class RecordingOrder {
   #isIndexed = true;
   #isTimed = true;
 
-  /** @throws HistoryError if this event certainly did not occur after the previous ones. */
+  /**
+   * Records the next event of the file.
+   * @throws HistoryError if its index or timestamp shows that it occurred before an earlier line.
+   */
   add(process: number, time: number | undefined, index: number | undefined): void {
     const position = this.times.push(time) - 1;
     if (time === undefined) this.#isTimed = false;
@@ -45,9 +48,9 @@ export class RecordingOrder {
   }
 
   /**
-   * Returns the history with each call moved as early as the timestamps allow: events with the same timestamp
-   * may have occurred in any order, except within one process. Returns `undefined` if the line order is
-   * certain.
+   * Returns the history with each call moved as early as the timestamps allow. Events of different processes
+   * that have the same timestamp may have occurred in any order. Returns `undefined` if the events have no
+   * timestamps, or their indices confirm the line order.
    */
   withEarlyCalls<Input, Output>(
     history: readonly Operation<Input, Output>[],
@@ -64,14 +67,18 @@ export class RecordingOrder {
     });
   }
 
-  /** Whether every event has a time, or an index that confirms the order of the lines. */
+  /**
+   * Whether the line order can be verified, because all events have timestamps or all have increasing
+   * indices.
+   */
   get isConfirmed(): boolean {
     return this.#isIndexed || this.#isTimed;
   }
 
   /**
-   * Whether the timestamp of some return is earlier than that of a line above its call. Late logging of a
-   * call cannot cause that, but buffered logs of several clients in one file do.
+   * Whether the timestamps contradict the line order: some operation returned at an earlier time than a line
+   * above its call. A call that is merely logged late cannot cause this, but several clients that buffer
+   * their output to one file can.
    */
   isContradictedBy(history: readonly Operation[]): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
@@ -83,15 +90,15 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether the file concatenates the logs of several clients: sections that share no process, and whose
-   * times overlap. Only the timestamps then determine the order.
+   * Whether the file consists of several clients' logs, one after another. That is the case if it has
+   * sections that share no process but overlap in time. The timestamps alone then determine the order.
    */
   get isJoined(): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
     let end = -1;
     let latest = -Infinity;
     let latestBefore = -Infinity;
-    // In the order in which the processes first appear.
+    // Visit the processes in the order in which they first appear in the file.
     for (const { first, last } of this.#spans.values()) {
       // No earlier process has any further event, so another client's log may start here.
       if (first > end) latestBefore = latest;

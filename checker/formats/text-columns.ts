@@ -7,7 +7,7 @@ import { valuesIn } from './data-reader.ts';
 import type { Records, Take } from './records.ts';
 
 const columns = 4;
-/** Matches the first two columns. */
+/** Matches the start of an event: the process and type columns. */
 const beginning = /(?<=^|\s)\S+\s+:(invoke|ok|fail|info)\s/;
 
 export class TextColumns implements Records {

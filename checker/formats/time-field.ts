@@ -15,8 +15,8 @@ const units = new Map([
 const timeWord =
   /^(t|ts|at|when|now|time|timestamp|tstamp|stamp|date|datetime|nanotime|walltime|clock|instant|epoch|unix)$/;
 /**
- * Words allowed in a timestamp's name. Others suggest a duration (`timeout_ms`) or a database time
- * (`commit_ts`).
+ * Words that may qualify a timestamp's field name, as in `wall_time`. A name with any other word is not
+ * treated as a timestamp, since it could be a duration (`timeout_ms`) or a database's own time (`commit_ts`).
  */
 const qualifier = /^(wall|real|mono|monotonic|utc|rel|relative|event|client|created|logged|recorded|in)$/;
 const plainNames = [
@@ -42,14 +42,15 @@ function isOfTime(word: string): boolean {
 
 function isTimeName(name: string): boolean {
   const words = wordsOf(name);
-  // On their own, these names usually mean a latency, a logical clock or a term.
+  // A bare unit (`ms`), `clock` or `epoch` usually names a latency, a logical clock or a term, not a
+  // timestamp.
   if (units.has(words.join()) || /^(clock|epoch)$/.test(words.join())) return false;
   return words.every(isOfTime) && words.some((word) => !qualifier.test(word));
 }
 
 /**
- * Returns the nanoseconds per unit named in the field name, 1 by default. Only explanations depend on the
- * unit.
+ * Returns how many nanoseconds one unit of this field is, going by its name: 1e6 for `time_ms`, and 1 if the
+ * name has no unit. The unit affects only explanations, never the verdict.
  */
 export function unitOf(name: string): number {
   return (
@@ -74,8 +75,8 @@ export function startAndEndIn(event: Fields): readonly [start: string, end: stri
 }
 
 /**
- * A field that appears to hold the timestamp. Since that is a guess, it never causes an error: the field is
- * ignored as soon as it does not behave like a clock.
+ * A field other than `time` that appears to hold the events' timestamps. Since that is only a guess, bad
+ * values never cause an error. Instead, the field is ignored as soon as it stops behaving like a clock.
  */
 export class TimeField {
   readonly name: string;
@@ -84,7 +85,8 @@ export class TimeField {
   #problem: string | undefined;
 
   /**
-   * Picks the field of the first event whose name suggests a timestamp, or else one whose value is a date.
+   * Chooses the timestamp field from the first event of a history. It prefers a field whose name suggests a
+   * timestamp, and otherwise picks one whose value is a date.
    */
   static of(event: Fields, isUnknown: (name: string) => boolean): TimeField | undefined {
     const names = Object.keys(event).filter(isUnknown);
@@ -106,7 +108,8 @@ export class TimeField {
   }
 
   /**
-   * Returns the timestamp in nanoseconds, or `undefined` once any event had no valid timestamp in this field.
+   * Returns the event's timestamp in nanoseconds. Returns `undefined` if this event or an earlier one had no
+   * valid timestamp in the field.
    */
   read(event: Fields, process: number, line: number): number | undefined {
     if (this.#problem !== undefined) return undefined;

@@ -3,8 +3,8 @@ import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';
 
 /**
- * ISO 8601. Separators, seconds and zone are optional, a space may replace the T, and a zone name may follow,
- * as Go and Java print it.
+ * Matches an ISO 8601 date and time. Separators, seconds and the time zone are optional, and a space may
+ * replace the T. A zone name may follow, as in the output of Go and Java.
  */
 const date =
   /^(\d{4})[-/]?(\d\d)[-/]?(\d\d)[T ](\d\d):?(\d\d)(?::?(\d\d)(?:[.,](\d+))?)?\s*(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?(?: [A-Z]{3,5})?)?(?:\[[\w/+-]+\])?$/i;
@@ -12,7 +12,8 @@ const [nanosecondsInSecond, nanosecondsInMillisecond] = [1e9, 1e6];
 
 /**
  * Returns a timestamp in nanoseconds, or `undefined` if it is missing. A number is read as nanoseconds.
- * @throws HistoryError if it is neither a number nor a date. Ignoring it could change the order of events.
+ * @throws HistoryError if the timestamp is neither a number nor a date, since ignoring it could change the
+ * order of events.
  */
 export function nanosecondsOf(time: unknown): number | undefined {
   const number = numberIn(time);

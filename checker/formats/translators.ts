@@ -1,6 +1,7 @@
 /**
- * Translates the recorded arguments and responses of operations. A missing value or an error response is
- * rejected here, because a model would treat the former as null and the latter as a success.
+ * Translates the recorded arguments and responses of operations into a model's inputs and outputs. Missing
+ * values and error responses are rejected here. Otherwise a model would treat a missing value as null, and an
+ * error response as a success.
  */
 import { excerpt } from '../explain/excerpt.ts';
 import { formatValue } from '../format-value.ts';
@@ -8,10 +9,16 @@ import { HistoryError } from '../operation.ts';
 import { sameStructure } from '../search/structural-hash.ts';
 import { keyText, type RecordedCall } from './event.ts';
 
-/** Integers too large for a `number` stay bigints, which works because models only compare values. */
+/**
+ * A primitive value in a history. Integers too large for a `number` stay bigints, which is safe because
+ * models only compare values and never compute with them.
+ */
 export type Scalar = string | number | bigint | boolean;
 
-/** @throws HistoryError if the model does not support the value. */
+/**
+ * Validates and converts a recorded value.
+ * @throws HistoryError if the model does not support the value.
+ */
 export type ValueReader<Result> = (value: unknown, call: RecordedCall) => Result;
 
 /** Translates one kind of recorded operation into a model's input and output. */
@@ -48,7 +55,10 @@ const yes: readonly unknown[] = [undefined, null, true, 'ok', 'OK', 'Ok'];
 /** The output of operations that return no value. */
 const nothing = {};
 
-/** Accepts a plain acknowledgement, or the argument echoed back, as Jepsen clients do. */
+/**
+ * Validates the response of an operation that returns no value, such as a write. The response must be a plain
+ * acknowledgement, or the argument echoed back, which is what Jepsen clients record.
+ */
 export function done(response: unknown, call: RecordedCall): object {
   if (response === call.value || yes.includes(response) || sameStructure(response, {})) return nothing;
   // Compare as strings, since a client of a text protocol may write 1 and get "1" back.
@@ -56,7 +66,7 @@ export function done(response: unknown, call: RecordedCall): object {
   throw invalidResponse(response, call, 'its value again, null, true or "OK"');
 }
 
-/** Returns the error for an ambiguous response. */
+/** Returns the error for a response that does not clearly show whether the operation took effect. */
 export function invalidResponse(response: unknown, call: RecordedCall, expectation: string): HistoryError {
   return bad(
     'bad-output',

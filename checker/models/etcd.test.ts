@@ -92,7 +92,8 @@ describe('etcd', () => {
     expect(verdictOf(granted, puts, [revoke, { revision: 3 }], [all, { revision: 3, ...empty }])).toBe(
       'linearizable',
     );
-    // A put without the lease detaches the key from it.
+    // A later put without a lease detaches the key, so revoking the lease deletes nothing and adds no
+    // revision.
     expect(verdictOf(granted, puts, again, [revoke, { revision: 3 }])).toBe('linearizable');
     expect(verdictOf(granted, puts, again, [revoke, { revision: 4 }])).toBe('illegal');
     expect(verdictOf(puts)).toBe('illegal');

@@ -10,7 +10,10 @@ import { settle } from './etcd/settle.ts';
 import { emptyStore, type EtcdState, hashOfState, respond, sameState } from './etcd/store.ts';
 import { between } from './etcd/sorted-map.ts';
 
-/** The store starts empty. It is not partitioned, since transactions and revisions span all keys. */
+/**
+ * Returns the model of an initially empty etcd store. Its histories are not partitioned by key, since
+ * transactions and revisions span all keys.
+ */
 export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
   return withDeprecatedNames({
     name: 'etcd',
@@ -32,13 +35,15 @@ export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
 }
 
 function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined): EtcdState | undefined {
-  // Fast rejection: the search tries most requests at many revisions, of which only one matches.
+  // A response must have the current revision or the next one. Test that first, for speed: the search tries
+  // most requests at many revisions, and only one of them matches.
   const ahead = (output?.revision ?? state.revision) - state.revision;
   if (ahead !== 0 && ahead !== 1) return undefined;
   const { state: next, output: given } = respond(state, input);
   if (output !== undefined) return given !== undefined && isGiven(output, given) ? next : undefined;
   if (next.revision > state.revision) return { ...next, isAnswered: false };
-  // No response reveals that a lease without keys was revoked, and keeping the lease allows more behaviours.
+  // This request got no response. If it revoked a lease without keys, keep the lease anyway: no response can
+  // prove that the lease is gone, and keeping it allows more behaviours.
   return input.f === 'leaseRevoke' ? state : next;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Prunes the search for strings that grow by appending unique tokens ("marks") such as `x 3 17 y`. A mark
- * that was written once was appended to exactly one string. So all reads that contain the mark must show the
- * same prefix before it, and the search need not try appending it to any other string.
+ * Prunes the search for a key whose string value grows by appending unique tokens, called marks, such as `x 3
+ * 17 y`. A mark that was written once was appended to exactly one string. So all reads that contain the mark
+ * must show the same prefix before it, and the search need not try appending it to any other string.
  */
 import { deadline, type Operation } from '../operation.ts';
 
@@ -11,12 +11,17 @@ type TextOperation = Operation<
   { readonly value?: string | null }
 >;
 
-/** @returns a predicate that is false for a string that contradicts some read, whatever happens later. */
+/**
+ * Returns a predicate that is false for a string that contradicts some read, no matter what is appended
+ * later.
+ */
 export function foreseeText(operations: readonly TextOperation[]): (state: string | null) => boolean {
   const writers = writersOf(operations);
   const marks = marksOf([...writers.keys()]);
   if (marks === undefined) return () => true;
-  /** Maps each mark to the whole string up to and including that mark. */
+  /**
+   * Maps each mark that was read to the string that was read, from its start up to and including the mark.
+   */
   const grown = new Map<string, string>();
   // Process the last reads first: most earlier reads are prefixes of them, and add no information.
   for (const { input, outcome, output, return: end } of operations.toReversed()) {
@@ -31,7 +36,8 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
       from = to;
       const writer = writers.get(mark);
       if (writer == null) continue;
-      // An earlier mark in the string was invoked only after the append of this mark had returned.
+      // The history is illegal if this mark's append returned before the append of a preceding mark was
+      // invoked.
       if (deadline(writer) < latestCall) return () => false;
       latestCall = Math.max(latestCall, writer.call);
       const until = text.slice(0, to);
@@ -67,8 +73,9 @@ interface Marks {
 }
 
 /**
- * Marks can be split if all start, or all end, with a character that occurs nowhere else in them. Otherwise
- * returns `undefined`, since two concatenated marks could look like a third.
+ * Returns functions that split a string into the marks in `written`. That requires that all marks start, or
+ * all end, with a character that occurs nowhere else in them. Otherwise returns `undefined`, since two
+ * concatenated marks could look like a third.
  */
 function marksOf(written: readonly string[]): Marks | undefined {
   const [some = ''] = written;

@@ -51,7 +51,10 @@ export function kv({ absent = null }: KvOptions = {}): Model<string | null, KvIn
   });
 }
 
-/** Checked at run time, because untyped callers may pass anything. */
+/**
+ * Whether a get's result is a string or null. This is checked at run time, because JavaScript callers may
+ * pass anything.
+ */
 function isText(value: unknown): boolean {
   return value === null || typeof value === 'string';
 }

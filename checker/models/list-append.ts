@@ -52,8 +52,8 @@ export function listAppend(): Model<Appended | null, ListAppendInput, ListAppend
 }
 
 /**
- * Prunes states that are not consistent with the longest read. Only a state's last element is new and
- * compared.
+ * Returns a predicate that rejects a list that disagrees with the longest read. It compares only the list's
+ * last element, because the earlier elements were compared when they were appended.
  */
 function foresee(
   operations: readonly Operation<ListAppendInput, ListAppendOutput>[],
@@ -73,7 +73,10 @@ function append(before: Appended | null, value: ListValue): Appended {
   return { before, value, length: (before?.length ?? 0) + 1, hash };
 }
 
-/** Lists in one history mostly share their prefixes, so the loop soon reaches a shared node. */
+/**
+ * Compares two lists from the end. Lists in one history mostly share their prefixes, so the loop soon reaches
+ * a shared node and stops.
+ */
 function sameList(a: Appended | null, b: Appended | null): boolean {
   let [left, right] = [a, b];
   while (left !== right) {

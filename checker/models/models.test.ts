@@ -13,7 +13,10 @@ import { stack } from './stack.ts';
 
 const key = 'k';
 
-/** Compares the engines with brute force. Both verdicts must be frequent, or the comparison proves little. */
+/**
+ * Compares the checking algorithms with brute force. Both linearizable and illegal histories must be
+ * frequent, or the comparison would prove little.
+ */
 function agrees(generated: SmallObject): void {
   const seen = { linearizable: 0, illegal: 0, undecided: 0 };
   for (let seed = 1; seed <= 1_000; seed++) {
@@ -77,7 +80,8 @@ describe('pruning with foresee', () => {
     );
     const history = [...together, ...inOrder];
     const { decide: _, decideAtOnce: _look, compact: _compact, ...blind } = queue();
-    // The nine elements can be enqueued in 362,880 orders.
+    // The nine elements can be enqueued in 362,880 orders, too many for a search without the model's
+    // shortcuts.
     expect(checkOperations(queue(), history, { budget: { steps: 10_000 } }).verdict).toBe('linearizable');
     expect(checkOperations(blind, history, { budget: { steps: 10_000 } }).verdict).toBe('undecided');
   });

@@ -18,7 +18,9 @@ export interface MultiRegisterOptions<Value extends RegisterValue> {
   readonly initial?: Readonly<Record<string, Value>>;
 }
 
-/** A key that was never written reads as its initial value, by default null. */
+/**
+ * Returns the multi-register model. A key that was never written reads as its initial value, by default null.
+ */
 export function multiRegister<Value extends RegisterValue = string>({
   initial = {},
 }: MultiRegisterOptions<NoInfer<Value>> = {}): Model<
@@ -59,7 +61,7 @@ export function multiRegister<Value extends RegisterValue = string>({
   });
 }
 
-/** Whether the reads in the response match the state. A pending transaction always matches. */
+/** Whether the reads in a transaction's response match the state. True if the transaction has no response. */
 function isRight<Value extends RegisterValue>(
   held: { readonly get: (key: string) => Value | undefined },
   { value }: MultiRegisterInput<Value>,

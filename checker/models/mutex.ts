@@ -8,7 +8,7 @@ export interface MutexInput {
   readonly owner?: string;
 }
 
-/** Always `{}`. Record an unsuccessful acquire or release with the outcome `fail`. */
+/** The output of an acquire or release, always `{}`. Record an unsuccessful one with the outcome `fail`. */
 export type MutexOutput = object;
 
 /** The owner's name, `true` for an anonymous owner, or `false` if the lock is free. */

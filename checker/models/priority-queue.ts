@@ -16,7 +16,7 @@ export interface PriorityQueueOutput {
   readonly value?: number | null;
 }
 
-/** The state is the numbers in ascending order. */
+/** Returns the priority queue model. Its state is the queued numbers in ascending order. */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, PriorityQueueOutput> {
   return withDeprecatedNames({
     ...containerModel(priorityQueueRules),

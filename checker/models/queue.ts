@@ -46,8 +46,8 @@ function step(
 }
 
 /**
- * A queue whose state starts with the number of elements dequeued so far, which gives each element its
- * position.
+ * The queue model that the search uses. Its state is the number of elements dequeued so far, followed by the
+ * queued elements. The count tells `turnsOf` how many dequeues must precede that of each element.
  */
 const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
   name: 'queue',
@@ -61,7 +61,8 @@ const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
 };
 
 /**
- * Prunes states in which the last enqueued element is at a position where no dequeue can have returned it.
+ * Returns a predicate that prunes queue states. The nth enqueued element must be returned by the nth dequeue.
+ * A state is rejected if no dequeue that returned its newest element can have been the nth in real time.
  */
 function turnsOf(
   operations: readonly Operation<QueueInput, QueueOutput>[],

@@ -55,7 +55,7 @@ export function casRegister<Value extends RegisterValue = string | null>(
     init: () => options.initial,
     partition: (input) => input.key,
     readOnly: (input, output) => input.f === 'read' || (input.f === 'cas' && output?.swapped === false),
-    // The cast is safe, because an action contains only values from the operation itself.
+    // The cast is safe, because the result is either `state` or a value from the operation's input.
     step: (state, input, output) => valueAfter(state, registerAction(input, output)) as Value | undefined,
     register: { initial: options.initial, action: registerAction },
     describeOperation,

@@ -18,8 +18,9 @@ interface Event {
 }
 
 /**
- * Returns calls and completions in order, calls first at equal positions. An operation with an unknown
- * outcome completes at a random time after its call, except for `neverPercent` percent that never complete.
+ * Returns the call and completion events in time order, with calls first at equal times. An operation with an
+ * unknown outcome completes at a random time after its call, or never with a chance of `neverPercent`
+ * percent.
  */
 function eventsOf(history: readonly RegisterOperation[], draw: Draw, neverPercent = 0): Event[] {
   const last = Math.max(...history.map(({ call }) => call)) + 1;
@@ -73,7 +74,7 @@ test('after every event, the monitor agrees with an offline check of the history
     }),
     { numRuns: 3_000 },
   );
-  // Guards against a vacuous pass.
+  // Make sure that the test checked enough histories, including illegal ones, to be meaningful.
   expect(decided).toBeGreaterThan(5_000);
   expect(illegal).toBeGreaterThan(500);
 });
@@ -138,7 +139,7 @@ describe('on many keys', () => {
     }
     expect(monitor.verdict).toEqual({ verdict: 'linearizable' });
     expect(whileOpen).toBeGreaterThan(keys * 10);
-    // One block and one value per key, including the active key.
+    // The monitor should retain only two entries per key: the current value and its block.
     expect(monitor.remembered).toBeLessThanOrEqual((keys + 1) * 2);
   });
 

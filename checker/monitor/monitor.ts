@@ -1,4 +1,7 @@
-/** Checks a history online, and reports a violation at the return that causes it. */
+/**
+ * Checks a history while it is being recorded, and reports a violation as soon as the offending operation
+ * returns.
+ */
 import { actionOf } from '../blocks/actions.ts';
 import type { RegisterView } from '../blocks/register-view.ts';
 import type { Model, ModelState } from '../model.ts';
@@ -7,14 +10,14 @@ import { isOutcome, wrongOutcome } from '../validate.ts';
 import { type MonitorStep, RegisterMonitor } from './register-monitor.ts';
 
 /**
- * The verdict on the history so far. `illegal` is final. For an explanation, check the recorded history
- * offline.
+ * The verdict on the history so far. Once it is `illegal`, it never changes. To get an explanation, pass the
+ * recorded history to `checkOperations`.
  */
 export type MonitorVerdict =
   | { readonly verdict: 'linearizable' }
   /** The history was linearizable until the operation `completing` returned. */
   | { readonly verdict: 'illegal'; readonly key: string; readonly completing: number }
-  /** The monitor cannot decide. An offline check of the recorded history may. */
+  /** The monitor cannot decide this history, although `checkOperations` might be able to. */
   | { readonly verdict: 'undecided'; readonly key: string; readonly reason: string };
 
 /** Completed operations are removed from the front of `#byCall` in batches of this size. */
@@ -29,12 +32,16 @@ interface OpenOperation<Input> {
 }
 
 /**
- * An online checker for any number of registers with unique values. Call `invoke` and `complete` in recording
- * order. It retains the current values, the operations that overlap an open one, and unobserved writes with
- * an unknown outcome, at about 200 bytes each. So complete every operation eventually, with `info` if its
- * outcome is unknown. Each completion discards obsolete entries of its own key and of one other key,
- * round-robin. A value may be written again once no open operation can observe the earlier write; rewriting
- * it sooner makes the verdict undecided.
+ * An online checker for any number of registers with unique values. Call `invoke` and `complete` in the order
+ * in which the events occurred.
+ *
+ * The monitor retains the current values, the operations that overlap an open one, and unobserved writes with
+ * an unknown outcome, at about 200 bytes each. To keep memory bounded, complete every operation eventually,
+ * with `info` if its outcome is unknown. Each completion discards the obsolete entries of its own key and,
+ * round-robin, of one other key.
+ *
+ * A value may be written again once no open operation can observe the earlier write. Writing it again sooner
+ * makes the verdict undecided.
  */
 export class Monitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -47,7 +54,10 @@ export class Monitor<State extends ModelState, Input, Output> {
   readonly #byCall: OpenOperation<Input>[] = [];
   #front = 0;
   #now = 0;
-  /** Keys on which a value was written twice, where an apparent violation may be a false alarm. */
+  /**
+   * Keys on which a value was written twice. Violations on these keys are not reported, since they could be
+   * false.
+   */
   readonly #keysWithRepeats = new Set<string>();
   #verdict: MonitorVerdict = { verdict: 'linearizable' };
 
@@ -67,8 +77,8 @@ export class Monitor<State extends ModelState, Input, Output> {
   }
 
   /**
-   * The number of retained entries. It is bounded if every operation completes and every unknown write is
-   * observed.
+   * The number of entries that the monitor keeps in memory. It stays bounded if every operation completes,
+   * and every write with an unknown outcome is eventually observed.
    */
   get remembered(): number {
     let sum = this.#open.size;
@@ -113,7 +123,7 @@ export class Monitor<State extends ModelState, Input, Output> {
     const register = this.#register(key);
     const action = actionOf(this.#view, { id, input, output, outcome });
     if (outcome === 'ok') {
-      // An unmatched compare-and-set wrote nothing, so discard the value that it might have written.
+      // If this is a compare-and-set that did not swap, record that its new value was never written.
       if (action.does !== 'swap' && action.does !== 'write') {
         this.#recordViolation(key, id, register.refuse(id, this.#view.action(input, undefined)));
       }

@@ -12,14 +12,18 @@ import type { MonitorVerdict } from './monitor.ts';
 const fewestEvents = 1024;
 
 /**
- * Like `Monitor`, for objects other than registers. All checks together cost a small multiple of the last
- * one. `invoke` and `complete` return the verdict of the latest check, and reading `verdict` runs a new one.
+ * Like `Monitor`, but for any model. It rechecks the whole history only when its length has doubled, so all
+ * checks together cost a small multiple of the last one. `invoke` and `complete` return the verdict of the
+ * latest check. Reading `verdict` forces a new check.
  */
 export class RecordingMonitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #options: CheckOptions;
   readonly #events: OperationEvent<Input, Output>[] = [];
-  /** The caller's id for each internal operation number. Callers may reuse ids. */
+  /**
+   * Maps each internal operation number to the caller's id. Internal numbers are needed because callers may
+   * reuse ids.
+   */
   readonly #ids: number[] = [];
   /** Maps the id of each open operation to its internal number. */
   readonly #open = new Map<number, number>();

@@ -1,8 +1,8 @@
 /**
- * The online version of the block algorithm. It is exact after every event, and its memory depends on how
- * many operations overlap, not on the length of the history. A block or value is discarded once any operation
- * that could still complete on it would be a violation. `docs/theorem.md` proves that this misses no
- * violation.
+ * The online version of the linear-time block algorithm for one register. Its verdict is exact after every
+ * event, and its memory depends on how many operations overlap, not on the length of the history. It forgets
+ * a value once no open or future operation could legally observe it. `docs/theorem.md` proves that this
+ * misses no violation.
  */
 import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/register-view.ts';
 
@@ -15,25 +15,30 @@ interface Block {
   readonly firstEnd: number;
   latestCall: number;
   /**
-   * The earliest `firstEnd` of the blocks that must follow this one. No operation invoked later can join it.
+   * The earliest `firstEnd` of the blocks that must follow this one. The block's values have been overwritten
+   * by that time, so an operation invoked later must not observe them.
    */
   closedAt: number;
   readonly values: Set<RegisterValue>;
 }
 
-/** A value that the register holds at some point in every linearization. */
+/** A value that has certainly been written, so the register holds it at some point in every linearization. */
 interface PlacedValue {
   readonly block: Block;
   /**
-   * The value that this one replaced, while an operation may still observe it; `undefined` for a plain write.
-   * This is a reference, because the same value may be written again later.
+   * The value that a compare-and-set replaced with this one; undefined for a plain write, or once this value
+   * has been replaced too. It refers to the object and not the plain value, because the same value may be
+   * written again later.
    */
   from: PlacedValue | undefined;
-  /** The earliest return of any operation later in the chain. */
+  /**
+   * The time by which this value had certainly been replaced: the earliest return of any operation on a later
+   * value in its chain of compare-and-sets.
+   */
   leftAt: number;
   /** Whether a compare-and-set has replaced this value. */
   swapped: boolean;
-  /** The writer, while it has not completed. */
+  /** The operation that wrote this value; `undefined` once that operation has completed. */
   writtenBy: Writer | undefined;
 }
 
@@ -139,15 +144,16 @@ export class RegisterMonitor {
   }
 
   /**
-   * Records that the value and all its ancestors in the chain were written. Returns `undefined` if that is
-   * impossible.
+   * Records that `value` was certainly written, and so were the values that compare-and-sets derived it from.
+   * Returns `undefined` if that is impossible, which is a violation.
    */
   #place(value: RegisterValue, now: number): PlacedValue | undefined {
     const chain: Writer[] = [];
     let anchor = this.#placed.get(value);
     for (let next: RegisterValue | undefined = value; anchor === undefined; anchor = this.#placed.get(next)) {
       const writer: Writer | undefined = this.#possible.get(next);
-      // Each writer is removed as it is visited, so a cycle ends here too.
+      // Each writer is removed from `#possible` when it is visited, so a cycle of compare-and-sets also ends
+      // here.
       if (writer === undefined) return undefined;
       this.#possible.delete(next);
       chain.push(writer);
@@ -174,7 +180,7 @@ export class RegisterMonitor {
     return block;
   }
 
-  /** Records on this value and its ancestors that a later operation in the chain has returned. */
+  /** Records that the value `from`, and all earlier values in its chain, had been replaced by time `now`. */
   #leave(from: PlacedValue | undefined, now: number): void {
     for (let placed = from; placed?.leftAt === Infinity;) {
       placed.leftAt = now;
@@ -185,8 +191,9 @@ export class RegisterMonitor {
   }
 
   /**
-   * Adds an operation invoked at `call` to the block. All blocks with an earlier return must precede this
-   * one.
+   * Adds an operation invoked at `call` to the block. Every other block with an operation that returned
+   * before `call` must then precede this block. Reports a violation if two blocks must each precede the
+   * other.
    */
   #extend(block: Block, call: number): MonitorStep {
     if (call <= block.latestCall) return 'fine';

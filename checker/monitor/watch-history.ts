@@ -4,9 +4,9 @@ import type { Operation } from '../operation.ts';
 import { Monitor, type MonitorVerdict } from './monitor.ts';
 
 /**
- * Yields the monitor's verdict after each event. At equal positions calls come before returns, so touching
- * operations are concurrent. An operation with an unknown outcome is completed right at its call, since no
- * later event adds information about it.
+ * Yields the monitor's verdict after each event of the history. At equal times, calls are replayed before
+ * returns, so that the operations count as concurrent. An operation with an unknown outcome is completed
+ * right after its call, since no later event adds information about it.
  * @throws TypeError if the model is not a register.
  */
 export function* watchHistory<State extends ModelState, Input, Output>(

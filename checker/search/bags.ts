@@ -4,7 +4,9 @@
 
 export const emptyBag = 0;
 
-/** Memory estimates for a bag, an element of a bag, and a cached result of `add` or `remove`. */
+/**
+ * Estimated sizes in bytes of a bag, of one element of a bag, and of a cached result of `add` or `remove`.
+ */
 const bytesPerBag = 200;
 const bytesPerElement = 16;
 const bytesPerStep = 40;

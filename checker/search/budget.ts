@@ -10,7 +10,8 @@ export interface Budget {
 export const defaultBudget: Budget = { steps: 20_000_000, bytes: 1_000_000_000 };
 
 /**
- * Requests that a check stop: an `AbortSignal`, or any object with `aborted`, such as one that reads a clock.
+ * A signal that aborts a check: an `AbortSignal`, or any object with an `aborted` property, such as the
+ * result of `timeLimit`.
  */
 export interface StopSignal {
   readonly aborted: boolean;
@@ -19,13 +20,13 @@ export interface StopSignal {
 /** Number of steps between checks of the stop signal and the memory limit. */
 const stepsBetweenChecks = 1024;
 
-/** Tracks the steps of searches against their budget. */
+/** Counts the steps of all searches in one check, and stops a search when the budget is used up. */
 export class Allowance {
   readonly #budget: Budget;
   readonly signal: StopSignal | undefined;
   #steps = 0;
   #nextCheckAt = 0;
-  /** The step count at which the current search is deferred in favour of other keys. */
+  /** The step count at which the current key's search is abandoned, to be retried after the other keys. */
   #deferAt = Infinity;
 
   /** Fields missing from `budget` are taken from `defaultBudget`. */
@@ -39,7 +40,9 @@ export class Allowance {
     return this.#steps;
   }
 
-  /** Runs a search for up to this many steps. Returns `undefined` if it can be resumed. */
+  /**
+   * Runs a search for up to `steps` steps. Returns `undefined` if it has no result yet and can be resumed.
+   */
   run<Result>(
     search: { readonly steps: number; readonly run: (steps: number) => Result | undefined },
     steps: number,
@@ -56,13 +59,16 @@ export class Allowance {
     return undefined;
   }
 
-  /** Defers the next search if it needs more than this many steps. */
+  /** Makes the next search stop after `steps` steps, so that its key can be retried after the other keys. */
   deferAfter(steps: number): void {
     this.#deferAt = this.#steps + steps;
     this.#scheduleCheck();
   }
 
-  /** Whether the last search was deferred, as opposed to stopped by the budget or the caller. */
+  /**
+   * Whether the last search stopped because of `deferAfter`, and not because of the budget or the abort
+   * signal.
+   */
   get isDeferred(): boolean {
     return (
       this.#steps >= this.#deferAt && this.#steps <= this.#budget.steps && this.interrupted() === undefined

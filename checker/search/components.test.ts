@@ -75,7 +75,7 @@ describe('a set', () => {
   test('is searched per element, so that each search has few pending operations', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const history = realSet(seededDraw(seed), 500);
-      // Without the split, some of these histories take more than a million steps.
+      // Without splitting the set by element, some of these histories take more than a million search steps.
       const result = checkOperations(set(), history, { budget: { steps: 20_000 } });
       expect([seed, result.verdict]).toEqual([seed, 'linearizable']);
       expect(verifyOrder(set(), history, result.partitions[0]?.order ?? [])).toBeUndefined();

@@ -10,8 +10,9 @@ export interface Component {
 }
 
 /**
- * Returns the history of each component, or `undefined` if there is only one or some operation touches all.
- * Failed operations and pending reads of the whole object are dropped.
+ * Splits a history by the model's `component`. Returns `undefined` if there is only one component, or if some
+ * operation touches the whole object. Failed operations are dropped, and so are reads of the whole object
+ * that got no response.
  */
 export function componentsOf(
   { component: componentOf, readOnly }: Model,
@@ -45,9 +46,9 @@ export function componentsOf(
  * @param orders one linearization per component, as indices into operations sorted by call time.
  */
 export function mergeOrders(orders: readonly (readonly number[])[], operations: number): readonly number[] {
-  // Use as each operation's linearization point the latest call among itself and its predecessors, which is
-  // no later than its return. The operation with that call leads a group, and the others follow it
-  // immediately.
+  // Linearize each operation at the latest call time among itself and its predecessors in its component's
+  // order. That time is never after its return. So an operation with a new latest call leads a group, and the
+  // operations up to the next leader follow it immediately.
   const leads = new Uint8Array(operations);
   const following = new Int32Array(operations).fill(none);
   for (const order of orders) {

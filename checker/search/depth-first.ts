@@ -20,8 +20,8 @@ export type SearchResult =
   /** A linearization, as operation indices. */
   | { readonly kind: 'linearizable'; readonly order: readonly number[] }
   /**
-   * The history is linearizable just before the return of `completing`, but not with it. `undefined` if
-   * pruning by the model made that operation unknown.
+   * `completing` is the index of the operation at whose return the history becomes illegal. It is `undefined`
+   * if the model pruned the search, since the search then cannot identify that operation.
    */
   | { readonly kind: 'illegal'; readonly completing: number | undefined }
   | { readonly kind: 'undecided'; readonly reason: string };
@@ -34,25 +34,31 @@ interface Effects {
 
 interface Configuration<State> {
   readonly state: State;
-  /** The index of the earliest return whose operation is not yet linearized. */
+  /** The index in `Timeline.ends` of the first-returning operation that is not yet linearized. */
   readonly front: number;
-  /** The operations that are open at `front` and already linearized, as a set of slots. */
+  /** The operations that are still open at the return `front` but already linearized, as a `SlotSets` set. */
   readonly taken: number;
-  /** The equivalence classes of the linearized pending operations, as a bag. */
+  /**
+   * The linearized operations with an unknown outcome, as a multiset of their equivalence classes (see
+   * `Bags`).
+   */
   readonly used: number;
   readonly effects: Effects | undefined;
-  /** The pending operations that may come next, and those of them not yet tried. */
+  /**
+   * The operations with an unknown outcome that can come next. `untried` is the part of the list not yet
+   * tried.
+   */
   readonly pendingList: PendingList | undefined;
   untried: PendingList | undefined;
   /** How many of the open operations have been tried as the next one. */
   tried: number;
-  /** This configuration's entry in the memo. */
+  /** This configuration's entry in the table of visited configurations. */
   entry: number;
   /** The configuration to backtrack to when this one is exhausted. */
   resume: Configuration<State> | undefined;
   /**
-   * Only in deadline order: the last of the configurations with the same `front`, which are explored
-   * breadth-first.
+   * The tail of the queue of configurations with the same `front`, which are explored breadth-first. It is
+   * used only when searching in deadline order, which tries first the operations that return first.
    */
   siblings: { last: Configuration<State> } | undefined;
 }
@@ -74,10 +80,16 @@ export class Search<State> {
   /** The number of configurations that the search may backtrack to. */
   #held = 0;
   #stateBytes = 0;
-  /** No visited configuration has a `front` beyond this, so later ones need no memo lookup. */
+  /**
+   * The largest `front` of any visited configuration. A configuration beyond it must be new, so it needs no
+   * lookup.
+   */
   #furthestVisited = -1;
   #furthest = 0;
-  /** Whether some read changed the state, as it can by narrowing the states of a nondeterministic model. */
+  /**
+   * Whether some read-only operation changed the state. That can happen with a nondeterministic model, where
+   * a read rules out some of the possible states.
+   */
   #readsNarrow = false;
   /** The number of attempts to linearize an operation. */
   steps = 0;
@@ -103,7 +115,10 @@ export class Search<State> {
     );
   }
 
-  /** The number of returns that the current partial linearization covers. */
+  /**
+   * The search's progress: how many operations, in order of return time, are currently linearized without a
+   * gap.
+   */
   get explained(): number {
     return this.#at?.front ?? 0;
   }
@@ -137,8 +152,8 @@ export class Search<State> {
       this.#held--;
       return at.resume;
     }
-    // In deadline order, explore first the shortest sequence of operations that linearizes the earliest
-    // return.
+    // When searching in deadline order, prefer the shortest sequence that linearizes the first-returning
+    // operation. So a configuration that has not linearized it yet is queued, and explored breadth-first.
     if (next.front === at.front && at.siblings !== undefined) {
       const { last } = at.siblings;
       next.siblings = at.siblings;
@@ -192,8 +207,8 @@ export class Search<State> {
   }
 
   /**
-   * Whether to skip an open operation: it is already linearized, or is a read that `#reach` found not to
-   * match.
+   * Whether an open operation need not be tried next, either because it is already linearized, or because it
+   * is a read whose response `#reach` found not to match the state.
    */
   #isOut({ taken }: Configuration<State>, operation: number): boolean {
     const { slot, readOnly } = this.#timeline;
@@ -201,9 +216,9 @@ export class Search<State> {
   }
 
   /**
-   * Returns the configuration after this operation, or `undefined` if it is impossible or was already
-   * visited.
-   * @param pending the operation's list entry, if it is pending.
+   * Returns the configuration after linearizing `operation`. Returns `undefined` if the model rejects the
+   * operation, or the configuration was already visited.
+   * @param pending the operation's entry in `pendingList`, if its outcome is unknown.
    */
   #follow(
     at: Configuration<State>,
@@ -246,8 +261,8 @@ export class Search<State> {
   }
 
   /**
-   * Advances past all returns whose operations are linearized. A read is linearized as soon as its response
-   * matches the state, since that excludes no linearization.
+   * Builds a configuration, advancing `front` past all operations that are already linearized. On the way it
+   * linearizes every open read whose response matches the state, since that excludes no linearization.
    */
   #reach(
     state: State,

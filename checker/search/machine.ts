@@ -1,8 +1,10 @@
-/** The search's view of a model and a history, in which operations are identified by index. */
+/**
+ * The interface through which the search runs a model on a history. Operations are identified by their index.
+ */
 
 export interface Machine<State> {
   readonly initial: State;
-  /** Whether each change overwrites all earlier ones, as a write to a register does. */
+  /** Whether each change overwrites the whole state, as a write to a register does. */
   readonly forgets: boolean;
   /** Whether this operation never changes the state. */
   isReadOnly(operation: number): boolean;
@@ -16,7 +18,8 @@ export interface Machine<State> {
   /** False if no pending operation can take effect in this state. */
   admitsUnknown(state: State): boolean;
   /**
-   * Returns an equivalence class. Two pending operations have the same class iff they are interchangeable.
+   * Returns a key for the operation's effect. Two operations with an unknown outcome get the same key iff
+   * they are interchangeable, so the search needs to try only one of them.
    */
   classOf(operation: number): unknown;
 }

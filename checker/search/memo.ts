@@ -3,8 +3,8 @@ import type { Bags } from './bags.ts';
 import type { Machine } from './machine.ts';
 
 /**
- * 32-bit words per entry: hash, event, linearized writes, linearized reads, pending operations used, next
- * entry.
+ * The number of 32-bit words per entry. They hold the hash, the index of the next return event, the
+ * linearized writes, the linearized reads, the linearized pending operations, and the link to the next entry.
  */
 const width = 6;
 const linearizedWord = 2;
@@ -16,22 +16,27 @@ const noEntry = -1;
 export const alreadyVisited = -1;
 
 /**
- * A hash table that compares entries in full, so a hash collision never prunes the search. An entry is
- * dominated by one that is the same except for more linearized reads or fewer linearized pending operations.
+ * A hash table of search configurations. It compares entries in full, so a hash collision never prunes the
+ * search. A configuration also counts as visited if a visited one dominates it. That means that they are
+ * equal, except that the visited one has linearized more reads or used fewer operations with an unknown
+ * outcome.
  */
 export class Memo<State> {
   readonly #machine: Pick<Machine<State>, 'equal' | 'hash'>;
   readonly #used: Bags;
   readonly #fewest: number;
-  /** Entries with equal event, state and linearized writes form a linked list, whose head is in `#table`. */
+  /**
+   * `#words` holds the entries. Entries with equal event, state and linearized writes form a linked list, and
+   * the hash table `#table` points to its head.
+   */
   #words = new Int32Array();
   #table = new Int32Array();
   /** The model state of each entry. */
   readonly #states: State[] = [];
 
   /**
-   * @param used the bags of linearized pending operations, for the dominance test.
-   * @param fewest the capacity allocated on first use; a power of two.
+   * @param used the store of the multisets of linearized pending operations, which `add` compares.
+   * @param fewest the number of entries to allocate on first use; a power of two.
    */
   constructor(machine: Pick<Machine<State>, 'equal' | 'hash'>, used: Bags, fewest: number) {
     this.#machine = machine;
@@ -45,9 +50,9 @@ export class Memo<State> {
   }
 
   /**
-   * Adds a configuration, which counts as visited once `close` is called. Returns its entry, or `alreadyVisited`
-   * if a closed configuration equals or dominates it.
-   * @param reads the linearized reads as a bit set, if they are tracked separately from other operations.
+   * Adds a configuration and returns its entry. It counts as visited only once `close` is called on that
+   * entry. Returns `alreadyVisited` instead if a visited configuration equals or dominates it.
+   * @param reads the linearized reads as a bit set, or 0 if they are included in `linearized`.
    */
   add(event: number, state: State, linearized: number, reads: number, used: number): number {
     const size = this.#states.length;

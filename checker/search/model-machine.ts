@@ -6,7 +6,7 @@ import type { Machine } from './machine.ts';
 import { sameStructure, structuralHash } from './structural-hash.ts';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
 
-/** Memory estimates for a small state, and for each element of a larger one. */
+/** Estimated sizes in bytes of a model state: a fixed part, plus a part for each element or character. */
 const bytesPerState = 60;
 const bytesPerElement = 8;
 
@@ -44,7 +44,7 @@ export class ModelMachine implements Machine<ModelState> {
   hash(state: ModelState): number {
     const { hash, equal } = this.#model;
     if (hash !== undefined) return structuralHash(hash(state));
-    // A model with an equality but no hash: all states get the same hash.
+    // A model that defines `equal` but no `hash` may treat any two states as equal, so all get the same hash.
     return equal === undefined ? structuralHash(state) : 0;
   }
 
@@ -60,7 +60,10 @@ export class ModelMachine implements Machine<ModelState> {
     return this.#admitsUnknown?.(state) ?? true;
   }
 
-  /** Operations with equal inputs share a class. An input that is not plain data gets a class of its own. */
+  /**
+   * Operations with equal inputs are interchangeable, so they get the same key. An input that is not plain
+   * data cannot be compared, so it gets a unique key.
+   */
   classOf(operation: number): unknown {
     const { input } = this.#operation(operation);
     try {
@@ -97,8 +100,8 @@ export function takeEffect(
 }
 
 /**
- * Porcupine's `Step` returns a boolean and the state. Without this check, such a result would be used as the
- * state.
+ * Throws if the model's `step` returned a boolean, or a boolean and a state, as Porcupine's `Step` does.
+ * Without this check, such a result would silently be used as the next state.
  */
 function validateConvention(
   { name, init }: { readonly name: string; readonly init: () => unknown },

@@ -1,19 +1,26 @@
-/** The list of pending operations that the search may linearize next. */
+/** The list of operations with an unknown outcome that the search can linearize next. */
 import type { Unknown } from './timeline.ts';
 
-/** A linked list with the first remaining operation of each class, in call order. Lists share their tails. */
+/**
+ * An immutable linked list in call order. Of each group of interchangeable operations, it holds only the
+ * first that is not yet linearized. Lists share their tails.
+ */
 export interface PendingList {
   readonly head: Unknown;
   later: PendingList | undefined;
 }
 
-/** @param unknown the first pending operation of each class, in call order. */
+/**
+ * Builds the initial list from the first operation of each group of interchangeable operations, in call
+ * order.
+ */
 export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefined {
   return unknown.reduceRight<PendingList | undefined>((later, head) => ({ head, later }), undefined);
 }
 
 /**
- * Returns the list after `taken` is linearized: it is replaced by the next operation of its class, if any.
+ * Returns the list after `taken` is linearized. The next operation that is interchangeable with `taken`, if
+ * any, joins the list.
  */
 export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
   const before: PendingList = { head: taken.head, later: undefined };

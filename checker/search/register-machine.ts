@@ -1,4 +1,7 @@
-/** A fast `Machine` for registers: states are value numbers, and a step is two comparisons. */
+/**
+ * A fast `Machine` for registers. A state is the small integer that stands for the register's value, so a
+ * step takes only two comparisons.
+ */
 import { type Actions, at, initialValue, none } from '../blocks/actions.ts';
 import type { Machine } from './machine.ts';
 
@@ -10,7 +13,7 @@ export class RegisterMachine implements Machine<number> {
   readonly #misses: Int32Array | undefined;
   readonly #values: number;
 
-  /** @param actions must not contain a `contradiction`. */
+  /** @param actions the encoded history, whose `contradiction` must be `none`. */
   constructor({ sees, leaves, misses, valueCount }: Actions) {
     this.#sees = sees;
     this.#leaves = leaves;
@@ -47,7 +50,7 @@ export class RegisterMachine implements Machine<number> {
   }
 
   classOf(operation: number): number {
-    // Both numbers are at least -1 (`none`), so adding 1 makes the pair encoding unique.
+    // Encode the observed and the written value in one number. Either can be -1 (`none`), so add 1 to each.
     return (at(this.#sees, operation) + 1) * (this.#values + 1) + at(this.#leaves, operation) + 1;
   }
 }

@@ -1,4 +1,7 @@
-/** Searches one partition for a linearization under any model, component by component if possible. */
+/**
+ * Searches the history of one key for a linearization. It works with any model, and searches independent
+ * components of the object separately.
+ */
 import { type Actions, none, readActions } from '../blocks/actions.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -13,17 +16,21 @@ import { buildTimeline, type Timeline } from './timeline.ts';
 export type { SearchResult } from './depth-first.ts';
 
 /**
- * The two search orders alternate: this many steps in deadline order, and four times as many in call order.
+ * The search alternates between two orders of trying operations. It runs this many steps in order of return
+ * time, and four times as many in order of call time.
  */
 const turn = 20_000;
-/** Slack for the first attempt: a search without backtracking needs about one step per return. */
+/**
+ * The first, unpruned search attempt is abandoned once it has used this many more steps than it has
+ * linearized operations. A search that never backtracks needs about one step per operation.
+ */
 const fewSteps = 16;
 const operationsBetweenPolls = 256;
 
 /**
- * @param recorded the operations of one partition, sorted by call time.
- * @param actions the operations as register actions, if the caller already has them.
- * @returns a result whose `order` has operation ids, and whose `completing` is an index.
+ * Searches for a linearization. In the result, `order` holds operation ids, but `completing` is an index.
+ * @param recorded the operations on one key, sorted by call time.
+ * @param actions the same operations encoded as register actions, if the caller already has them.
  */
 export function search(
   model: Model,
@@ -41,7 +48,10 @@ export function search(
   return { ...result, order: result.order.map((index) => operations[index]?.id ?? index) };
 }
 
-/** Returns only the verdict, which some models can compute without a search. */
+/**
+ * Returns only the verdict, without a linearization. Uses the model's `decide` if possible, to avoid a
+ * search.
+ */
 export function hasOrder(
   { decide, ...model }: Model,
   operations: readonly Operation[],
@@ -118,7 +128,8 @@ function searchWhole(
   let machine = new ModelMachine(isTriedBefore ? unprepared : model, operations);
   const timeline = buildTimeline(operations, machine, 'calls');
   if (isTriedBefore) {
-    // Try without `foresee` first: with few clients, the search finishes sooner than that analysis would.
+    // Try without `foresee` first. With few clients, the search finishes in less time than `foresee` needs to
+    // analyze the history.
     const search = new Search(machine, timeline, 'calls');
     for (let steps = 0; steps <= search.explained + fewSteps; steps += fewSteps) {
       const result = allowance.run(search, fewSteps, () => search.bytes);
@@ -132,9 +143,9 @@ function searchWhole(
 }
 
 /**
- * Alternates between a search in call order and one in deadline order. Each is fast on some histories that
- * are hard for the other.
- * @param timeline the timeline in call order. Without it, only the deadline order is searched.
+ * Alternates between two searches, one that tries operations in order of call time and one in order of return
+ * time (deadline). Each is fast on some histories that are hard for the other.
+ * @param timeline the timeline in call order. If it is omitted, only the search by deadline runs.
  */
 function searchInTurns<State>(
   machine: Machine<State>,
@@ -155,8 +166,8 @@ function searchInTurns<State>(
 }
 
 /**
- * Searches each component separately. Continues after an illegal one, since another may have become illegal
- * earlier.
+ * Searches each independent component of the object separately. It continues after finding an illegal one,
+ * because the result must name the earliest violation, which could be in another component.
  */
 function searchComponents(
   model: Model,
@@ -187,7 +198,9 @@ function searchComponents(
   return { kind: 'illegal', completing };
 }
 
-/** Returns the operation that returned first, or `undefined` if any of them is unknown. */
+/**
+ * Returns the one of `indices` whose operation returned first, or `undefined` if any index is `undefined`.
+ */
 function firstEnd(
   operations: readonly Operation[],
   indices: readonly (number | undefined)[],

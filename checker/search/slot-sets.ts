@@ -1,10 +1,10 @@
 /**
- * Sets of slots represented as numbers: a bit set for up to 32 slots, otherwise the number of an interned
- * set.
+ * Represents a set of open operations as one number. Each open operation has a small index, its slot. With up
+ * to 32 slots the number is a bit set; with more, it is the id of a set stored in `Bags`.
  */
 import { Bags, emptyBag } from './bags.ts';
 
-/** JavaScript's bitwise operators work on 32 bits. */
+/** The maximum number of slots in a bit set, since JavaScript's bitwise operators work on 32 bits. */
 export const mostSmallSlots = 32;
 
 /** The empty set, in both representations. */
@@ -35,7 +35,7 @@ class BitSets implements SlotSets {
   }
 }
 
-/** @param slots the number of slots. */
+/** Returns the fastest set representation for this number of slots. */
 export function slotSets(slots: number): SlotSets {
   return slots <= mostSmallSlots ? new BitSets() : new Bags(slots);
 }

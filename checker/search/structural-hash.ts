@@ -2,13 +2,13 @@
 import { isMap, isSet, structuralKey } from './structural-key.ts';
 
 /**
- * A long array is hashed from a sample: this many elements each from the start, from the end, and evenly
- * spaced.
+ * A long array is hashed from three samples of this many elements: the first ones, the last ones, and evenly
+ * spaced ones.
  */
 const sampled = 8;
 const mostWhole = 3 * sampled;
 
-/** Values that are equal as data (as `structuralKey` defines it) have equal hashes. */
+/** Returns a hash of plain data. Values with the same `structuralKey` have the same hash. */
 export function structuralHash(value: unknown): number {
   switch (typeof value) {
     case 'number':
@@ -53,7 +53,9 @@ export function sameStructure(a: unknown, b: unknown): boolean {
 
 type PlainRecord = Readonly<Record<string, unknown>>;
 
-/** Whether the value is a plain object, from this realm or another. */
+/**
+ * Whether the value is a plain object, including one from another JavaScript realm, such as a `vm` context.
+ */
 export function isRecord(value: object): value is PlainRecord {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
@@ -69,7 +71,7 @@ function sameRecord(a: PlainRecord, b: PlainRecord): boolean {
   return fields === 0;
 }
 
-/** The maps must have the same size. */
+/** Whether two maps have equal entries. The caller must have checked that they have the same size. */
 function sameMap(a: ReadonlyMap<unknown, unknown>, b: ReadonlyMap<unknown, unknown>): boolean {
   for (const [key, held] of a) {
     // Object keys must be compared by content, which `Map.has` does not do.
@@ -125,8 +127,9 @@ function hashOfNumber(value: number): number {
 }
 
 /**
- * Hashes a long string from its end and about 500 sampled characters, to bound the time. The stride depends
- * on the hash so far, because a fixed stride could hit the same letter of every repeated token.
+ * Hashes a string. To bound the time, a long string is hashed from its last 64 characters and about 500
+ * sampled ones. The distance between samples depends on the hash so far, because a fixed distance could hit
+ * the same letter of every repeated token.
  */
 function hashOfString(text: string): number {
   const { length } = text;

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
 
 test('two values have the same key iff they are equal', () => {
-  // Few leaves, so that equal values and near misses are frequent.
+  // Use only a few primitive values, so that equal and almost equal structures are generated often.
   const leaf = fc.constantFrom<unknown>(
     0,
     1,
@@ -44,7 +44,10 @@ test('two values have the same key iff they are equal', () => {
   );
 });
 
-/** A set may hold two structurally equal objects, and definitions of equality disagree about such sets. */
+/**
+ * Whether the value contains a set of objects. The test skips those: such a set can hold two structurally
+ * equal objects, and definitions of equality disagree about that case.
+ */
 function hasSetsOfObjects(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   if (value instanceof Set) return [...value].some((item) => typeof item === 'object' && item !== null);

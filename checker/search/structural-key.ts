@@ -34,7 +34,7 @@ export function structuralKey(value: unknown): string {
 function objectKey(value: object): string {
   if (Array.isArray(value)) return `[${value.map(structuralKey).join(',')}]`;
   const prototype: unknown = Object.getPrototypeOf(value);
-  // Fast path for the common case, a plain object of this realm.
+  // Fast path for the common case, an object literal.
   if (prototype === Object.prototype) return entriesKey(value);
   if (isMap(value)) {
     const entries = [...value].map(([key, held]) => `${structuralKey(key)}:${structuralKey(held)}`);
@@ -55,7 +55,7 @@ function entriesKey(value: object): string {
   return `{${entries.join(',')}}`;
 }
 
-// Also checks the tag, because `instanceof` fails for data from a worker or another realm.
+// Also checks the `toString` tag, because `instanceof` fails for a `Map` from another JavaScript realm.
 export function isMap(value: object): value is ReadonlyMap<unknown, unknown> {
   return value instanceof Map || (!(value instanceof Set) && tagOf(value) === '[object Map]');
 }

@@ -12,17 +12,20 @@ export type Order = 'calls' | 'deadlines';
 export interface Unknown {
   readonly operation: number;
   /**
-   * The equivalence class, numbered from 0. Operations of one class have the same effect and are
-   * interchangeable.
+   * Identifies the group of interchangeable operations that this one belongs to, numbered from 0. Operations
+   * in one group have the same effect.
    */
   readonly classId: number;
-  /** The index of the first return before which the operation can have taken effect. */
+  /** The index in `Timeline.ends` of the first return at or after this operation's call. */
   readonly from: number;
-  /** The next operation of the same class, in call order. */
+  /** The next operation with the same `classId`, in call order. */
   next: Unknown | undefined;
 }
 
-/** Operations are identified by index. */
+/**
+ * The returns of a history, and the operations that are open at each. Operations are identified by their
+ * index.
+ */
 export interface Timeline {
   /** The `ok` operations, sorted by return time. */
   readonly ends: readonly number[];
@@ -31,16 +34,22 @@ export interface Timeline {
    */
   readonly open: readonly number[];
   readonly openFrom: Int32Array;
-  /** Each operation's slot in sets of open operations. Concurrent operations never share a slot. */
+  /**
+   * For each operation, a small number that identifies it in sets of open operations. Numbers are reused, but
+   * concurrent operations never share one. `slots` is how many different numbers there are.
+   */
   readonly slot: Int32Array;
   readonly slots: number;
-  /** For each operation 1 if it never changes the state. */
+  /** For each operation, 1 if it never changes the state, and otherwise 0. */
   readonly readOnly: Uint8Array;
   /**
-   * For each return, the slots of the open reads as a bit set; 0 if there are too many slots for a bit set.
+   * For each return, a bit set with the `slot` of each read that is open then. All entries are 0 if there are
+   * more than 32 slots.
    */
   readonly openReads: Int32Array;
-  /** The first pending operation of each class, in call order. */
+  /**
+   * The operations with an unknown outcome: the first of each group of interchangeable ones, in call order.
+   */
   readonly unknown: readonly Unknown[];
 }
 
@@ -118,7 +127,8 @@ export function buildTimeline(
       }
       active[place] = index;
     } else if (!isReadOnly) {
-      // Pending reads are skipped, since they affect nothing.
+      // This is a write with an unknown outcome. Reads with an unknown outcome affect nothing, and are
+      // skipped.
       const found = machine.classOf(index);
       const last = lastOfClass.get(found);
       const classId = last?.classId ?? unknown.length;

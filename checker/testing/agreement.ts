@@ -1,4 +1,4 @@
-/** Compares all engines on one history, for the property tests and the fuzzer. */
+/** Compares all checking algorithms on one history, for the property tests and the fuzzer. */
 import { bruteForce } from '../brute-force.ts';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
@@ -7,7 +7,7 @@ import { watchHistory } from '../monitor/watch-history.ts';
 import type { Operation } from '../operation.ts';
 import type { PartitionResult, Violation } from '../result.ts';
 
-/** Anomalies that remain however much the intervals are widened. */
+/** Anomalies that do not depend on the operations' call and return times. */
 const timeless: readonly string[] = [
   'phantom',
   'aborted read',
@@ -17,8 +17,8 @@ const timeless: readonly string[] = [
 ];
 
 /**
- * Compares every engine with brute force on a small single-key history. Describes the first disagreement, if
- * any.
+ * Compares every checking algorithm with brute force on a small single-key history. Returns a description of
+ * the first disagreement, or `undefined` if there is none.
  */
 export function disagreement<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
@@ -29,7 +29,7 @@ export function disagreement<State extends ModelState, Input, Output>(
   const engines = [
     { name: 'best', checked: model, engine: 'best' },
     { name: 'search', checked: model, engine: 'search' },
-    // Without its register view, the model is searched through its own `step`.
+    // Also remove the model's `register` field, which forces the search to use the model's own `step`.
     ...(register === undefined
       ? []
       : [{ name: 'search of any model', checked: plain, engine: 'search' } as const]),
@@ -59,7 +59,10 @@ function wrongEvidence<State extends ModelState, Input, Output>(
   return result.engine === 'blocks' ? wrongCore(model, operations, result.violation) : undefined;
 }
 
-/** The core must be illegal with its support, and legal once any bounding operation may run at any time. */
+/**
+ * Verifies the operations that a violation names, and describes the first problem. `core` and `support`
+ * together must be illegal, and must become linearizable if any one `bounding` operation may run at any time.
+ */
 function wrongCore<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

@@ -16,14 +16,18 @@ export interface ClientOptions {
   /** The number of clients. Each has at most one open operation. */
   readonly clients: number;
   /**
-   * Percentage of operations with an unknown outcome. The client then continues under a new process number.
+   * The percentage of operations with an unknown outcome. After such an operation, the client continues under
+   * a new process number, as in Jepsen.
    */
   readonly infoPercent?: number;
   /** Percentage of operations that fail before they reach the object. */
   readonly failPercent?: number;
 }
 
-/** In each step, a random client invokes an operation, has it take effect, or receives its response. */
+/**
+ * Generates a history by simulation. In each step, a random client invokes an operation, has its open
+ * operation take effect, or receives the response.
+ */
 export function simulateObject<Input extends { readonly f: string }, Output>(
   draw: Draw,
   { operations, clients, infoPercent = 0, failPercent }: ClientOptions,

@@ -1,6 +1,6 @@
 /**
- * Mutation tests for the comparison with brute force: each defect is injected into a copy of the checker, and
- * the comparison must detect it.
+ * Mutation tests: each injects a bug into a copy of the checker, and expects the comparison with brute force
+ * to detect it.
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
@@ -210,7 +210,9 @@ const defects: Readonly<Record<string, Defect>> = {
   },
 };
 
-/** The rarest defects show up in one history out of ten thousand. */
+/**
+ * The number of random histories per defect. The rarest defects show up in one history out of ten thousand.
+ */
 const histories = 30_000;
 const controlHistories = 2_000;
 let directory: string;
@@ -237,8 +239,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * Returns the first disagreement among the mutated engines, or their crash output. The small heap makes an
- * infinite loop crash quickly.
+ * Runs the mutated checker in a child process, and returns its first disagreement with brute force, or its
+ * crash output. The child gets a small heap, so that an infinite loop crashes quickly.
  */
 function firstDisagreement(among: number, object = 'cas-register'): string {
   const { stdout, stderr } = spawnSync(
@@ -255,7 +257,7 @@ function firstDisagreement(among: number, object = 'cas-register'): string {
 describe('an injected defect is detected', () => {
   test.each(Object.entries(defects))('%s', (_name, { file, from, to, object }) => {
     const right = readFileSync(join(home, file), 'utf8');
-    // The pattern must match exactly once, or the defect is not injected.
+    // The text to replace must occur exactly once, so that the defect is injected where it was intended.
     expect(right.split(from)).toHaveLength(2);
     writeFileSync(
       join(directory, file),

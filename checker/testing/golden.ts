@@ -24,7 +24,10 @@ export function goldenFile(directory: string, name: string) {
     sections.push(section);
   }
 
-  /** Expects an error with this code (or class name, if it has no code), whose message has all the details. */
+  /**
+   * Expects `action` to throw an error with this `code` (or this class name, if it has no code). The message
+   * must match each of `details` and the golden file.
+   */
   function expectError(action: () => unknown, code: string, ...details: readonly (string | RegExp)[]): void {
     let thrown: (Error & { readonly code?: string }) | undefined;
     try {

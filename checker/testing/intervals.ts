@@ -1,4 +1,4 @@
-/** Random intervals of a few overlapping operations. */
+/** Generates random call and return times for a few overlapping operations. */
 import type { Draw } from './draw.ts';
 
 export interface Interval {

@@ -10,13 +10,13 @@ export interface SimulationOptions extends ClientOptions {
   readonly casPercent?: number;
   /** Number of distinct values to write. By default every value is unique. */
   readonly values?: number;
-  /** Whether an unmatched compare-and-set omits the value that it observed. */
+  /** Whether a compare-and-set that did not swap omits the current value from its response. */
   readonly hidesSeen?: boolean;
   /** Returns the key of the next operation. */
   readonly key?: () => string;
 }
 
-/** Clients write new values, and most compare-and-sets expect the current value. */
+/** Simulates clients of a correct register. Most compare-and-sets expect the register's current value. */
 export function simulate(draw: Draw, options: SimulationOptions): RegisterOperation[] {
   const { readPercent = 40, casPercent = 33, values, hidesSeen = false, key: nextKey = () => 'x' } = options;
   const held = new Map<string, number>();

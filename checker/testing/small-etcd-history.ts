@@ -7,10 +7,14 @@ import { randomIntervals } from './intervals.ts';
 
 type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
-/** Requests take effect within their intervals. Some get no response, and take effect later or never. */
+/**
+ * Generates a history of at most `most` requests. Each takes effect between its call and return, except that
+ * some get no response and take effect later or never. Usually one response is then corrupted.
+ */
 export function smallEtcdHistory(draw: Draw, most: number): EtcdOperation[] {
   const intervals = randomIntervals(draw, 1 + draw(most), chance(draw, 20));
-  // With few distinct values, a read does not identify the request that put the value.
+  // Half of the histories use only two values, so that a read does not identify the request that put its
+  // value.
   const inputs = randomInputs(draw, chance(draw, 50) ? 2 : 50);
   const requests = intervals.map((interval, id) => {
     const isLost = chance(draw, 30);

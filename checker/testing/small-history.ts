@@ -1,4 +1,6 @@
-/** Generates short random register histories for comparing the engines. Most are illegal. */
+/**
+ * Generates short random register histories for comparing the checking algorithms. Most are not linearizable.
+ */
 import type { CasRegisterInput, RegisterOutput } from '../models/register.ts';
 import type { Operation, Outcome } from '../operation.ts';
 import { chance, type Draw } from './draw.ts';

@@ -1,4 +1,7 @@
-/** Generates short random histories of every model for comparing the engines. Most are illegal. */
+/**
+ * Generates short random histories of every model for comparing the checking algorithms. Most are not
+ * linearizable.
+ */
 import { checkOperations } from '../check.ts';
 import type { Model, ModelState } from '../model.ts';
 import { etcd } from '../models/etcd.ts';
@@ -33,11 +36,13 @@ interface Random<Input, Output> {
 export interface Compared {
   readonly history: readonly Operation[];
   readonly verdict: Verdict;
-  /** A description of the disagreement between the engines, if any. */
+  /** A description of how the checking algorithms disagreed, if they did. */
   readonly disagreement: string | undefined;
 }
 
-/** Generates a history of at most `most` operations, and compares all engines with brute force. */
+/**
+ * Generates a history of at most `most` operations, and compares all checking algorithms with brute force.
+ */
 export type SmallObject = (draw: Draw, most: number) => Compared;
 
 const key = 'k';
@@ -116,7 +121,10 @@ export const smallObjects: Readonly<Record<string, SmallObject>> = {
   }),
 };
 
-/** Returns two generators, for repeated and for distinct elements, since different algorithms check them. */
+/**
+ * Returns two history generators for a queue or stack: one with repeated elements and one with distinct
+ * elements. Both are needed because different algorithms check the two cases.
+ */
 function container<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,
   put: string,

@@ -1,4 +1,6 @@
-/** Builds the page data for one key. Operations are identified by index. */
+/**
+ * Builds the data that the HTML visualization shows for one key. Operations are identified by their index.
+ */
 import { outcomeNumbers } from '../blocks/actions.ts';
 import { describeWithModel } from '../explain/wording.ts';
 import type { Model } from '../model.ts';
@@ -8,7 +10,8 @@ import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
 
 /**
- * @param time converts a position to an axis coordinate. A missing return (`Infinity`) becomes null in JSON.
+ * @param time converts a `call` or `return` to a coordinate on the time axis. The `Infinity` of an operation
+ * that never returned becomes null in the page's JSON.
  */
 export function keyData(
   model: Model,
@@ -22,7 +25,8 @@ export function keyData(
   const found = prefix?.order ?? order;
   const until = prefix?.until ?? Infinity;
   const inOrder = indicesOf(found);
-  // The linearization does not cover responses after the prefix, so those operations are treated as pending.
+  // Operations that return after the linearizable prefix are treated as pending, because the linearization of
+  // the prefix need not satisfy their responses.
   const completed = operations.map((each) => (deadline(each) < until ? each : withoutEnd(each)));
   return {
     key,

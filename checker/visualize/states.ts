@@ -1,6 +1,6 @@
 /**
- * Encodes the states along a linearization as text differences, since a queue of a thousand elements changes
- * by only one per step.
+ * Encodes the model states along a linearization as text differences. That keeps the page small, since a step
+ * changes only one element of a queue that may hold thousands.
  */
 import { sharedLength } from '../explain/excerpt.ts';
 import { formatValue } from '../format-value.ts';
@@ -20,13 +20,14 @@ export interface StateTexts {
 }
 
 /**
- * States after this many characters in total are omitted. A list that grows to 3,000 elements needs about
- * this many.
+ * The maximum total length of all state descriptions; later states are omitted. It is about enough for a list
+ * that grows to 3,000 elements.
  */
 const charactersMax = 20_000_000;
 
 /**
- * @param order the operations in linearization order. Those whose response is to be ignored have no output.
+ * Runs the model along a linearization, and describes each state as a change to the previous description.
+ * @param order the operations in linearization order. An operation without an output matches any response.
  */
 export function stateTexts(
   { init, step, describeState = formatValue }: Model,

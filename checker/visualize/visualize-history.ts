@@ -9,17 +9,23 @@ import { pageStyle } from './page/style.ts';
 
 /** An interval shown alongside the operations, for example a fault or a leader's term. */
 export interface Annotation {
-  /** Annotations with the same row share one lane above the processes. */
+  /**
+   * The name of the row, above the clients' rows, in which the annotation is shown. Annotations can share a
+   * row.
+   */
   readonly row: string;
   readonly label: string;
-  /** Positions on the same scale as the operations' `call` and `return`. */
+  /** The start and end of the interval, on the same scale as the operations' `call` and `return`. */
   readonly from: number;
   readonly to: number;
 }
 
 export interface VisualizationOptions {
   readonly title?: string;
-  /** Converts a position to milliseconds for the time axis. Without it, the axis shows raw positions. */
+  /**
+   * Converts a `call` or `return` to milliseconds for the time axis. Without it, the axis shows the raw
+   * numbers.
+   */
   readonly time?: (position: number) => number;
   readonly wording?: Wording;
   readonly annotations?: readonly Annotation[];
@@ -30,12 +36,15 @@ export interface Visualization<State extends ModelState, Input, Output> extends 
   readonly model: Model<State, Input, Output>;
   readonly history: readonly Operation<Input, Output>[];
   /**
-   * With a verbose result, an illegal key also shows its longest linearizable prefix and the states along it.
+   * The result of checking the history. If it comes from `checkOperationsVerbose`, the page also shows the
+   * longest linearizable prefix of each illegal key, and the states along that prefix.
    */
   readonly result: CheckResult | VerboseResult;
 }
 
-/** A visualization without a model, which shows all keys in one view and no states. */
+/**
+ * Options for visualizing a history without a model. The page then shows all keys together, and no states.
+ */
 export interface DescribedVisualization<Input, Output> extends VisualizationOptions {
   readonly model?: undefined;
   readonly history: readonly Operation<Input, Output>[];
@@ -104,7 +113,9 @@ function keysOf<State extends ModelState, Input, Output>(
     .map((each) => keyData(model, [each.key, operationsOf.get(each.key) ?? []], each, toAxis, wording));
 }
 
-/** Builds a single view of all keys without a model, using the caller's descriptions and no states. */
+/**
+ * Builds the page data when there is no model: all keys together, labelled by `describe`, and without states.
+ */
 function describedKey<Input, Output>(
   { history, result: { verdict, partitions }, describe }: DescribedVisualization<Input, Output>,
   toAxis: (position: number) => number,
@@ -128,7 +139,7 @@ function describedKey<Input, Output>(
   return { ...keyData(model, [whole.key, operations], whole, toAxis, wording), states: undefined };
 }
 
-/** Makes explanations use the same times as the axis. */
+/** Returns a `Wording` that prints times in seconds, so that explanations match the time axis. */
 function inSeconds(history: readonly Operation[], time: (position: number) => number): Wording {
   const byId = new Map(history.map((operation) => [operation.id, operation]));
   const when = (position = Infinity) => `${(time(position) / 1_000).toFixed(3)} s`;

@@ -16,26 +16,26 @@ export type { ModelSource } from './model-source.ts';
 
 export interface WorkerOptions {
   /**
-   * Applies to each key separately, unlike in `checkOperations`, so that thread timing cannot affect the
-   * verdict.
+   * The search limits. Unlike in `checkOperations`, they apply to each key separately, so that thread
+   * scheduling cannot affect the verdict.
    */
   readonly budget?: Partial<Budget>;
   /** Aborts the check. The verdict is then undecided, unless some key is already illegal. */
   readonly signal?: AbortSignal;
   readonly engine?: 'best' | 'search';
-  /** Default: one per CPU. */
+  /** The number of worker threads. Default: one per CPU. */
   readonly threads?: number;
   /** Steps that the calling thread spends on each key before handing it to a worker. Default: 20,000. */
   readonly stepsAtOnce?: number;
 }
 
-/** Starting a thread and copying operations to it takes about as long as this many steps. */
+/** Starting a thread and copying operations to it takes about as long as this many search steps. */
 const defaultStepsAtOnce = 20_000;
 
 /**
- * Like `checkOperations`. The calling thread checks the keys that need only the linear algorithm or a short
- * search, which is faster than transferring them, and sends the harder keys to workers. Inputs and outputs
- * are copied to the workers, so they must be plain data.
+ * Like `checkOperations`, but searches hard keys on worker threads. Keys that need no search or only a short
+ * one are checked on the calling thread, which is faster than transferring them. Inputs and outputs are
+ * copied to the workers, so they must be plain data.
  * @throws HistoryError if the history is invalid; TypeError if `source` does not name a model.
  */
 export async function checkOperationsInWorkers<Input, Output>(

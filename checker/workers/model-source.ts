@@ -2,11 +2,11 @@
 import type { Model } from '../model.ts';
 
 export interface ModelSource {
-  /** The argument of `import()`: a package, or the URL of a file, as `import.meta.resolve` gives it. */
+  /** The module to import: a package name, or a file URL such as `import.meta.resolve` returns. */
   readonly module: string;
   /** The name of the export: a model, or a function that returns one. */
   readonly export: string;
-  /** The arguments of that function: plain data. */
+  /** The arguments to call the export with, if it is a function. They must be plain data. */
   readonly arguments?: readonly unknown[];
 }
 

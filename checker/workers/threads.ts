@@ -8,10 +8,10 @@ import type { Budget } from '../search/budget.ts';
 import type { SearchResult } from '../search/search.ts';
 import type { ModelSource } from './model-source.ts';
 
-/** Given to a thread when it starts. */
+/** The settings that a worker thread receives when it starts. */
 export interface ThreadSettings {
   readonly source: ModelSource;
-  /** Applies to each key separately. */
+  /** The search limits, which apply to each key separately. */
   readonly budget: Budget;
   /** A shared 32-bit flag that becomes non-zero when the caller aborts the check. */
   readonly stopped: SharedArrayBuffer;
@@ -46,7 +46,9 @@ export async function searchOnThreads(
   return found;
 }
 
-/** Resolves when the worker is free and no task is waiting. */
+/**
+ * Sends the waiting tasks to the worker one at a time. Resolves when the worker is idle and no task is left.
+ */
 function work(worker: Worker, waiting: Iterator<Task>, found: Map<Task, SearchResult>): Promise<void> {
   return new Promise((resolve, reject) => {
     const giveNext = () => {

@@ -88,7 +88,8 @@ describe('keys checked on worker threads', () => {
       signal: aborting.signal,
       budget: { steps: 1e12, bytes: 1e12 },
     });
-    // The check has started but its workers cannot have yet, so the test does not depend on machine speed.
+    // Abort at once, before any worker thread can have started, so that the test does not depend on machine
+    // speed.
     aborting.abort();
     expect(await running).toMatchObject({
       verdict: 'undecided',

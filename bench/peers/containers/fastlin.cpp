@@ -1,4 +1,5 @@
-// Runs fastlin with its faster algorithms for histories without peeks, where it has them. Usage: fastlin OBJECT SECONDS MEGABYTES FILE
+// Runs fastlin, using its faster algorithms for histories without peeks if the object has one.
+// Usage: fastlin OBJECT SECONDS MEGABYTES FILE
 // measure.h comes first, because fastlin's headers rely on the standard headers that it includes.
 #include "measure.h"
 
@@ -19,7 +20,7 @@ constexpr value above = 1LL << 40;
 
 struct object {
   bool (*check)(history_t<value>&, const value&);
-  // Indexed by kind. The last entry for sets is a `contains` that returned true.
+  // fastlin's method for each `kind` in the history file. Sets have an extra entry for a `contains` that returned true.
   std::vector<Method> methods;
 };
 

@@ -1,4 +1,4 @@
-// fptlin on queues whose elements repeat. Usage: fptlin queue SECONDS MEGABYTES FILE
+// Runs fptlin on the history of a queue whose elements repeat. Usage: fptlin queue SECONDS MEGABYTES FILE
 #include "measure.h"
 
 #include "algo/algos.h"

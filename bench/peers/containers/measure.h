@@ -1,5 +1,5 @@
-// Checks a container history repeatedly for half a second, and reports the fastest round.
-// bench/peers/porcupine/main.go describes the file.
+// Checks the history of a queue, stack or set repeatedly for half a second, and reports the fastest round.
+// bench/peers/porcupine/main.go describes the format of the history file.
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -15,7 +15,8 @@ struct line_t {
   long long process, key, kind, a, b, known, call, end;
 };
 
-// Prints as JSON the verdict, the times of the first and fastest round, and the memory of the first. `check` may mutate its history.
+// Prints a JSON object with the verdict, the times of the first and of the fastest round, and the peak memory
+// after the first round. Each round gets a copy of the history, so `check` is allowed to modify it.
 template <typename history, typename add_t, typename check_t>
 int measure(const char* path, add_t add, check_t check) {
   history lines;

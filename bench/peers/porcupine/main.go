@@ -1,4 +1,5 @@
-// Command porcupine checks a history with Porcupine: partitioned by key, and with a hash.
+// Command porcupine checks a history with Porcupine. The models partition the history by key and hash their
+// states.
 package main
 
 import (
@@ -13,12 +14,13 @@ import (
 	"raft-lab/bench/peers/porcupine/peer"
 )
 
-// input is one line of the history file, which has space-separated integers: process, key, kind, a, b, known
-// (1 or 0), call, return, and an optional list, such as the elements read. objects.go defines kind, a, b and
-// the list for each object.
+// input is one line of the history file. A line has these space-separated integers: process, key, kind, a, b,
+// known (1 if the outcome is known, else 0), call, return, and an optional list, such as the elements read.
+// objects.go defines kind, a, b and the list for each object.
 //
-// A pending operation gets a return time after all other events, where it affects no response. If it cannot
-// take effect, its step does nothing.
+// An operation with an unknown outcome gets a return time after all other events, so that Porcupine can
+// linearize it last, where it affects no response. If it cannot take effect, its step leaves the state
+// unchanged.
 type input struct {
 	key, kind, a, b int
 	known           bool
@@ -73,7 +75,7 @@ func read(file *os.File) []porcupine.Operation {
 	return history
 }
 
-// Keys are numbered from 0, in the order in which they first occur.
+// partition splits the history by key. Keys are numbered from 0, in the order in which they first occur.
 func partition(history []porcupine.Operation) [][]porcupine.Operation {
 	parts := [][]porcupine.Operation{}
 	for _, op := range history {

@@ -9,7 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// States are integers, strings or short integer arrays, so that comparing and hashing them is cheap.
+// objects holds the Porcupine model of each object. Their states are integers, strings or short integer
+// arrays, so that comparing and hashing them is cheap.
 var objects = map[string]porcupine.Model{
 	"register":      withIntegerState(stepRegister),
 	"mutex":         withIntegerState(stepMutex),
@@ -23,7 +24,9 @@ var objects = map[string]porcupine.Model{
 	"transaction":   withRowState(stepTransaction),
 }
 
-// Register kinds: 0 reads a; 1 writes a; 2 swaps a for b; 3 expected a but saw b (-1 if unknown).
+// stepRegister applies a register operation. Kind 0 is a read that returned a, and 1 is a write of a. Kind 2
+// is a compare-and-set from a to b. Kind 3 is a compare-and-set that expected a but found b (-1 if not
+// reported).
 func stepRegister(held int, op input) (bool, int) {
 	switch op.kind {
 	case 0:
@@ -43,7 +46,8 @@ func stepRegister(held int, op input) (bool, int) {
 	}
 }
 
-// Mutex kinds: 0 is an acquire by a; 1 is a release by a. The state is the holder, or 0 if the lock is free.
+// stepMutex applies an acquire (kind 0) or release (kind 1) by owner a. The state is the current owner, or 0
+// if the lock is free.
 func stepMutex(holder int, op input) (bool, int) {
 	if op.kind == 0 && holder == 0 {
 		return true, op.a
@@ -64,7 +68,8 @@ func word(number int) string {
 	return string(bytes[:])
 }
 
-// Queue kinds: 0 enqueues a; 1 dequeues a (-1 if empty). The state is the elements, oldest first.
+// stepQueue applies an enqueue of a (kind 0), or a dequeue that returned a (kind 1; a is -1 if the queue was
+// empty). The state is the elements, oldest first.
 func stepQueue(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -75,7 +80,8 @@ func stepQueue(elements string, op input) (bool, string) {
 	return !op.known || elements[:wordSize] == word(op.a), elements[wordSize:]
 }
 
-// Stack kinds: 0 pushes a; 1 pops a (-1 if empty). The state is the elements, oldest first.
+// stepStack applies a push of a (kind 0), or a pop that returned a (kind 1; a is -1 if the stack was empty).
+// The state is the elements, oldest first.
 func stepStack(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -87,7 +93,8 @@ func stepStack(elements string, op input) (bool, string) {
 	return !op.known || elements[top:] == word(op.a), elements[:top]
 }
 
-// Priority queue kinds: 0 inserts a; 1 extracts a (-1 if empty). The state is the numbers in ascending order.
+// stepPriorityQueue applies an insert of a (kind 0), or an extract that returned a (kind 1; a is -1 if the
+// queue was empty). The state is the numbers in ascending order.
 func stepPriorityQueue(numbers string, op input) (bool, string) {
 	if op.kind == 1 {
 		return stepQueue(numbers, op)
@@ -99,8 +106,8 @@ func stepPriorityQueue(numbers string, op input) (bool, string) {
 	return true, numbers[:place] + inserted + numbers[place:]
 }
 
-// Set kinds: 0 adds a; 1 removes a; 2 tests for a and returns b (1 or 0). The state has one byte per possible
-// element.
+// stepSet adds element a (kind 0), removes it (kind 1), or applies a membership test that returned b (kind 2;
+// b is 1 or 0). The state has one byte per possible element.
 func stepSet(members string, op input) (bool, string) {
 	has := op.a < len(members) && members[op.a] == '1'
 	switch op.kind {
@@ -124,7 +131,8 @@ func stepSet(members string, op input) (bool, string) {
 	}
 }
 
-// Text and list kinds: 0 puts a; 1 appends a; 2 reads all marks or elements.
+// stepText applies an operation on a string or list: a put of a (kind 0), an append of a (kind 1), or a read
+// that returned op.list (kind 2).
 func stepText(marks string, op input) (bool, string) {
 	if op.kind == 2 {
 		return !op.known || marks == op.list, marks
@@ -137,8 +145,8 @@ func stepText(marks string, op input) (bool, string) {
 
 type row [5]int
 
-// A transaction has three numbers per micro-operation: 0 (read) or 1 (write), the register, and the value.
-// Registers start at 0.
+// stepTransaction applies a transaction, in which each read or write is three numbers: 0 (read) or 1 (write),
+// the register, and the value. Registers start at 0.
 func stepTransaction(held row, op input) (bool, row) {
 	for at := 0; at < len(op.numbers); at += 3 {
 		register, value := op.numbers[at+1], op.numbers[at+2]

@@ -1,12 +1,12 @@
 /**
- * Finds reads that contradict the writes of the immediately preceding revisions, which no other write could
- * explain. This needs no search, so it also makes shrinking a violation fast.
+ * Finds etcd reads that contradict the known writes at the revisions just before them. This check needs no
+ * search, so it also speeds up the shrinking of a violation.
  */
 import { groupBy } from '../../group-by.ts';
 import { type EtcdOperation, isCurrentRange, writesOf } from './reads-and-changes.ts';
 import type { EtcdRange } from './requests.ts';
 
-/** @returns false if it finds a contradiction; otherwise `undefined`, since a search is needed. */
+/** Returns false if some read contradicts the writes. Otherwise returns `undefined`: a search must decide. */
 export function contradict(operations: readonly EtcdOperation[]): false | undefined {
   const writes = writesOf(operations);
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
@@ -14,7 +14,7 @@ export function contradict(operations: readonly EtcdOperation[]): false | undefi
   const lastChanges = new Map<string, number>();
   let before = 0;
   for (const revision of [...new Set([...writes.keys(), ...reads.keys()])].sort((a, b) => a - b)) {
-    // A pending write may have changed any key.
+    // If the write of some revision is unknown, it may have changed any key, so forget all earlier changes.
     if (revision > before + 1 || !writes.has(revision)) lastChanges.clear();
     before = revision;
     for (const { f, key } of writes.get(revision) ?? []) lastChanges.set(key, f === 'put' ? revision : 0);

@@ -1,7 +1,7 @@
 /**
- * Prunes the etcd search. Each revision is one write, and most writes are known in advance, from their own
- * responses or because no other write is consistent with the surrounding reads. So the search tries pending
- * writes only at revisions without a known write, and only if they are consistent there.
+ * Prunes the search of an etcd history. Each revision is created by exactly one write, and that write is
+ * usually known in advance, from its response or from later reads. So the search tries writes with an unknown
+ * outcome only at the remaining revisions, and only if they agree with the reads there.
  */
 import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
@@ -10,15 +10,16 @@ import { type Change, type EtcdOperation, isCurrentRange, readsIn, writesOf } fr
 import { get } from './sorted-map.ts';
 import type { EtcdState } from './store.ts';
 
-/** The known facts about a key at one revision. An absent key has version 0. */
+/** What is known about a key at one revision. An absent key has version 0. */
 interface KeyFacts {
   readonly modRevision?: number;
   readonly version?: number | undefined;
 }
 
 /**
- * @returns a predicate that is false if the next revision belongs to a completed write. It is always true if
- * the history has pending compactions or lease grants, which can take effect at any revision.
+ * Returns a predicate that tells the search whether to try requests with an unknown outcome in a state. It is
+ * false if a completed write is known to create the next revision. It is always true if some compaction or
+ * lease grant has an unknown outcome, since those can take effect at any revision.
  */
 export function admitUnknown(operations: readonly EtcdOperation[]): (state: EtcdState) => boolean {
   const isAtAny = ({ input, outcome }: EtcdOperation) =>
@@ -35,7 +36,8 @@ export function foresee(
 ): (state: EtcdState) => boolean {
   const completed = operations.filter(({ outcome }) => outcome === 'ok');
   const last = completed.reduce((latest, { output }) => Math.max(latest, output?.revision ?? 1), 1);
-  // Each revision after the first requires an operation.
+  // Every revision after the first is created by an operation, so there cannot be more of them than
+  // operations.
   if (last - 1 > operations.length) return () => false;
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
   const changes = writesOf(completed);
@@ -53,8 +55,8 @@ export function foresee(
 }
 
 /**
- * Returns the known facts about the keys at each revision whose write is unknown. Works backwards from the
- * newest revision: before each put, the key's version was one lower.
+ * For each revision whose write is unknown, returns what later responses reveal about the keys at that
+ * revision. Works backwards from the newest revision, lowering a key's version by one at each put.
  */
 function factsWhereMissing(
   completed: readonly EtcdOperation[],
@@ -73,7 +75,8 @@ function factsWhereMissing(
     const revisionChanges = changes.get(revision);
     if (revisionChanges === undefined) {
       missing.set(revision, new Map(keyValues));
-      // The unknown write may have changed any key, except those whose modRevision is older.
+      // The unknown write may have changed any key that has no older modRevision, so nothing is known about
+      // those keys before this revision.
       for (const [key, { modRevision = revision }] of keyValues)
         if (modRevision >= revision) keyValues.delete(key);
       continue;

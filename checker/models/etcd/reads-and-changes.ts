@@ -4,14 +4,19 @@ import type { EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult } from './requests
 
 export type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
-/** The key had this value from its `modRevision` until at least revision `until`. */
+/**
+ * One key that a request read. The key had this value from its `modRevision` until at least revision `until`.
+ */
 export interface KeyRead {
   readonly kv: EtcdKeyValue;
   readonly until: number;
   readonly hasValue: boolean;
 }
 
-/** Whether the range read the current revision. The model keeps no older revisions to compare with. */
+/**
+ * Whether the operation is a successful range request at the current revision. Ranges at older revisions
+ * cannot be checked, because the model keeps no old revisions.
+ */
 export function isCurrentRange({ input, outcome, output }: EtcdOperation): boolean {
   if (outcome !== 'ok' || input.f !== 'range' || output?.kvs === undefined) return false;
   return (input.revision ?? output.revision) === output.revision;

@@ -23,13 +23,16 @@ export interface EtcdDelete {
   readonly key: string;
 }
 
-/** True if the key has this version, or was last changed at this revision; both are 0 for an absent key. */
+/**
+ * A transaction's condition: the key has this version, or was last changed at this revision. Both numbers are
+ * 0 for an absent key.
+ */
 export type EtcdCondition =
   { readonly key: string; readonly version: number } | { readonly key: string; readonly modRevision: number };
 
 export type EtcdAction = EtcdRange | EtcdPut | EtcdDelete;
 
-/** A single put or delete is a transaction without conditions. */
+/** A transaction. A single put or delete is represented as a transaction without conditions. */
 export interface EtcdTxn {
   readonly f: 'txn';
   readonly conditions: readonly EtcdCondition[];
@@ -38,7 +41,7 @@ export interface EtcdTxn {
 }
 
 export type EtcdInput =
-  /** Reads an older revision if one is given. */
+  /** A range request. With `revision`, it reads the store as it was at that revision. */
   | (EtcdRange & { readonly revision?: number })
   | EtcdTxn
   | { readonly f: 'leaseGrant'; readonly lease: string }
@@ -70,14 +73,16 @@ export type EtcdError = 'compacted' | 'future revision';
 export interface EtcdOutput extends EtcdResult {
   /** The store's revision at the time of the response. Absent for compactions and defragmentations. */
   readonly revision?: number;
-  /** Whether the conditions of a transaction held, and the result of each action of that branch. */
+  /**
+   * For a transaction: whether its conditions held, and the results of the actions in the branch that ran.
+   */
   readonly succeeded?: boolean;
   readonly results?: readonly EtcdResult[];
   /** Set if the request was rejected and had no effect. */
   readonly error?: EtcdError;
   /**
-   * The client received no response, but a watch or the log showed that the request took effect, perhaps with
-   * its revision.
+   * True if the client received no response, but a watch or etcd's log showed that the request took effect.
+   * `revision` is then optional.
    */
   readonly persisted?: boolean;
 }

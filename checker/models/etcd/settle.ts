@@ -1,7 +1,7 @@
 /**
- * Preprocesses an etcd history. Revisions order all writes and every response includes one, so the position
- * of most requests in the linearization is known before the search. This is often true even of a pending
- * request, because a later read shows the value that it put.
+ * Simplifies an etcd history before the search. Revisions order all writes and nearly every response includes
+ * one, so the order of most requests is known in advance. This often holds even for a request without a
+ * response, because a later read shows the value that it put.
  */
 import { countWhile } from '../../count-while.ts';
 import type { EtcdAction } from './requests.ts';
@@ -13,9 +13,9 @@ export function settle(operations: readonly EtcdOperation[]): readonly EtcdOpera
 }
 
 /**
- * Resolves pending transactions. One took effect if a read saw a value that only it puts, at the revision
- * that the read shows. Values that were never read are indistinguishable, so pending puts of such values to
- * one key are made identical.
+ * Resolves transactions with an unknown outcome. If a read saw a value that only one such transaction puts,
+ * that transaction took effect at the value's modRevision. Puts of values that were never read cannot be
+ * distinguished, so all such puts to one key are given the same value, which makes them interchangeable.
  */
 function learn(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   const revisions = revisionsRead(operations);
@@ -76,10 +76,10 @@ function pair({ key, value }: { readonly key: string; readonly value: string }):
 }
 
 /**
- * Tightens return times. An operation takes effect before all operations at later revisions, so at the latest
- * when the first of those returns. Ties are broken by revision, so that the search meets the operations in
- * the right order. Only relative order matters: calls become indices, and returns become fractions between
- * them.
+ * Moves return times earlier. An operation takes effect before all operations at later revisions, so its
+ * return can move up to the earliest of their returns. Ties are broken by revision, so that the search tries
+ * the operations in the right order. Only the relative order of times matters, so the result uses indices as
+ * call times, and fractions between them as return times.
  *
  * @param operations sorted by call time.
  */
@@ -107,7 +107,8 @@ function endInOrder(operations: readonly EtcdOperation[]): readonly EtcdOperatio
 }
 
 /**
- * Sort key: by revision, with the write that created the revision first. `undefined` if no revision is known.
+ * Returns a key that sorts operations by revision, with the write that created a revision before its reads.
+ * Returns `undefined` if the operation's revision is unknown.
  */
 function rankOf({ input, outcome, output }: EtcdOperation): number | undefined {
   if (outcome !== 'ok' || output?.revision === undefined) return undefined;

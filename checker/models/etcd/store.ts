@@ -46,8 +46,8 @@ export const emptyStore: EtcdState = {
 };
 
 /**
- * Applies a request. A range at an older revision returns only the current revision, since no history is
- * kept.
+ * Applies a request to the store. The model keeps no old revisions, so the response to a range at an older
+ * revision has no keys, only the store's current revision number.
  */
 export function respond(state: EtcdState, input: EtcdInput): Transition {
   const { revision } = state;
@@ -89,7 +89,7 @@ function read(keys: SortedMap<Entry>, { key, end, limit = 0, keysOnly = false }:
   return { kvs: limit > 0 ? kvs.slice(0, limit) : kvs, count: kvs.length };
 }
 
-/** All changes of a transaction share one revision. */
+/** Applies a transaction. All its changes get the same new revision. */
 function transact(state: EtcdState, { conditions, success, failure }: EtcdTxn): Transition {
   const succeeded = conditions.every((condition) => holds(state.keys, condition));
   const actions = succeeded ? success : failure;

@@ -1,10 +1,16 @@
-/** Compact multi-register state for the search: an array of values, and a key index that all copies share. */
+/**
+ * A multi-register state that is cheap for the search to copy. Each state has only an array of values, and
+ * all states share one map from keys to array indices.
+ */
 import { type RegisterValue, sameValue } from '../../blocks/register-view.ts';
 import { mix, structuralHash } from '../../search/structural-hash.ts';
 import type { MicroOperation } from './transaction.ts';
 
 export class Registers<Value extends RegisterValue> {
-  /** The array index of each key. New keys are appended, so that older arrays stay valid. */
+  /**
+   * The array index of each key. A new key gets the next free index, so that the arrays of older states stay
+   * valid.
+   */
   readonly #indices: Map<string, number>;
   readonly #values: readonly (Value | undefined)[];
 
@@ -43,7 +49,7 @@ export class Registers<Value extends RegisterValue> {
     return hash;
   }
 
-  /** @param other a state that shares this one's key index. */
+  /** Whether both states hold the same values. They must share the same map from keys to array indices. */
   equals(other: Registers<Value>): boolean {
     let index = Math.max(this.#values.length, other.#values.length) - 1;
     while (index >= 0 && sameValue(this.#values[index] ?? null, other.#values[index] ?? null)) index--;

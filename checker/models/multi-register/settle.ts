@@ -23,7 +23,10 @@ interface Touch {
 
 /** The lifetime of one value in one register. */
 interface Lifetime {
-  /** How often the value was written to the register. Conclusions are valid only if it was written once. */
+  /**
+   * How many writes stored this value in the register. `from` and `until` are meaningful only if there was
+   * exactly one.
+   */
   times: number;
   writer: Transaction | undefined;
   /** The register certainly holds the value from `from` to `until`. */
@@ -33,9 +36,11 @@ interface Lifetime {
 
 interface Register {
   readonly lifetimes: Map<unknown, Lifetime>;
-  /** The lifetimes that certainly have a positive length, sorted by start. */
+  /**
+   * The lifetimes of the values that the register certainly held for some interval of time, sorted by start.
+   */
   lasting: readonly Lifetime[];
-  /** How many of `lasting` started before the call of the transaction that is being narrowed. */
+  /** The number of lifetimes in `lasting` that started before the current transaction was called. */
   begun: number;
 }
 
@@ -92,7 +97,8 @@ function read<Value extends RegisterValue>(
       if (output === undefined || touch.leaves !== undefined) continue;
       touch.sees ??= lifetimeOf(register, output.value[place]?.[2]);
     } else if (value !== null) {
-      // No other transaction sees a value that the same transaction overwrites.
+      // If the transaction overwrites its own value, the register never holds that value, so exclude it from
+      // the analysis by treating it as written many times.
       if (touch.leaves !== undefined) touch.leaves.times = Infinity;
       touch.leaves = lifetimeOf(register, value);
       touch.leaves.times++;
@@ -131,14 +137,15 @@ function lengthen(lifetime: Lifetime, from: number, until: number): void {
 }
 
 /**
- * Narrows a transaction's interval to when its response was possible. Must be called in order of call time.
+ * Narrows a transaction's interval to the time in which its response was possible. The transactions must be
+ * passed in order of call time.
  */
 function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // The transaction starts the lifetime of the value that it writes, and ends that of the value it
-    // replaces.
+    // A transaction takes effect no later than the start of the lifetime of the value that it writes, and no
+    // earlier than the end of the lifetime of the value that it replaces.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;
@@ -156,8 +163,8 @@ function narrow(transaction: Transaction): void {
 }
 
 /**
- * Returns the last lifetime that started before `time`. Uses exponential search, as it is usually near the
- * call.
+ * Returns the last lifetime that started before `time`. Uses exponential search from `register.begun`,
+ * because the result is usually close to that index.
  */
 function lastBefore(register: Register, time: number): Lifetime | undefined {
   let [count, step] = [register.begun, 1];

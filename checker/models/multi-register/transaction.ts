@@ -2,7 +2,8 @@
 import type { RegisterValue } from '../../blocks/register-view.ts';
 
 /**
- * A read (`r`) or write (`w`) of one key, as in Jepsen. In the output, reads include the value that they saw.
+ * One read (`r`) or write (`w`) within a transaction, as in Jepsen. In a transaction's output, each read
+ * includes the value that it saw.
  */
 export type MicroOperation<Value extends RegisterValue> = readonly [
   f: 'r' | 'w',

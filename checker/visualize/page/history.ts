@@ -1,6 +1,6 @@
 /**
- * Page script: turns the embedded data into operation objects, and gives each client the same lane for all
- * keys.
+ * Page script: turns the embedded JSON into operation objects, and assigns each client a row, which is the
+ * same for all keys.
  */
 export const history = String.raw`
 const data = JSON.parse(document.getElementById('data').textContent);

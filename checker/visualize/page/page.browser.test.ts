@@ -53,7 +53,9 @@ describeInBrowser('the visualization', () => {
 
   const picture = (key: string) => page.getByRole('slider', { name: `Operations on key ${key}` });
   const details = () => page.locator('footer').innerText();
-  /** Row 0 is the state, and the following rows are the processes. */
+  /**
+   * Clicks in a key's canvas at time `position`. Row 0 shows the state, and the following rows the processes.
+   */
   const click = async (key: string, row: number, position: number) => {
     const left = await page.evaluate<number>(`x(${position})`);
     await picture(key).click({ position: { x: left, y: row * 24 + 12 } });

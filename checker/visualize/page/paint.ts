@@ -1,4 +1,4 @@
-/** Page script: paints the axis with its annotations, and the lanes of each visible key. */
+/** Page script: paints the time axis with its annotations, and the rows of operations of each visible key. */
 export const paint = String.raw`
 const rowHeight = 24;
 // Browsers limit the height of a canvas.

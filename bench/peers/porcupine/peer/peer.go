@@ -22,7 +22,8 @@ const enoughRounds = 500 * time.Millisecond
 // The interval between checks of the time and memory limits.
 const watchInterval = 50 * time.Millisecond
 
-// Times are in milliseconds: Ms for the fastest check, and MsCold for the first.
+// measurement is the printed result. Ms is the time of the fastest check and MsCold that of the first, both
+// in milliseconds.
 type measurement struct {
 	Verdict string  `json:"verdict"`
 	Ms      float64 `json:"ms"`
@@ -79,7 +80,8 @@ func watch(seconds, megabytes int) {
 	}
 }
 
-// Never unlocked, so that only the check or the watcher prints a result, not both.
+// printing is locked before the result is printed and never unlocked, so that Main and watch cannot both
+// print one.
 var printing sync.Mutex
 
 func end(result measurement) {
