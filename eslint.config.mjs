@@ -77,6 +77,11 @@ export default tseslint.config(
     },
   },
   {
+    // These tests use deprecated names on purpose, as programs written for earlier releases do.
+    files: ['docs/released/programs.test.ts'],
+    rules: { '@typescript-eslint/no-deprecated': 'off' },
+  },
+  {
     // Starters declare things that only later chapters use.
     files: ['examples/starters/**/*.ts'],
     rules: { '@typescript-eslint/no-unused-vars': 'off' },

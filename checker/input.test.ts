@@ -33,7 +33,10 @@ describe('a malformed output', () => {
   test('is also detected by the deprecated isAnswer, which overrides isValidOutput', () => {
     const history = [one({ f: 'get', key }, { value: null })];
     expect(checkOperations(kv(), history).verdict).toBe('linearizable');
-    expectError(() => checkOperations({ ...kv(), isAnswer: () => false }, history), 'bad-output');
+    expectError(
+      () => checkOperations(Object.assign({}, kv(), { isAnswer: () => false }), history),
+      'bad-output',
+    );
   });
 });
 

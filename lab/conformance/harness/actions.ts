@@ -4,7 +4,6 @@ import type { RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { lastIndexIn, isAppend, isVoteRequest } from './calls.ts';
-import { describeResponse } from './transcript.ts';
 import { onlyVotesOf } from './delivery.ts';
 import { ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';

@@ -35,7 +35,6 @@ const messageLine = z.union([
   /** Marks a gap: messages are missing from here on, so the rest of the file is not evidence. */
   z.object({ time, unheard: z.string() }),
 ]);
-export type CallLine = z.infer<typeof requestLine>;
 export type MessageLine = z.infer<typeof messageLine>;
 
 /** Stored commands and snapshot data are truncated to this length, which is enough for a client's value. */
