@@ -36,7 +36,7 @@ export function validateOperations(model: ValidatedModel, operations: readonly O
   let at = 0;
   for (const operation of operations) {
     const { id, call, input } = operation;
-    if (!hasEnded(operation) || !isKnown(knows, input) || !hasValidOutput(isValidOutput, operation)) {
+    if (!isWellFormed(operation) || !isKnown(knows, input) || !hasValidOutput(isValidOutput, operation)) {
       throw validationError(model, operation, `operations[${at}] (id ${id})`);
     }
     if (call < latestCall) isByCall = false;
@@ -61,7 +61,7 @@ export type KeyOf = (input: never) => string;
  * validation pass. They must still validate the input and output.
  */
 export function follows(operation: Operation, before: Operation | undefined, keyOf: KeyOf): boolean {
-  if (!hasEnded(operation)) return false;
+  if (!isWellFormed(operation)) return false;
   if (before === undefined) return true;
   const { id, call, input } = operation;
   return id > before.id && call >= before.call && keyOf(input as never) === keyOf(before.input as never);
@@ -136,7 +136,7 @@ function functionOf(input: unknown): unknown {
 }
 
 /** Whether the operation has a valid outcome, and the times that this outcome requires. */
-function hasEnded({ call, outcome, return: end }: Operation): boolean {
+function isWellFormed({ call, outcome, return: end }: Operation): boolean {
   return Number.isFinite(call) && (outcome === 'ok' ? isEnd(end, call) : isOutcome(outcome));
 }
 

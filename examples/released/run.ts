@@ -25,7 +25,7 @@ function main([name = '', version = 'buggy']: readonly string[]): number {
   const bug = releasedBugs.find((candidate) => candidate.name === name);
   if (bug !== undefined && (version === 'buggy' || version === 'fixed')) return show(bug, version);
   if (bug !== undefined) process.stderr.write(`VERSION must be buggy or fixed, not ${version}\n`);
-  else if (name !== '') process.stderr.write(`Unknown bug ${name}. The candidate bugs are:\n`);
+  else if (name !== '') process.stderr.write(`Unknown bug ${name}. The known bugs are:\n`);
   process.stdout.write(list());
   return name === '' ? 0 : 64;
 }

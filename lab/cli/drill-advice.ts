@@ -33,13 +33,13 @@ const chapters: Readonly<Record<string, string>> = {
  * Returns the advice that `raft-lab drill` prints for a rubric item that did not pass: the missing behaviour,
  * the evidence, and a page to read.
  */
-export function drillAdvice(part: Part, item: Item, standing: ItemStatus): string {
+export function drillAdvice(part: Part, item: Item, status: ItemStatus): string {
   const [{ findings, run } = { findings: [], run: undefined }] =
-    'shown' in standing ? standing.shown.slice(-1) : [];
+    'shown' in status ? status.shown.slice(-1) : [];
   const [first, ...others] = findings;
   const evidence =
     first === undefined
-      ? ['why' in standing ? standing.why : '']
+      ? ['why' in status ? status.why : '']
       : [
           `${first.property}: ${first.summary}`,
           ...(first.why === undefined ? [] : [`Probable cause: ${first.why}`]),

@@ -29,7 +29,7 @@ interface TestOptions extends RunOptions {
   readonly plan?: string;
   readonly thorough: boolean;
   /** Whether `time` is the user's choice rather than the default. */
-  readonly givesTime: boolean;
+  readonly hasTimeOption: boolean;
 }
 
 export function defineTest(command: Command, finish: (exitCode: number) => void): void {
@@ -58,8 +58,8 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     )
     .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
     .option('--thorough', 'repeat with new seeds while that is likely to find more bugs', false);
-  addRunOptions(command).action(async (options: Omit<TestOptions, 'givesTime'>) =>
-    finish(await test({ ...options, givesTime: command.getOptionValueSource('time') !== 'default' })),
+  addRunOptions(command).action(async (options: Omit<TestOptions, 'hasTimeOption'>) =>
+    finish(await test({ ...options, hasTimeOption: command.getOptionValueSource('time') !== 'default' })),
   );
 }
 
@@ -92,7 +92,7 @@ async function testOnce(options: TestOptions): Promise<number> {
   };
   const { plan, notes } =
     file === undefined
-      ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, givesTime: options.givesTime })
+      ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
       : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
   // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) logLine(note);

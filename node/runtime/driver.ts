@@ -114,7 +114,7 @@ export class Driver {
     for (const { request, reason } of effects.refused) requests.refused(request, reason);
     for (const change of effects.changes) this.#options.onChange(change);
     if (effects.install !== null) this.#install(effects.install);
-    if (effects.snapshotWanted || this.#snapshotRequested || this.#isLong()) this.#takeSnapshot();
+    if (effects.snapshotWanted || this.#snapshotRequested || this.#isSnapshotDue()) this.#takeSnapshot();
   }
 
   /** Takes a snapshot at the end of this event loop iteration, regardless of the log's length. */
@@ -123,7 +123,7 @@ export class Driver {
     this.#schedule();
   }
 
-  #isLong(): boolean {
+  #isSnapshotDue(): boolean {
     const { raft, registers, snapshotEntries } = this.#options;
     const since = Math.max(raft.latestSnapshotIndex, this.#failedAt);
     return registers.appliedIndex - since >= snapshotEntries;

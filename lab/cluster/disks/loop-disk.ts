@@ -231,8 +231,8 @@ export function noDisks(steadyPower: string): NodeDisks {
 /** Mounts all the disks, or none if one fails. */
 export async function mountDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<NodeDisks> {
   const all = [...disks.values()];
-  const inserted = await Promise.allSettled(all.map((disk) => disk.mount()));
-  const failed = inserted.find((result) => result.status === 'rejected');
+  const mounted = await Promise.allSettled(all.map((disk) => disk.mount()));
+  const failed = mounted.find((result) => result.status === 'rejected');
   if (failed === undefined) return { disks, steadyPower: undefined };
   await Promise.allSettled(all.map((disk) => disk.remove()));
   return noDisks(`this machine cannot mount loop disks (${lastLineOf(failed.reason)})`);

@@ -154,8 +154,8 @@ function whyNotSelected(entry: ClassEntry, attempt: Attempt | undefined, chosen:
       ? 'it differs from its folder; remove the folder to grade the archive'
       : 'it cannot be compared with its folder';
   if (problem !== undefined) return problem;
-  const isEarlier = entry.upload?.uploaded !== chosen.entry.upload?.uploaded;
-  return isEarlier ? 'an earlier upload' : 'another upload of the same student';
+  const hasOtherTime = entry.upload?.uploaded !== chosen.entry.upload?.uploaded;
+  return hasOtherTime ? 'an earlier upload' : 'another upload of the same student';
 }
 
 /** Describes which file was selected and which were not. Empty if there was no choice to make. */

@@ -53,6 +53,6 @@ test.each([
 test('builds get a home folder if the grader has none', async () => {
   const environments: NodeJS.ProcessEnv[] = [{}, { HOME: join(folder, 'missing') }, { HOME: folder }];
   for (const environment of environments) await ensureHome(environment);
-  const attemptsMade: unknown = expect.stringContaining('raft-lab-home-');
-  expect(environments.map(({ HOME }) => HOME)).toEqual([attemptsMade, attemptsMade, folder]);
+  const privateHome: unknown = expect.stringContaining('raft-lab-home-');
+  expect(environments.map(({ HOME }) => HOME)).toEqual([privateHome, privateHome, folder]);
 });

@@ -6,8 +6,8 @@ import { requestedPlan } from './requested-plan.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
 const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: generatedKinds, rate: 100 };
-const all = { namesKinds: false, givesTime: true };
-const named = { namesKinds: true, givesTime: true };
+const all = { namesKinds: false, hasTimeOption: true };
+const named = { namesKinds: true, hasTimeOption: true };
 const kindsIn = ({ schedule }: Plan) => new Set(schedule.map(({ fault }) => fault.kind));
 const needsOf = ({ coverage }: Plan) => coverage.map(({ name }) => name);
 
@@ -39,11 +39,11 @@ test('a short run of all kinds requires only its scheduled faults, unless it has
 });
 
 test('the default duration is extended only for a slow system, and gives the same plan as that --time', () => {
-  expect(requestedPlan(base, { ...all, givesTime: false })).toMatchObject({
+  expect(requestedPlan(base, { ...all, hasTimeOption: false })).toMatchObject({
     plan: { durationMs: 60_000 },
     notes: [],
   });
-  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, givesTime: false });
+  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...all, hasTimeOption: false });
   expect(kindsIn(plan)).toEqual(new Set(generatedKinds));
   expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
   expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, all).plan).toEqual(plan);

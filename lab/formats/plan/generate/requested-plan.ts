@@ -8,7 +8,7 @@ import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 interface Request {
   /** The user listed fault kinds explicitly instead of using `all`. */
   readonly namesKinds: boolean;
-  readonly givesTime: boolean;
+  readonly hasTimeOption: boolean;
 }
 
 /**
@@ -18,10 +18,10 @@ interface Request {
  */
 export function requestedPlan(
   wanted: PlanOptions,
-  { namesKinds, givesTime }: Request,
+  { namesKinds, hasTimeOption }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
   if (namesKinds) rejectImpossible(wanted);
-  const options = { ...wanted, durationMs: givesTime ? wanted.durationMs : defaultDurationMs(wanted) };
+  const options = { ...wanted, durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs(wanted) };
   const bestEffort = generatePlan({ ...options, requiredKinds: [] });
   const isRequired = namesKinds || bestEffort.schedule.length === 0;
   const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
