@@ -22,8 +22,8 @@ import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
 
 /**
- * Basic leader behaviour. The lab relies on it to learn the node's command format before it runs the other
- * cases.
+ * The test case for basic leader behaviour. All test cases that write depend on this behaviour, because the
+ * lab first makes the node lead and commit in order to record how it encodes commands.
  */
 const basics: CaseDefinitions = {
   'leads-and-commits': {
@@ -31,7 +31,8 @@ const basics: CaseDefinitions = {
     says: 'A node whose peers all respond becomes leader and commits client writes, including a very large value.',
     withoutWrites: true,
     async run(harness) {
-      // The entries that a new log starts with may not be known yet, so the message checks are turned off.
+      // Turn off the invariant checks on the node's messages. They need the entries that a new log starts
+      // with, which may not have been recorded yet.
       harness.judge.isLearning = true;
       const { obstacle } = await learnCommands(harness, false);
       if (obstacle !== undefined) throw obstacle;
@@ -71,8 +72,8 @@ export const allCases: readonly TestCase[] = groups
  */
 export function selectCases(only: string | undefined): readonly TestCase[] {
   if (only === undefined) return allCases;
-  // Section 6 of the paper must not select section 6.4 of the thesis, so subsections match only within the
-  // same text.
+  // A section number also selects its subsections, but only within the same document: "6" selects §6 of the
+  // paper, and must not select §6.4 of the thesis.
   const texts = allCases.flatMap(sectionsOf).flatMap(({ text, section }) => (section === only ? text : []));
   const isSection = (testCase: TestCase): boolean =>
     sectionsOf(testCase).some(
@@ -89,7 +90,7 @@ export function selectCases(only: string | undefined): readonly TestCase[] {
 }
 
 interface Section {
-  /** The name of the cited text: the Raft paper or the thesis. */
+  /** The cited document: the Raft paper or the thesis. */
   readonly text: string;
   readonly section: string;
 }

@@ -137,7 +137,8 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       await followLeader(harness, 'one', 'two');
       const next = harness.lead('n3').write('y', 'one', 'two');
-      // A majority has the entries of n3, but the node does not have them yet.
+      // Send a heartbeat whose leaderCommit covers the entries of n3. A majority has those entries, but the
+      // node still has the conflicting entries of n2 at the same indexes.
       await next.send(sharedPrefixEnd(harness), sharedPrefixEnd(harness), next.lastIndex);
       if (
         !(await harness.time.succeeds(
@@ -152,8 +153,8 @@ export const appends: CaseDefinitions = {
       await harness.electNodeAndCommit();
       await must.readValue(harness, 'x', null, 'because no write to x was ever committed');
     },
-    // Avoid compaction, so that `sendsCommitBeyondEntries` sees a follower catch up by entries rather than by
-    // a snapshot.
+    // Avoid log compaction. `sendsCommitBeyondEntries` needs the node to catch up a follower with entries,
+    // not with a snapshot.
     cluster: { snapshotEntries: 1_000 },
     doesHarm: sendsCommitBeyondEntries,
   },
@@ -203,7 +204,7 @@ export const appends: CaseDefinitions = {
     reports: ['apache/iotdb#3930, 2021'],
     cluster: { powerCuts: true, snapshotEntries: 1_000 },
     async run(harness) {
-      // The indexes have one, two and three digits, so that sorting them as text gives the wrong order.
+      // The log indexes have one, two and three digits, which exposes a node that sorts them as text.
       const values = Array.from({ length: 123 }, (_, at) => ['one', 'two', 'three', 'four'][at % 4] ?? '');
       const leader = harness.lead('n2').write('x', largeValue, ...values);
       await leader.commit();
@@ -277,15 +278,19 @@ export const appends: CaseDefinitions = {
 };
 
 /**
- * More entries than most libraries send in one batch. Some are so large that only a few fit into a message.
+ * How many entries n5 misses, which is more than most libraries send in one AppendEntries, and how many of
+ * those are so large that only a few fit into one message.
  */
 const [missedEntries, largeEntries] = [200, 24];
-/** More concurrent writes than this overload some leaders until they lose their lease. */
+/**
+ * The limit on concurrent writes. With more, some leaders become so overloaded that they lose their lease.
+ */
 const concurrentWrites = 8;
 
 /**
- * Returns whether the node, as leader, ever sends a leaderCommit beyond the last entry of an AppendEntries.
- * If it never does, a follower that trusts leaderCommit cannot commit a stale entry, so the bug is harmless.
+ * Returns whether the node, as leader, ever sends a leaderCommit beyond the last entry of the same
+ * AppendEntries. If it never does, a follower that blindly adopts leaderCommit cannot commit a stale entry,
+ * so that bug is harmless in a cluster of such nodes.
  */
 async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
   await harness.electNodeAndCommit();

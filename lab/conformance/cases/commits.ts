@@ -52,8 +52,8 @@ export const commits: CaseDefinitions = {
     says: 'A leader does not count a rejected AppendEntries as an acknowledgement.',
     async run(harness) {
       await harness.electNodeAndCommit();
-      // Drop every AppendEntries with entries that would succeed, so that the followers reject the later
-      // ones.
+      // Drop every AppendEntries with entries that the follower would accept. The followers then reject any
+      // AppendEntries that the node has pipelined behind it.
       let refusals = 0;
       const dropEntries =
         (refused: Delivery): DeliveryFilter =>
@@ -87,8 +87,8 @@ export const commits: CaseDefinitions = {
     // Long election timeouts, so that the node does not start an election while it stores the large entries.
     cluster: { electionMs: [2_000, 3_000] },
     async run(harness) {
-      // Replicating these entries takes several AppendEntries, and the first ones carry no entry from the
-      // node's term.
+      // These entries are too large for one AppendEntries, so once the node is leader, its first batches
+      // carry only entries of the earlier term.
       const large = Array.from({ length: largeWrites }, () => largeValue);
       const leader = await followLeader(harness, ...large);
       const { voters } = harness.peers;
@@ -99,8 +99,8 @@ export const commits: CaseDefinitions = {
         voters.filter((peer) => harness.peers.has(peer, length + 1)).length >= voters.length / 2;
       let sendsOldWithOwn = false;
       harness.peers.deliveryFilter = (to, call) => {
-        // Drop an AppendEntries only if it would replicate an entry from the node's term. Rejections are
-        // delivered, so that the node backs up to the large entries.
+        // Drop an AppendEntries only if it would replicate an entry from the node's term. A request that the
+        // follower rejects is delivered, so that the node moves nextIndex back to the large entries.
         if (!isAppend(call) || !call.entries.some(isOwn)) return 'delivered';
         if (!harness.peers.follower(to).log.matches(call)) return 'delivered';
         sendsOldWithOwn ||= call.prevLogIndex <= length;
@@ -164,11 +164,12 @@ export const commits: CaseDefinitions = {
     cluster: { powerCuts: true },
     async run(harness) {
       await harness.electNodeAndCommit();
-      // A majority of three needs the node's own copy.
+      // Only n2 and n3 receive the entry, so the majority of three includes the node's own copy.
       harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');
       await harness.commit('x', 'one');
       const { log } = harness.peers.follower('n2');
-      // Give the node time to flush. `own-copy-waits-for-disk` tests nodes that flush too late.
+      // Give the node time to flush. Flushing too late is the subject of the test case
+      // `own-copy-waits-for-disk`.
       await harness.time.wait(2 * harness.heartbeatMs);
       await harness.restart();
       const next = harness.lead('n2', log);
@@ -202,8 +203,8 @@ export const commits: CaseDefinitions = {
 const largeWrites = 24;
 
 /**
- * Elects the node, which sends four writes that are not committed. Then n4, whose log is shorter, deposes it.
- * Finally the node is re-elected, and none of its new entries is delivered.
+ * Makes the node leader twice. In its first term it sends four writes that are not committed. Then n4, which
+ * is missing those writes, deposes it. In its second term, all entries that it sends are dropped.
  * @param deliveryTo how the four writes are delivered to each peer
  */
 async function leadAgain(harness: Harness, deliveryTo: (to: NodeId) => Delivery): Promise<void> {

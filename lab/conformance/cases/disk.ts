@@ -19,7 +19,9 @@ import { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 const onFailingDisk = { cluster: { powerCuts: true }, failsDisk: true } as const;
-/** The number of power cuts. Each interrupts a write at a different point. */
+/**
+ * The number of power cuts in `cut-short-write-harms-nothing`. Each interrupts a write at a different point.
+ */
 const powerCutCount = 8;
 const pendingWrites = 10;
 
@@ -30,8 +32,8 @@ export const disk: CaseDefinitions = {
     reports: ['robustmq/robustmq#2039, 2026'],
     ...onFailingDisk,
     async run(harness) {
-      // Isolate n1. If it won an election now, it could append an entry that n3 is missing, and correctly
-      // deny n3 its vote.
+      // Isolate n1 while its disk is being stalled. If n1 won an election now, it could append an entry that
+      // n3 is missing, and would then be correct to deny n3 the vote at the end of this test case.
       await harness.peers.whileIsolated(() => harness.disk.stall());
       const vote = requestVote(harness, 'n2', harness.peers.newTerm());
       must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled');
@@ -100,8 +102,8 @@ export const disk: CaseDefinitions = {
     ...onFailingDisk,
     async run(harness) {
       harness.peers.deliveryFilter = onlyVotesOf('n2', 'n3');
-      // Heartbeats keep the node from campaigning until its disk is stalled, so it cannot persist its own
-      // vote.
+      // Heartbeats keep the node from starting an election before its disk is stalled. When it does start
+      // one, it therefore cannot persist its own vote.
       await followLeader(harness);
       await harness.disk.stall();
       harness.stopLeader();
@@ -158,8 +160,8 @@ export const disk: CaseDefinitions = {
         const acknowledged = leader.lastIndex;
         leader.append(...Array.from({ length: pendingWrites }, () => write));
         void leader.send(acknowledged);
-        // In even rounds the disk stalls, so the entries are not flushed. In odd rounds the cut can hit any
-        // stage.
+        // In even rounds, stall the disk so that the power cut finds the entries unflushed. In odd rounds the
+        // power cut can hit any stage of the write.
         if (cut % 2 === 0 && harness.disk.canFail) await harness.disk.stall();
         await harness.time.wait(cut / 2);
         try {

@@ -14,7 +14,10 @@ import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/o
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
-/** Lets the node run an election that it must not win under this filter, and then elects it. */
+/**
+ * Lets the node run an election in which `deliveryFilter` denies it a majority, so that it must not become
+ * leader. Then delivers all RPCs and elects the node.
+ */
 async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): Promise<void> {
   harness.peers.deliveryFilter = deliveryFilter;
   await waitForElection(harness);
@@ -24,8 +27,8 @@ async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): 
 }
 
 /**
- * Even a node that picks from only three timeouts repeats the same one this often in only one of a billion
- * runs.
+ * How many election timeouts must be equal before they count as not random. Even if a node picks from only
+ * three values, the chance of this many equal ones is about one in a billion.
  */
 const timeoutsCompared = 20;
 /** Two timeouts count as different if they differ by more than this fraction of the configured range. */
@@ -164,8 +167,8 @@ export const elections: CaseDefinitions = {
     says: 'A node picks a new random timeout for each election, so that split votes do not repeat.',
     withoutWrites: true,
     async run(harness) {
-      // Deny the votes instead of dropping the requests. A node may wait for a lost request, which would
-      // distort the measured timeout.
+      // Deny the votes instead of dropping the vote requests. A node might wait for the response to a dropped
+      // request, which would distort the measured election timeout.
       harness.peers.deliveryFilter = votesRefused;
       const [min, max] = harness.settings.electionMs;
       const intervalsMs: number[] = [];

@@ -10,13 +10,13 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 /** How long a leader without a quorum has to step down, in maximum election timeouts. */
 const stepDownTimeouts = 4;
 const attemptsMax = 3;
-/** Longer than the request timeout of most nodes. */
+/** A delay that exceeds the time after which most nodes give up on a client request. */
 const beyondClientTimeoutMs = 2_500;
 const sequentialWrites = 10;
 const entriesBehind = 70;
 /**
- * The number of attempts to hit the race: a write must arrive while a deposed leader is in the middle of
- * stepping down.
+ * How often `deposed-leader-appends-nothing` tries to hit its race condition: a write must arrive while a
+ * deposed leader is in the middle of stepping down.
  */
 const lateWritesMax = 8;
 
@@ -152,8 +152,8 @@ export const leaders: CaseDefinitions = {
         const startMs = harness.time.nowMs;
         await harness.commit('x', 'one');
         const heartbeats = (harness.time.nowMs - startMs) / harness.heartbeatMs;
-        // Count only latencies close to one heartbeat interval. A slow disk or an overloaded machine causes
-        // varying latencies.
+        // Count a write as having waited for a heartbeat only if its latency is close to one heartbeat
+        // interval. A slow disk or an overloaded machine would cause varying latencies instead.
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
@@ -176,8 +176,8 @@ export const leaders: CaseDefinitions = {
       const [startMs, since] = [harness.time.nowMs, harness.peers.received.length];
       await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
       const heartbeats = Math.round((harness.time.nowMs - startMs) / harness.heartbeatMs);
-      // Slow responses also make catching up slow, but then the node sends large batches. So count the
-      // batches too.
+      // On a slow machine a correct node also takes long, but sends few, large batches. So the node is blamed
+      // only if it also sent many batches.
       const batches = new Set(
         harness.peers.received
           .slice(since)
@@ -234,11 +234,12 @@ export const leaders: CaseDefinitions = {
         // Wait until the peers have the write. Other test cases cover nodes that acknowledge it too early.
         await waitForHeartbeats(harness, term);
         const { deliveryFilter } = harness.peers;
-        // Drop all responses, so that n1 learns of the new term only from the heartbeats of n2.
+        // Drop all RPCs from n1, so that it learns of the new term from the heartbeats of n2 and not from a
+        // response.
         harness.peers.deliveryFilter = allLost;
         const next = harness.lead('n2', harness.peers.latestLog);
-        // A response shows that the node has received the heartbeat of n2. A faulty node may not respond, so
-        // limit the wait.
+        // Wait for the response, which shows that n1 has received the heartbeat of n2. The wait is limited
+        // because a faulty node might never respond.
         await harness.time.within(next.send(0, 0, 0, true), harness.heartbeatMs);
         const late = harness.client.write('x', 'two');
         await harness.time.wait(2 * harness.heartbeatMs);

@@ -47,8 +47,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
     async run(harness) {
-      // Leave an uncommitted entry in the log. If configurations take effect when they are applied, a leader
-      // that has applied its whole log need not wait.
+      // Leave an uncommitted entry in the node's log. In some designs a configuration takes effect only when
+      // it is applied, and a new leader that has applied its whole log is then allowed to start a change at
+      // once.
       await followLeader(harness, 'one');
       harness.peers.deliveryFilter = onlyAppendsTo();
       const term = await harness.electNode();
@@ -116,7 +117,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       harness.stopLeader();
       harness.peers.deliveryFilter = onlyVotesOf();
       await harness.restart();
-      // The message checks report a violation if the node becomes leader without votes.
+      // No assertion is needed: the harness reports a violation if the node acts as leader without a quorum
+      // of votes.
       await waitForElection(harness);
       await harness.time.wait(harness.settings.electionMs[1]);
     },
@@ -256,7 +258,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A leader that is being removed does not count itself toward the majority of the new voters.',
     reports: ['RedisLabs/raft#5, 2021', 'nats-io/nats-server#7600, 2025'],
     needs: ['joint'],
-    // With four new voters, a leader that counts itself as well as n2 and n3 would see a majority.
+    // There are four new voters, so n2 and n3 are not a majority unless the leader wrongly counts itself too.
     run: (harness) => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {
@@ -307,7 +309,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
 });
 
 /**
- * The contract gives a removed leader one second to step down. The rest is for its last heartbeats to arrive.
+ * How long to wait for a removed leader to step down: the one second that the node contract allows, plus a
+ * margin for its last heartbeats to arrive.
  */
 const stepDownMs = 1_200;
 
@@ -315,8 +318,8 @@ const stepDownMs = 1_200;
 const joint = { voters: fiveVoters.slice(0, 3), outgoing: fiveVoters };
 
 /**
- * Lets the node campaign in a joint configuration, with votes from only these peers. The message checks
- * report a violation if it becomes leader.
+ * Lets the node campaign in a joint configuration, with votes from only the peers in `voters`. The harness
+ * reports a violation if the node becomes leader.
  */
 async function jointElection(harness: Harness, voters: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, joint);
@@ -325,8 +328,9 @@ async function jointElection(harness: Harness, voters: readonly NodeId[]): Promi
 }
 
 /**
- * In a joint configuration from five voters to `voters`, checks that a write is not acknowledged if only
- * `holders` receive it. They form a majority of the old voters, but not of the new ones.
+ * Checks that the node does not acknowledge a write that only the peers in `holders` receive. The cluster is
+ * in a joint configuration from five old voters to the new `voters`. With the node, `holders` form a majority
+ * of the old voters, but not of the new ones.
  */
 async function jointCommit(harness: Harness, voters: NodeId[], holders: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, { voters, outgoing: fiveVoters });

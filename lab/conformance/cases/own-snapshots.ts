@@ -33,7 +33,8 @@ async function captureSnapshot(
   const call = await harness.peers.waitForRpc(
     'n1 sends a snapshot to n5',
     ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
-    // A node may retain the entries that its snapshot covers, and send those instead.
+    // A timeout is no violation if n5 has the log: a node is allowed to retain the entries that its snapshot
+    // covers, and to send those instead.
     { since, requiredBy: () => (hasLog() ? undefined : 'snapshot-sent') },
   );
   return { leader, call };
@@ -202,6 +203,6 @@ export const ownSnapshots: CaseDefinitions = {
 };
 
 /**
- * Several times as many entries as a node retains after compaction, if it takes a snapshot every 8 entries.
+ * Enough writes to force log compaction: several times the `snapshotEntries` of 8 that these test cases use.
  */
 const writesToCompact = 43;

@@ -15,17 +15,20 @@ import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * A wide range of election timeouts. A lease expires after the minimum timeout, but a leader need not step
- * down before the maximum. In between, serving a read from local state is incorrect in every design.
+ * A wide range of election timeouts. A leader's lease expires after the minimum timeout, but the leader need
+ * not step down before the maximum. Test cases send their read between these two times, when serving it from
+ * local state is incorrect with or without leases.
  */
 export const wideTimeouts = { electionMs: [300, 3_000] } as const;
-/** Longer than the minimum election timeout above, so that any lease has expired. */
+/**
+ * A wait that exceeds the minimum election timeout of `wideTimeouts`, so that any leader lease has expired.
+ */
 export const leaseExpiredMs = 450;
 const readMs = 600;
 
 /**
- * Partitions the node from all peers except `reachable`. After `afterMs`, records in the transcript that the
- * others have elected n2 and committed x = two.
+ * Partitions the node from all peers except `reachable`, and waits `afterMs`. Then notes in the transcript
+ * that the other nodes have elected n2 and committed x = two. No messages are exchanged for that election.
  */
 export async function depose(
   harness: Harness,
@@ -52,8 +55,8 @@ async function mustNotReadStale(
 }
 
 /**
- * Delivers delayed responses to earlier heartbeats while a read is pending, and checks that the read is not
- * stale.
+ * Sends a read, delivers the delayed responses to earlier heartbeats while the read is pending, and checks
+ * that the read does not return a stale value.
  */
 async function mustIgnoreOldResponses(harness: Harness): Promise<void> {
   await Promise.all([
@@ -101,7 +104,7 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       await harness.electNodeAndCommit('x', 'one');
       harness.peers.deliveryFilter = (_, call) => (isHeartbeat(call) ? 'held' : 'delivered');
-      // The delayed responses may confirm this read, but not a later one.
+      // The node is allowed to confirm this read with the delayed heartbeat responses, but not a later read.
       void harness.client.read('x');
       await harness.time.wait(2 * harness.heartbeatMs);
       // The transfer target is elected immediately, before any lease of the node would expire.
@@ -263,7 +266,10 @@ export const reads: CaseDefinitions = {
   },
 };
 
-/** Gives the node the entry x = two, which n2 has committed, but a leaderCommit that covers only x = one. */
+/**
+ * Replicates the writes x = one and x = two from n2 to the node, but tells the node only that x = one is
+ * committed. A majority has x = two as well, so n2 may have acknowledged it.
+ */
 export async function followWithStaleCommitIndex(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').replicateCommitted();
   return leader.write('x', 'two').replicate();

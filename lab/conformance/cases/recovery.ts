@@ -1,6 +1,6 @@
 /**
- * Recovery from lost messages and interrupted operations (Raft §5.1). Each case injects one fault, and then
- * checks that the node is fully operational without further requests to unblock it. So these cases also find
+ * Recovery from lost messages and interrupted operations (Raft §5.1). Each test case injects one fault, and
+ * then checks that the node becomes fully operational again by itself. These test cases therefore also find
  * bugs that no rule of the paper names explicitly.
  */
 import type { Call } from '../../formats/history/rpc.ts';
@@ -22,8 +22,8 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * How long to wait for an election, in maximum election timeouts. After that, the node is either still acting
- * as leader or overloaded.
+ * How long to wait for a restarted node to start an election, as a multiple of the maximum election timeout.
+ * A node that takes longer is either still acting as leader or overloaded.
  */
 const awaitedTimeouts = 4;
 
@@ -62,7 +62,9 @@ async function leadWithoutReplication(harness: Harness): Promise<number> {
   return harness.peers.latestLog.last.index;
 }
 
-/** Replaces the node as leader with n2, whose log ends at `end`, and commits an entry from n2. */
+/**
+ * Deposes the node: n2 becomes leader with the peers' log up to index `end`, and commits an entry of its own.
+ */
 async function depose(harness: Harness, end = harness.peers.latestLog.last.index): Promise<void> {
   const next = harness.lead('n2', harness.peers.latestLog.copy(end)).write('y', 'two');
   await next.send(end);
@@ -214,7 +216,7 @@ export const recovery: CaseDefinitions = {
       'databendlabs/openraft#1246, 2024',
       'nats-io/nats-server#7642, 2025',
     ],
-    // Without this feature, a node treats every peer as a voter.
+    // A node without the feature `membership` treats every peer as a voter, so it cannot be the only voter.
     needs: ['membership'],
     cluster: { voters: 1, powerCuts: true },
     async run(harness) {

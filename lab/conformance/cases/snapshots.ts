@@ -68,7 +68,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const laggingLog = clearLog(harness, 'n5');
       const since = harness.peers.received.length;
       const leading = harness.electNode();
-      // A node that kept the replaced entries may never be elected.
+      // Avoid an unhandled rejection: a faulty node that kept the replaced entries may never be elected.
       leading.catch(() => undefined);
       const call = await harness.peers.waitForRpc('n1 requests votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)

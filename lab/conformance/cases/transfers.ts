@@ -19,7 +19,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     cluster: { electionMs: [2_000, 3_000] },
     async run(harness) {
       const leader = await followLeader(harness);
-      // Drop pre-votes: the peers also receive heartbeats from n2, so they would not grant any.
+      // Drop the node's pre-votes. Real peers would deny them, because they still receive heartbeats from n2.
       harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'lost' : 'delivered');
       const since = harness.peers.received.length;
       await harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });

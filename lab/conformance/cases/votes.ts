@@ -1,6 +1,7 @@
 /**
- * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many cases have no assertion of their own,
- * because the harness checks every message for a second vote in a term and for a vote for an outdated log.
+ * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many of these test cases have no assertion of
+ * their own, because the harness checks every vote: it reports a second vote in the same term, and a vote for
+ * a candidate with an outdated log.
  */
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
@@ -141,8 +142,8 @@ export const votes: CaseDefinitions = {
       const last = await withTwoEntries(harness);
       const isGranted = await harness.time.succeeds(async () => {
         const term = harness.peers.newTerm();
-        // A node may deny a vote by not responding. Wait only briefly, because its own election will soon end
-        // this term.
+        // A node is allowed to deny a vote by not responding. Wait only briefly for the response, because the
+        // node will soon start an election of its own and leave this term.
         await requestVote(harness, 'n3', term, { ...last, index: last.index - 1 }, prematureWaitMs);
         const response = await requestVote(harness, 'n4', term, last);
         return response?.voteGranted === true;
@@ -238,14 +239,14 @@ export const votes: CaseDefinitions = {
 };
 
 /**
- * Repeated requests, because some nodes vote twice only in the short window between losing their leader and
- * starting the next term.
+ * The candidates that request the node's vote, in order. There are several requests because some faulty nodes
+ * vote twice only in the short time between losing their leader and starting the next term.
  */
 const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
 
 /**
- * Sends a heartbeat from n2 as the leader of `term`, and then waits until the node may no longer ignore
- * candidates because of that leader.
+ * Sends a heartbeat from n2 as the leader of `term`, then stops n2. Waits until leader stickiness has
+ * expired, so that the node no longer ignores vote requests.
  */
 async function leadThenGoSilent(harness: Harness, term: number): Promise<number> {
   await harness.lead('n2', undefined, term).send(0, 0);

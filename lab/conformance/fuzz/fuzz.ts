@@ -24,11 +24,11 @@ export interface FuzzOptions {
   readonly firstSeed: number;
   /** The number of sequences that run in parallel. */
   readonly atATime: number;
-  /** Ends the search, when the time is up or on Ctrl-C. */
+  /** Stops the search for a failing sequence, when the time is up or on Ctrl-C. */
   readonly signal: AbortSignal;
   /** Identifies the node in the reproducer. */
   readonly record: NodeRecord | undefined;
-  /** Ends the shrinking too. */
+  /** Aborted on Ctrl-C. Unlike `signal`, it also stops the shrinking of a failing sequence. */
   readonly interrupted: AbortSignal;
 }
 
@@ -39,21 +39,23 @@ export interface FuzzResult {
 }
 
 interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
-  /** What each passing sequence examined. */
+  /** For each sequence that passed, the counts of the messages and faults that were checked. */
   readonly passed: readonly Readonly<Record<string, number>>[];
   /** The first sequence that failed. */
   readonly failing:
     (Scenario & { readonly seed: number; readonly result: FailedResult<CheckName> }) | undefined;
 }
 
-/** More than any generated sequence consumes. */
+/** Limits on fake leaders' writes and on client requests. No generated sequence reaches them. */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;
 /** The time limit for shrinking a failing sequence. */
 const shrinkMs = 60_000;
 const seedCount = 2 ** 32;
 
-/** @throws NodeNotTestable if the node does not lead and commit among correct peers */
+/**
+ * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
+ */
 export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<FuzzResult> {
   const { atATime, record, interrupted } = options;
   await using runner = new TestRunner(target);
@@ -100,7 +102,8 @@ async function search(
     const steps = generateSteps(seed, features, hasDiskFaults);
     // Some bugs need an even number of voters.
     if (steps[0]?.do !== 'behind') return { voters: seed % 2 === 0 ? 4 : 5, snapshotEntries, steps };
-    // A snapshot can be learned only with five voters. Without one, the step `behind` is dropped.
+    // The step `behind` needs a snapshot recorded from the node, which is possible only with five voters. If
+    // no snapshot was recorded, that step is dropped.
     const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
     return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
   };
@@ -125,7 +128,7 @@ async function search(
       else if (!isStopped()) inconclusive.push(`seed ${seed}: ${describeDoubt(result)}`);
     }
   };
-  // An error in one lane stops the others.
+  // If one of the parallel loops throws, the others are stopped.
   await Promise.all(Array.from({ length: atATime }, lane)).finally(() => finished.abort());
   return { passed, inconclusive, failing };
 }

@@ -1,6 +1,6 @@
 /**
- * Generates random step sequences for fuzzing. A sequence consists of moves, each a short group of related
- * steps. The fake peers always follow the protocol, so a correct node passes every sequence.
+ * Generates random step sequences for fuzzing. A sequence is built from short groups of related steps
+ * (`Move`). The fake peers always follow the protocol, so a correct node passes every sequence.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { Feature } from '../../formats/history/features.ts';
@@ -41,7 +41,9 @@ const sleep: Move = (random) => [
   { do: 'read', key: 'x', open: true },
 ];
 
-/** Moves for when the node is leader. Duplicates make a move more likely. */
+/**
+ * The groups of steps to pick from while the node is leader. Listing a group repeatedly makes it more likely.
+ */
 const asLeader: readonly Move[] = [
   ...[write, write, write, write, read, read, healing, healing, cutOff, cutOff],
   ...[restart, voteRequest, sleep],
@@ -79,11 +81,11 @@ const asLeader: readonly Move[] = [
   ],
   () => [{ do: 'snapshot' }],
   (random) => [members(random)],
-  // A membership change while a majority is reachable, or one node fewer.
+  // A membership change while the node reaches a majority, or is one voter short of a majority.
   (random) => [{ do: 'connect', to: some(random, [1, 2, 2, 3]) }, members(random), ...write(random)],
 ];
 
-/** Moves for when a peer is leader, or there is no leader. */
+/** The groups of steps to pick from while a fake peer is leader, or while there is no leader. */
 const asFollower: readonly Move[] = [
   ...[election, election, election, election, election, election, append, append, append, append],
   ...[cutOff, cutOff, healing, healing, restart, voteRequest, read],

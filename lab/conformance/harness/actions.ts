@@ -12,32 +12,35 @@ import type { FakeLog } from './fake-log.ts';
 import type { CallMatcher } from './peers.ts';
 import type { Harness } from './harness.ts';
 
-/** @param last the position of the candidate's last log entry */
+/** @param last the index and term of the candidate's last log entry */
 export function voteRequest(term: number, last: Position): RequestVote {
   return { type: 'RequestVote', term, lastLogIndex: last.index, lastLogTerm: last.term };
 }
 
 /**
- * Sets the `transfer` flag if the node supports it. Without the flag, a node that has a leader may ignore the
- * request.
+ * Returns a vote request that bypasses leader stickiness with the `transfer` flag, if the node supports that
+ * flag. Without the flag, a node that has a leader may ignore the request.
  */
 export function urgentVoteRequest({ features }: Harness, term: number, last: Position): RequestVote {
   return { ...voteRequest(term, last), ...(features.includes('transfer') && { transfer: true }) };
 }
 
 /**
- * Cluster settings with long election timeouts, so that a restarted node is tested before it starts an
- * election.
+ * Cluster settings for test cases that restart the node. The election timeouts are long, so that the test
+ * case can examine the restarted node before the node starts an election.
  */
 export const afterRestart = { powerCuts: true, electionMs: [1_000, 1_500] } as const;
 
-/** Long enough to catch a premature response, and too short for a leader to step down. */
+/**
+ * How long to watch for a response that the node must not send yet. The wait is long enough to catch such a
+ * response, but too short for a leader to step down.
+ */
 export const prematureWaitMs = 150;
 
 /**
  * Waits for a response that a correct node must not send yet, and resolves with undefined if none comes. On
- * an overloaded machine the node may not have run during `ms`, so the wait also lasts until it has served
- * /status.
+ * an overloaded machine the node may get no CPU time during `ms`, so the wait continues until the node has
+ * responded to a /status request.
  */
 export async function prematureResponse<T>(
   harness: Harness,
@@ -52,7 +55,7 @@ export async function prematureResponse<T>(
   return Promise.race([response, other.then(() => undefined)]);
 }
 
-/** Waits until the node has sent n2 several heartbeats in `term`, and with them its commit index. */
+/** Waits until the node has sent n2 several heartbeats in `term`, which reveal the node's commit index. */
 export async function waitForHeartbeats(harness: Harness, term: number): Promise<void> {
   const since = harness.peers.received.length;
   const count = (): number => {
@@ -87,7 +90,8 @@ export function waitForElection(harness: Harness, earlier = 0): Promise<RequestV
 }
 
 /**
- * Stops the fake leader and waits for an election, in which only `voters` receive the node's vote requests.
+ * Stops the fake leader and waits until the node starts an election. Only the peers in `voters` receive the
+ * node's vote requests.
  */
 export function startCampaign(
   harness: Harness,
@@ -130,8 +134,8 @@ export async function requestVote(
 }
 
 /**
- * Requests the node's vote in one new term after another, until it is granted. A node may reject or ignore
- * the first requests, while it still believes that it has a leader.
+ * Requests the node's vote repeatedly, each time in a new term, until the vote is granted. A node is allowed
+ * to reject or ignore the first requests, while it still believes that it has a leader.
  * @returns the term in which the vote was granted
  */
 export async function getVote(
@@ -166,10 +170,10 @@ export async function getVote(
 }
 
 /**
- * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. A rejection from a
- * later term proves nothing, so the whole sequence is repeated if the node has already moved on. A vote that
- * the node must not grant is caught by the invariants.
- * @returns the last response from that term, or undefined if the node ignored the request
+ * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. If the node is
+ * already in a later term, its rejections prove nothing, so `prepare` and the requests are repeated. This
+ * function does not check the votes: the harness checks every message against the invariants.
+ * @returns the node's last response in the prepared term, or undefined if the node ignored the request
  */
 export async function requestVoteIn(
   harness: Harness,
@@ -197,9 +201,9 @@ export async function requestVoteIn(
 const laterTermsMax = 10;
 
 /**
- * Returns the node's response to an AppendEntries of an earlier term, which contains its current term. This
- * also shows that the node has processed the earlier requests of this peer, even if it rejected them
- * silently.
+ * Finds out the node's current term: sends an AppendEntries with an outdated term, and returns the response.
+ * A response also shows that the node has processed the earlier requests of the peer `from`, even if it
+ * rejected them silently.
  */
 function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<RpcResponse | undefined> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
@@ -223,8 +227,9 @@ export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Pr
 }
 
 /**
- * Requests a leadership transfer to `successor`, and returns whether the node has sent TimeoutNow to `to`.
- * @param since the index in `peers.received` of the first RPC that counts
+ * Asks the node to transfer leadership to `successor`. Returns whether the node has sent TimeoutNow to the
+ * peer `to`.
+ * @param since RPCs before this index of `peers.received` are ignored
  */
 export async function tryTransfer(
   harness: Harness,

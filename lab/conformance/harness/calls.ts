@@ -12,7 +12,7 @@ export const isHeartbeat = (call: Call): boolean => isAppend(call) && call.entri
 export const carriesEntries = (call: Call): boolean => isAppend(call) && call.entries.length > 0;
 export const showsLeader = (call: Call): boolean => isAppend(call) || call.type === 'InstallSnapshot';
 
-/** Returns the position of the candidate's last log entry. */
+/** Returns the index and term of the candidate's last log entry. */
 export function logEndIn({ lastLogIndex, lastLogTerm }: RequestVote): Position {
   return { index: lastLogIndex, term: lastLogTerm };
 }
@@ -22,7 +22,10 @@ export function lastIndexIn({ prevLogIndex, entries }: AppendEntries): number {
   return prevLogIndex + entries.length;
 }
 
-/** Returns the configuration entries of the sender's own term in an AppendEntries, each with its index. */
+/**
+ * Returns the configuration entries that an AppendEntries carries, each with its log index. Entries from
+ * terms before the sender's term are omitted.
+ */
 export function ownConfigurationsIn(call: Call): (readonly [number, Configuration])[] {
   if (!isAppend(call)) return [];
   return call.entries.flatMap(({ term, configuration }, offset) =>

@@ -17,7 +17,10 @@ interface OperatorRequest {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
-  /** What a 200 response claims to have been done. It is checked against the node's messages later. */
+  /**
+   * The leadership transfer or membership change that a 200 response confirms. The harness later checks that
+   * the node's RPCs agree with this confirmation.
+   */
   readonly claim?: { readonly successor: NodeId } | { readonly voters: readonly NodeId[] };
 }
 
@@ -84,7 +87,8 @@ export class HarnessClient {
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     judge.record('client', realNode, 'request', request);
     const sentNs = time.nowNs;
-    // The harness reads /status for its own purposes, so the response is no evidence for the test case.
+    // The harness polls /status for its own bookkeeping, so a response to /status does not count as evidence
+    // that the test case checked anything.
     const countResponse = path === '/status' ? undefined : evidence.clientCalls();
     const response = await cluster.endpoint(realNode, 'observer').send({
       method,
@@ -100,7 +104,10 @@ export class HarnessClient {
     return response;
   }
 
-  /** Gives up after `limitMs`. A later response to a write is still checked against the node's messages. */
+  /**
+   * Sends a register request and waits at most `limitMs` for its outcome. If the response to a write arrives
+   * later, it is still recorded and checked against the node's RPCs.
+   */
   async #perform(description: string, request: RegisterRequest, id?: string): Promise<Outcome> {
     const { time, judge, evidence } = this.#harness;
     judge.record(

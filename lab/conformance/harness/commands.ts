@@ -1,6 +1,6 @@
 /**
- * The node's own encoding of writes and snapshots. It is opaque to the harness, so fake leaders reuse entries
- * that were recorded from the same implementation (`learn.ts`).
+ * Log entries and snapshots in the node's own encoding. The harness cannot construct them, so fake leaders
+ * reuse those that the same implementation produced when it was probed (`learn.ts`).
  */
 import type { InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
 import { Inconclusive } from './outcome.ts';
@@ -25,12 +25,12 @@ export interface Commands {
   readonly first: readonly LogEntry[];
   readonly writes: readonly LearnedWrite[];
   /**
-   * True for a service that appends its own entries at startup, and serves clients only once they are
-   * committed.
+   * True if the node appends commands of its own at startup, without any client request, and serves clients
+   * only once those commands are committed.
    */
   readonly hasOwnEntries: boolean;
   readonly snapshot?: LearnedSnapshot | undefined;
-  /** Why `writes` is incomplete. */
+  /** The error that stopped the probing of the node early. If it is set, `writes` is incomplete. */
   readonly obstacle?: Inconclusive;
 }
 
@@ -38,7 +38,10 @@ export const noCommands: Commands = { first: [], writes: [], hasOwnEntries: fals
 
 const valueShown = 20;
 
-/** Returns the entry for a write, in `term`. Throws `Inconclusive` if that write was not learned. */
+/**
+ * Returns the log entry that encodes a write, with its term set to `term`. Throws `Inconclusive` if no entry
+ * for that write was recorded when the node was probed.
+ */
 export function entryFor(
   { writes, obstacle }: Commands,
   term: number,
@@ -62,6 +65,6 @@ export const standardWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
   { key: 'x', value: 'once', request: 'c1/1' },
   { key: 'y', value: 'other', request: 'c2/1' },
   ...['x', 'y'].flatMap((key) => ['one', 'two', 'three', 'four'].map((value) => ({ key, value }))),
-  // This write is last, because a node that cannot handle it may stop serving.
+  // The large write is last, because a node that cannot handle its size may fail all later writes too.
   { key: 'x', value: largeValue },
 ];

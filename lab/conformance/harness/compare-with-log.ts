@@ -14,8 +14,8 @@ import { valueIn } from './client.ts';
 import type { Harness } from './harness.ts';
 
 /**
- * How many maximum election timeouts to wait for the node's election. It often cannot win, because peers have
- * newer logs.
+ * How long to wait for the node to be elected, in multiples of the maximum election timeout. The wait is
+ * short because the node often cannot win at all: the peers may have newer logs.
  */
 const electionsWaited = 3;
 
@@ -24,18 +24,21 @@ interface LoggedWrite extends LearnedWrite {
   readonly isOwn: boolean;
 }
 
-/** Returns whether the node had to rebuild its state, or a client has retried a request. */
+/**
+ * Returns whether the node's state is at risk of differing from its log: the node has rebuilt its state after
+ * a restart or from a snapshot, or a client has retried a request.
+ */
 export function mayContradictLog({ judge }: Harness): boolean {
   const requests = judge.responses.toClients.flatMap(({ request }) => request ?? []);
   return judge.hasRestored || new Set(requests).size < requests.length;
 }
 
 /**
- * Throws `ViolationError` if the state contradicts the log. Does nothing if the node is not elected or its
- * log is unknown.
+ * Throws `ViolationError` if the node's registers or acknowledged writes contradict its committed log. Does
+ * nothing if the node cannot be elected, or if the harness cannot decode the log.
  */
 export async function compareWithLog(harness: Harness): Promise<void> {
-  // Compare-and-set commands are not learned, so such a log cannot be interpreted.
+  // The harness does not know how the node encodes a compare-and-set, so it cannot decode a log with one.
   if (harness.client.hasSwapped || !(await leads(harness))) return;
   const { index } = harness.peers.latestLog.last;
   const log = committedWrites(harness);
@@ -80,8 +83,8 @@ function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWr
 }
 
 /**
- * Serializes an entry with all numbers zeroed. Many nodes number their commands, so equal writes would
- * otherwise differ.
+ * Serializes an entry with all numbers set to 0. Many implementations put a sequence number into each
+ * command, which would make two entries for the same write look different.
  */
 const contentOf = (entry: LogEntry): string =>
   JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? 0 : value));

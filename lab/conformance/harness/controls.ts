@@ -1,6 +1,7 @@
 /**
- * Positive controls. A test case that forbids an action would pass a node that never takes it, so the test
- * case ends by checking that the node does take the action when it is allowed to. Otherwise it is skipped.
+ * Positive controls. A node that never serves reads would trivially pass a test case that forbids stale
+ * reads. Such a test case therefore ends by checking that the node does take the action when Raft allows it.
+ * If the node does not, the test case is skipped.
  */
 import { statusSchema } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -11,7 +12,7 @@ import { noEvidence, notApplicable } from './outcome.ts';
 import { describeOutcome } from './client.ts';
 import type { Harness } from './harness.ts';
 
-/** Expects a node that is leader or can be elected. */
+/** Skips the test case unless the node serves a read. The node must be leader, or able to become leader. */
 export async function servesReads(harness: Harness): Promise<void> {
   const outcome = await harness.retryUntilServed(() => harness.client.read('x'));
   if (outcome.type !== 'ok')
@@ -36,9 +37,9 @@ export async function transfersLeadership(harness: Harness): Promise<void> {
 const snapshotMs = 1_000;
 
 /**
- * Expects a node that has committed enough entries to compact its log. If it takes no snapshot, the test case
- * continues but cannot pass.
- * @returns the last index of the snapshot, or 0 if it is unknown
+ * Waits for the node to take a snapshot. Call it after the node has committed enough entries to compact its
+ * log. If the node takes no snapshot, the test case continues but cannot pass.
+ * @returns the last log index that the snapshot covers, or 0 if that index is unknown
  */
 export async function takesSnapshot(harness: Harness): Promise<number> {
   const endMs = harness.time.nowMs + snapshotMs;
@@ -47,8 +48,8 @@ export async function takesSnapshot(harness: Harness): Promise<number> {
     await harness.time.wait(2 * harness.heartbeatMs);
     index = await snapshotIndex(harness);
   }
-  // If the node reports no index, a snapshot learned during probing shows that it compacts a log of this
-  // length.
+  // /status may omit `snapshotIndex`. In that case, assume that the node has taken a snapshot if it sent one
+  // when it was probed, which shows that it compacts a log of this length.
   if (index === undefined ? harness.commands.snapshot === undefined : index === 0) {
     const remedy =
       'Compact the log after RAFT_SNAPSHOT_ENTRIES entries, and report snapshotIndex in /status.';

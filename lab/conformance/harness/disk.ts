@@ -1,4 +1,7 @@
-/** Injects crashes and disk faults into the node, and records when this machine could not inject one. */
+/**
+ * Injects crashes and disk faults into the node. If this machine cannot inject a fault, that is recorded, so
+ * that the test case cannot pass.
+ */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Skipped } from './outcome.ts';
@@ -54,8 +57,8 @@ export class HarnessDisk {
   }
 
   /**
-   * Like `tryStall`, but throws `Skipped` on failure. For test cases that would blame the node if its disk
-   * kept working.
+   * Blocks all disk writes until `resume`. Throws `Skipped` if this machine cannot inject disk faults. Use it
+   * instead of `tryStall` where a disk that keeps working would make a correct node look faulty.
    */
   async stall(): Promise<void> {
     this.#requireFaults();

@@ -1,5 +1,6 @@
 /**
- * Counts what a test case has observed, and tracks whether the node was still active after its last input.
+ * Counts the messages and faults in a test case, as evidence that the test case checked something. Also
+ * tracks whether the node was still active after the last message or fault that it was given.
  */
 import { conclude, type Examined } from '../../support/check-outcome.ts';
 import { Skipped } from './outcome.ts';
@@ -10,29 +11,33 @@ export class HarnessEvidence {
   #messages = 0;
   #responses = 0;
   #faults: Partial<Record<Fault, number>> = {};
-  /** The number of inputs to the node so far, not counting heartbeats. */
+  /**
+   * The number of inputs to the node so far: peer messages other than heartbeats, client requests, and
+   * faults.
+   */
   #inputs = 0;
-  /** The value of `#inputs` at the last RPC from a peer. */
+  /** The value that `#inputs` had when a peer last sent the node an RPC other than a heartbeat. */
   #lastCall = -1;
   /** The value of `#inputs` when the node last sent an RPC. */
   #calledAfter = -1;
-  /** The value of `#inputs` at the latest request to which the node has responded. */
+  /** The value that `#inputs` had when the latest request that got a response from the node was sent. */
   #respondedAfter = -1;
   #gap: Skipped | undefined;
 
   /**
-   * Tells a node that rejects a message by ignoring it from a node that hangs.
-   * @returns a predicate: whether the node has sent anything since the inputs that it has received up to now
+   * Distinguishes a node that deliberately ignores a message from a node that hangs.
+   * @returns a function that returns whether the node has shown activity since the latest input that it
+   * received before this call
    */
   watchForActivity(): () => boolean {
     const [inputs, lastCall] = [this.#inputs, this.#lastCall];
-    // Timers may still fire in a node that has stopped reading messages, so an ignored RPC needs a later
-    // response.
+    // A node that has stopped reading messages may still send RPCs when its timers fire. So the node must
+    // also have responded to the last RPC from a peer, or to a later request.
     return () =>
       this.#respondedAfter >= lastCall && Math.max(this.#respondedAfter, this.#calledAfter) >= inputs;
   }
 
-  /** Discards the counts from the setup of the harness. */
+  /** Resets the counts, so that messages and faults during the setup of the harness are not counted. */
   reset(): void {
     [this.#messages, this.#responses, this.#faults] = [0, 0, {}];
   }
@@ -75,14 +80,19 @@ export class HarnessEvidence {
   }
 
   /**
-   * Records that something the test case needs did not happen. The test case can still fail, but cannot pass.
+   * Records that something the test case needs, such as a disk fault or a snapshot, did not happen. The test
+   * case can still fail, but it is skipped instead of passing.
    */
   noteGap(gap: Skipped): void {
-    // A missing disk fault takes precedence, because neither a retry nor a fix to the node can remove it.
+    // Of several reasons to skip, report a disk fault that this machine cannot inject, because neither a
+    // retry nor a fix to the node would remove that reason.
     if (this.#gap === undefined || gap.skipCause === 'disk-faults') this.#gap = gap;
   }
 
-  /** Returns the evidence for a pass, or the reason to skip. Injected faults alone are not evidence. */
+  /**
+   * Returns the counts of observed messages and faults, which justify a pass, or else the reason to skip the
+   * test case. Injected faults without any message from the node do not justify a pass.
+   */
   summarize(): Examined | Skipped {
     if (this.#gap !== undefined) return this.#gap;
     const observed = { peerMessages: this.#messages, clientResponses: this.#responses };

@@ -9,11 +9,11 @@ export class FakeFollower {
   term = 0;
   vote: NodeId | null = null;
   log: FakeLog;
-  /** The response to `ReadIndex` while this peer is leader. */
+  /** The index with which this peer responds to a `ReadIndex` RPC while it is leader. */
   readIndex: number | null = null;
   /** The last snapshot that was received completely, joined into a single chunk. */
   installed: InstallSnapshot | undefined;
-  /** The chunks received so far of the current snapshot. */
+  /** The concatenated chunks of the snapshot that is being received. */
   #data = '';
 
   constructor(log: FakeLog) {

@@ -1,6 +1,6 @@
 /**
- * A fake peer that acts as leader. It sends heartbeats in the background, and entries when it is instructed
- * to.
+ * A fake peer that acts as leader. It sends heartbeats in the background, but sends entries only when the
+ * test case tells it to.
  */
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -15,8 +15,8 @@ import { describeResponse } from './transcript.ts';
 type LeaderContext = HarnessContext & { readonly peers: FakePeers };
 
 /**
- * How a leader's RPCs reach the node. Steps supply their own transport, because they can partition the
- * leader.
+ * How a fake leader's RPCs reach the node. Scenarios (`steps/`) supply their own transport, because their
+ * steps can partition the leader from the node.
  */
 interface LeaderTransport {
   readonly call: FakePeers['call'];
@@ -31,7 +31,7 @@ function directTransport(peers: FakePeers): LeaderTransport {
   };
 }
 
-/** The size limit of one AppendEntries. A single larger entry is still sent, alone. */
+/** The maximum size of the entries in one AppendEntries. An entry above this size is sent on its own. */
 const batchBytesMax = 2 ** 18;
 
 export class FakeLeader {
@@ -82,8 +82,8 @@ export class FakeLeader {
   }
 
   /**
-   * Returns whether two heartbeats in the interval were more than `ms` apart, which happens on an overloaded
-   * machine.
+   * Returns whether the leader left a gap of more than `ms` between two heartbeats at some time from `fromMs`
+   * to `toMs`. Such gaps occur on an overloaded machine.
    */
   wasSilentFor(ms: number, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean {
     return this.#heartbeatTimesMs.some((timeMs, index) => {
@@ -105,24 +105,27 @@ export class FakeLeader {
     return this;
   }
 
-  /** Like `append`, with one write to `key` for each value. */
+  /** Appends one write to `key` for each value, to the logs of the leader and of all fake voters. */
   write(key: string, ...values: readonly string[]): this {
     return this.append(...values.map((value) => entryFor(this.#harness.commands, this.term, { key, value })));
   }
 
-  /** Like `append`, with the write x = once, which has the idempotency key c1/1. */
+  /**
+   * Appends the write x = "once" with the idempotency key c1/1, to the logs of the leader and all fake
+   * voters.
+   */
   writeOnce(): this {
     return this.append(
       entryFor(this.#harness.commands, this.term, { key: 'x', value: 'once', request: 'c1/1' }),
     );
   }
 
-  /** Sends the node the whole log, in RPCs whose commit index already covers all of it. */
+  /** Sends the node the whole log, with `leaderCommit` already set to the last index. */
   replicateCommitted(): Promise<this> {
     return this.replicate(this.lastIndex);
   }
 
-  /** Like `replicateCommitted`, followed by an empty AppendEntries that repeats the commit index. */
+  /** Sends the node the whole log as committed, then an empty AppendEntries that repeats the commit index. */
   async commit(): Promise<this> {
     await this.replicateCommitted();
     return this.replicateCommitted();
@@ -156,8 +159,8 @@ export class FakeLeader {
   }
 
   /**
-   * Limits the batch size, because a slow node would time out on megabytes and be sent the same batch
-   * forever.
+   * Returns the index of the last entry to send in the next AppendEntries. The size is limited because a
+   * request of several megabytes would time out at a slow node, and be resent forever.
    */
   #endOfBatch(previous: number, upTo: number): number {
     let bytes = 0;
@@ -169,8 +172,8 @@ export class FakeLeader {
   }
 
   /**
-   * Like `sendUntilResponse`, for a node that is known to have the entry `previous`. A rejection is a
-   * violation.
+   * Sends the entries after index `previous` until the node responds. The node is known to have the entry at
+   * `previous`, so a rejection throws `ViolationError`.
    */
   async sendExpectingSuccess(previous: number, upTo?: number): Promise<RpcResponse> {
     const response = await this.sendUntilResponse(previous, upTo);

@@ -17,7 +17,7 @@ export class FakeLog {
     return copy;
   }
 
-  /** The last position that the snapshot covers, or index 0. */
+  /** The index and term of the last entry that the snapshot covers. Both are 0 if there is no snapshot. */
   get base(): Position {
     return this.#base;
   }
@@ -67,8 +67,8 @@ export class FakeLog {
   }
 
   /**
-   * Installs a snapshot. If the log contains its last entry, the entries after it are retained (Raft, figure
-   * 13).
+   * Installs a snapshot. If the log contains the snapshot's last entry, the entries after that entry are
+   * retained (Raft, figure 13).
    */
   install(snapshot: Position): void {
     const follows = this.termAt(snapshot.index) === snapshot.term ? this.since(snapshot.index + 1) : [];

@@ -1,6 +1,6 @@
 /**
- * The single-node test harness: one real node, surrounded by fake peers and a client. Every test case runs in
- * one.
+ * The single-node test harness: one real node, surrounded by fake peers and a client. Every conformance test
+ * case runs in such a harness.
  */
 import type { ViolationError } from '../../check/invariants/violation.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
@@ -30,7 +30,7 @@ export interface HarnessOptions {
   readonly profile: NodeProfile;
   /** See `SingleNode`. */
   readonly labSyncsWrites?: boolean | undefined;
-  /** Absent in the simulator. */
+  /** Measures for how long the machine has stalled. Absent in the simulator. */
   readonly stalls?: StallCounter | undefined;
   /** Stops the harness early. Pending waits then reject with `HarnessStopped`. */
   readonly signal?: AbortSignal | undefined;
@@ -38,14 +38,17 @@ export interface HarnessOptions {
 
 /** How many of the node's last output lines are quoted when it crashes. */
 const outputLines = 3;
-/** A service that appends nothing for this long is assumed to have written all of its own entries. */
+/**
+ * Some nodes append entries of their own at startup. Such a node is assumed to have finished once it has
+ * appended nothing for this long.
+ */
 const quietMs = 250;
 
 export class Harness implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly settings: HarnessSettings;
   readonly heartbeatMs = heartbeatMs;
-  /** See `NodeProfile`. */
+  /** How long to wait for a client response that needs one round trip from the node to its peers. */
   readonly paceMs: number;
   readonly time: HarnessTime;
   readonly judge: HarnessJudge;
@@ -63,7 +66,10 @@ export class Harness implements AsyncDisposable {
   /** The number of the running step, counted from 1. A handwritten test case is a single step. */
   stepNumber = 1;
   #leader: FakeLeader | undefined;
-  /** Whether a service that appends its own entries at startup has committed them since its last start. */
+  /**
+   * Whether the node has been ready for clients since its last start. This matters only for a node that first
+   * commits entries of its own (`commands.hasOwnEntries`).
+   */
   #isServing = false;
   readonly #abortListener: Disposable | undefined;
 
@@ -95,16 +101,16 @@ export class Harness implements AsyncDisposable {
     this.cluster.onExit((exit) => this.#onExit(exit));
     await this.peers.listen();
     await this.#startNode();
-    // A test case that installs a snapshot needs an empty log: the snapshot would contradict committed
-    // entries.
+    // A node that appends entries of its own at startup commits them now. The exception is a test case that
+    // installs a snapshot: it needs an empty log, because the snapshot would contradict those entries.
     const { hasOwnEntries, snapshot } = this.commands;
     if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
       await this.#commitOwnEntries();
   }
 
   /**
-   * Elects a service so that it appends its own entries, then deposes it. These entries become
-   * `commands.first`.
+   * Elects the node so that it commits the entries that it appends by itself at startup, then deposes it. The
+   * resulting log becomes `commands.first`, the prefix of every fake leader's log.
    */
   async #commitOwnEntries(): Promise<void> {
     this.judge.isLearning = true;
@@ -123,8 +129,8 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Waits until a leading service has committed its own entries and serves a read. Before that it may block
-   * client requests, and it would propose its own entries again after losing its leadership.
+   * Waits until the node, as leader, has committed its startup entries and serves a read. Until then the node
+   * may block client requests, and it would propose those entries again after losing its leadership.
    */
   async waitUntilServing(): Promise<void> {
     await this.time.succeeds(async () => (await this.client.read('z')).type === 'ok');
@@ -151,9 +157,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Makes a fake peer the leader, as if all fake peers had elected it and had its log. It sends heartbeats
-   * until the next call of `lead`, `stopLeader` or `electNode`.
-   * @param log by default only the entries that every log starts with
+   * Makes a fake peer the leader, as if all fake peers had elected it and replicated its log. The leader
+   * sends heartbeats until the next call of `lead`, `stopLeader` or `electNode`.
+   * @param log the leader's log; by default only the entries that every log starts with
    */
   lead(name: NodeId, log = new FakeLog(this.commands.first), term = this.peers.newTerm()): FakeLeader {
     this.#leader?.stop();
@@ -191,15 +197,16 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Sends the node a client write. Throws `Inconclusive` unless the first attempt that reaches it is
-   * acknowledged.
+   * Commits a client write through the node, which must be leader. Throws `Inconclusive` unless the node
+   * acknowledges the first attempt that reaches it.
    */
   async commit(key: string, value: string, request?: string): Promise<void> {
     if (this.commands.hasOwnEntries && !this.#isServing) await this.waitUntilServing();
     this.#isServing = true;
     const outcome = await this.time.retryUntil(
       () => this.client.write(key, value, request),
-      // Some services open their client port only some time after they become leader.
+      // Retry while the request cannot be sent: some nodes open their client port only a while after they
+      // become leader.
       (attempt) => this.mayExit || wasSent(attempt),
     );
     if (outcome.type === 'ok') return;
@@ -217,8 +224,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Returns the rule that required the node to be leader by now, judging by its RPCs from index `since` on.
-   * Returns undefined if the node could not win, for example because too many peers have a newer log.
+   * Returns the liveness rule that the node violates if it is still not leader, based on its RPCs from index
+   * `since` of `peers.received` on. Returns undefined if the node could not have won an election, for example
+   * because too many peers have a newer log.
    */
   ruleRequiringElection(since: number): RaftRuleName | undefined {
     const { peers } = this;
@@ -231,22 +239,23 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Throws `ViolationError` if the node's responses to peers, clients or the operator contradict its
-   * messages.
+   * Throws `ViolationError` if the node has lost an acknowledged entry, left a client without a response, or
+   * sent a client or the operator a response that its RPCs contradict.
    */
   checkResponses(): Promise<void> {
     return this.judge.checkResponses(this.voters, this.settings.electionMs[0]);
   }
 
   /**
-   * Throws `Inconclusive` if the node has sent nothing since its last input, and also ignores a new leader.
+   * Checks that the node does not hang. Throws `Inconclusive` if the node has sent nothing since its last
+   * input, and does not respond to a newly started fake leader either.
    */
   async requireResponsive(): Promise<void> {
     if (this.mayExit || this.isRemoved) return;
     const precondition = 'n1 still responds at the end of the test case';
     const isAlive = this.evidence.watchForActivity();
-    // Try waiting first. Most nodes send something unprompted, and a new leader could expose an unrelated
-    // bug.
+    // Wait before starting a fake leader: most nodes send something unprompted, and a new leader could
+    // trigger a bug that has nothing to do with this test case.
     const withinMs = this.settings.electionMs[1];
     if (await completes(this.time.until(precondition, isAlive, { withinMs }))) return;
     this.lead('n2', this.peers.latestLog);
@@ -263,8 +272,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * The node is isolated while it starts. On an overloaded machine it could otherwise win an election before
-   * the test case continues, and commit entries that the next fake leader does not have.
+   * Starts the node, and drops its RPCs until it is ready. On an overloaded machine the node could otherwise
+   * win an election before the test case continues, and commit entries that the next fake leader does not
+   * have.
    */
   #startNode(): Promise<void> {
     return this.peers.whileIsolated(() => this.cluster.start(realNode));

@@ -24,7 +24,10 @@ const lostEntryRules: readonly RaftRuleName[] = [
   'log-matching',
 ];
 
-/** The "expected" line of a failure. For other rules, it is the sentence of the catalogue. */
+/**
+ * The text of the "expected" line in a failure report, by rule. A rule that is not listed here uses its
+ * description from the rule catalogue.
+ */
 const expectations: Readonly<Partial<Record<RaftRuleName, string>>> = {
   'elected-by-quorum': 'no leader without the persisted votes of a majority',
   'votes-for-newer-logs': 'votes only for logs that are at least as up to date',
@@ -44,7 +47,7 @@ function toError(found: Violation | undefined): ViolationError | undefined {
 export class HarnessJudge {
   /** The first violation. */
   violation: ViolationError | undefined;
-  /** True while the harness only probes the node to learn its profile. Its messages are not checked then. */
+  /** True while the harness only probes the node or sets it up. The node's messages are not checked then. */
   isLearning = false;
   /** Whether the node had to rebuild its state, from its disk or from a snapshot. */
   hasRestored = false;
@@ -56,8 +59,8 @@ export class HarnessJudge {
   readonly #time: HarnessTime;
   readonly #initialConfigs: readonly VoterConfig[];
   /**
-   * The first loss of an acknowledged entry. It is reported only at the end, because most test cases check
-   * something else.
+   * The first violation in which the node lost an acknowledged entry. It is reported only at the end of the
+   * test case, so that a violation of the test case's own rule takes precedence.
    */
   #lostEntry: ViolationError | undefined;
 
@@ -72,7 +75,9 @@ export class HarnessJudge {
     this.messages.keepsOwnEntries = true;
   }
 
-  /** Whether the node's voters have changed. A test case that changes them counts its majorities itself. */
+  /**
+   * Whether the voters differ from the initial ones. A test case that changes them must check quorums itself.
+   */
   get hasOtherVoters(): boolean {
     return this.messages.voterConfigs !== this.#initialConfigs;
   }
@@ -82,7 +87,8 @@ export class HarnessJudge {
   }
 
   /**
-   * The first violation explains every later error, except a failure of the lab, which may have caused the
+   * Returns the error to report for a test case that threw `error`. A recorded violation takes precedence,
+   * because it explains later errors. A `LabError` is the exception, because it may have caused the
    * violation.
    */
   causeOf(error: unknown): unknown {

@@ -10,28 +10,41 @@ import { Inconclusive } from './outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from './profile.ts';
 
 /**
- * The snapshot is provoked by this many times `snapshotEntries` writes, since a node may retain a log suffix.
+ * To trigger a snapshot, the harness sends this multiple of `snapshotEntries` writes. `snapshotEntries`
+ * writes may be too few, because a node may retain its latest entries when it compacts its log.
  */
 const snapshotsWritten = 3;
 /**
- * A node that has not compacted its log yet sends entries instead of a snapshot, so the harness tries again.
+ * How often the harness tries to obtain a snapshot. An attempt fails if the node has not compacted its log
+ * yet, and so sends entries instead.
  */
 const snapshotAttemptsMax = 3;
-/** Each further attempt waits this much longer for the compaction. */
+/** With each further attempt to obtain a snapshot, the harness waits this much longer for log compaction. */
 const compactionMs = 500;
 const firstWrite = { key: 'y', value: 'first' };
 
-/** The final liveness check writes to z. Its leader may have to be elected twice, so it needs two entries. */
+/**
+ * The number of writes to the key z that are recorded for the final liveness check. That check may have to
+ * elect a fake leader twice, and each leader appends one write.
+ */
 const finalWrites = 2;
-/** The number of concurrent writes with which the node's command counter is advanced. */
+/**
+ * How many filler writes are sent concurrently. Their only purpose is to advance the node's command counter.
+ */
 const fillerBatch = 10;
 
-/** `paceMs` is `paceRounds` times the 90th percentile of the measured write latency, within these bounds. */
+/**
+ * `paceMs`, the time allowed for a response, is this multiple of the 90th percentile of the measured write
+ * latency. It is clamped between `paceMsMin` and `paceMsMax`.
+ */
 const paceRounds = 4;
 export const paceMsMin = 60;
 const paceMsMax = 400;
 
-/** Expects a started node whose RPCs to n5 are lost, so that n5 will need a snapshot. */
+/**
+ * Probes the node and returns its profile. The node must be running, with its RPCs to n5 being dropped, so
+ * that n5 falls behind and needs a snapshot.
+ */
 export async function learnProfile(harness: Harness, request: ProfileRequest): Promise<NodeProfile> {
   const { features } = harness;
   const { supply } = request;
@@ -43,7 +56,10 @@ export async function learnProfile(harness: Harness, request: ProfileRequest): P
   return { features, commands: { ...commands, writes }, paceMs };
 }
 
-/** Elects the node, and learns its initial entries and, if wanted, `standardWrites` and a snapshot. */
+/**
+ * Elects the node and records the entries that its log starts with. Depending on the flags, also records its
+ * entries for `standardWrites`, and a snapshot.
+ */
 export async function learnCommands(
   harness: Harness,
   wantsSnapshot: boolean,
@@ -51,7 +67,7 @@ export async function learnCommands(
 ): Promise<Commands> {
   const first = await learnInitialEntries(harness);
   const writes: LearnedWrite[] = [];
-  // Only one client write has been made so far, so any other command is the service's own.
+  // Only one client write has been sent so far, so the node must have appended any other command by itself.
   const commands = { first, writes, hasOwnEntries: replicatedCommands(harness).length > 1 };
   try {
     for (const write of wantsWrites ? standardWrites : []) {
@@ -59,7 +75,7 @@ export async function learnCommands(
       writes.push(await learnWrite(harness, write));
     }
   } catch (error) {
-    // Test cases that need only the writes learned so far can still run.
+    // Return the writes recorded so far, so that test cases that need no others can still run.
     if (error instanceof Inconclusive) return { ...commands, obstacle: error };
     throw error;
   }
@@ -82,11 +98,12 @@ async function learnInitialEntries(harness: Harness): Promise<readonly LogEntry[
 async function learnWrite(harness: Harness, write: Omit<LearnedWrite, 'entry'>): Promise<LearnedWrite> {
   const before = replicatedCommands(harness).length;
   await harness.commit(write.key, write.value, write.request);
-  // A node that acknowledges too early would otherwise send this entry together with the next one.
+  // Wait for the entry, because a faulty node may acknowledge a write before it replicates it. The entry
+  // would then be confused with that of the next write.
   const isReplicated = (): boolean => replicatedCommands(harness).length > before;
   await harness.time.until('n1 sends the write to its followers', isReplicated);
   const added = replicatedCommands(harness).slice(before);
-  // A service may have appended its own entries in the meantime.
+  // The node may also have appended entries by itself, so look for the entry that contains the written value.
   const matching = added.filter(({ command }) => JSON.stringify(command).includes(write.value));
   const [entry, ...others] = added.length > 1 && matching.length === 1 ? matching : added;
   if (entry !== undefined && others.length === 0) return { ...write, entry };
@@ -133,16 +150,17 @@ async function learnSnapshot(
 }
 
 /**
- * Learns writes that alternate between x and y, followed by writes to z, which no step reads. A node may
- * number its commands, so fake leaders must use each entry at most once, and in this order.
+ * Records the node's entries for writes with unique values. The writes alternate between the keys x and y,
+ * and the last ones go to z, which no scenario step reads. A node may put sequence numbers into its commands,
+ * so fake leaders must use each entry at most once, and in this order.
  */
 async function learnUniqueWrites(
   harness: Harness,
   { pairs, requests }: Supply,
 ): Promise<{ readonly writes: readonly LearnedWrite[]; readonly paceMs: number }> {
   const { peers, time } = harness;
-  // Use up the low command numbers. Otherwise the node could confuse a fake leader's entry with its own
-  // request.
+  // Use up the low sequence numbers with filler writes. Otherwise a freshly started node could give a client
+  // request the same number as a recorded entry from a fake leader, and confuse the two.
   for (let count = 0; count < requests; count += fillerBatch)
     await Promise.all(Array.from({ length: fillerBatch }, () => harness.commit('z', 'skipped')));
   await time.until('n1 sends its whole log to its followers', () =>

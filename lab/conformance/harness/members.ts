@@ -25,7 +25,8 @@ export async function replicateConfiguration(
 }
 
 /**
- * Requests a membership change. The harness cannot tell when it takes effect, so it stops checking quorums.
+ * Requests a membership change from the node. The harness cannot tell when the change takes effect, so it no
+ * longer checks that the node's elections and commits have a quorum.
  */
 export function changeMembers(
   harness: Harness,
@@ -60,7 +61,8 @@ export async function commitChange(
 ): Promise<void> {
   const status = await retryChangeMembers(harness, voters, learners);
   if (status === 200) return;
-  // A node may not support this kind of change, and may refuse to remove itself before it has a successor.
+  // Two refusals are not violations: a node need not support every kind of change, and it is allowed to
+  // refuse its own removal until it has a successor.
   const mayRefuse = status === unsupported || !voters.includes(realNode);
   const seen = status === undefined ? 'it did not respond' : `it responded with status ${status}`;
   throw new Inconclusive(`n1 ${action}`, seen, mayRefuse ? undefined : 'leader-serves');

@@ -1,6 +1,7 @@
 /**
  * Assertions that several test cases share. Import them as a namespace: `must.readValue(…)`. Each throws
- * `ViolationError` if the node does not behave as the name says. The parameter `why` completes the message.
+ * `ViolationError` if the node does not behave as the function's name says. The parameter `why` is a clause
+ * that is added to the failure message.
  */
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -48,8 +49,8 @@ export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?:
 }
 
 /**
- * Like `notAcknowledge`, but skips the test case if the node rejected the write, since nothing was tested
- * then.
+ * Asserts that a client write was not acknowledged. Skips the test case if the node rejected the write
+ * outright, because the test case needs a pending write.
  */
 export function leavePending(outcome: Outcome | undefined, why: string): void {
   notAcknowledge(outcome, why);
@@ -57,8 +58,8 @@ export function leavePending(outcome: Outcome | undefined, why: string): void {
 }
 
 /**
- * Sends the leading node a write, and asserts that it is not acknowledged. The wait lasts until the node has
- * sent the entry and several heartbeats after it.
+ * Sends a write to the node, which must be leader, and asserts that the write is not acknowledged. Watches
+ * for an acknowledgement until the node has sent the entry and several heartbeats after it.
  */
 export async function notAcknowledgeYet(
   harness: Harness,
@@ -112,7 +113,8 @@ export async function readValue(
 }
 
 /**
- * Asserts that the node still has the entry at `index`, by sending an empty AppendEntries that refers to it.
+ * Asserts that the node still has the entry at `index`: it must accept an empty AppendEntries whose
+ * `prevLogIndex` is `index`.
  */
 export async function retainEntry(leader: FakeLeader, when: string, index = leader.lastIndex): Promise<void> {
   const response = await leader.sendUntilResponse(index, index);
@@ -133,7 +135,7 @@ export async function eventually(wait: Promise<unknown>, expected: string, seen:
 
 /**
  * Asserts that the node sends a matching RPC within the liveness timeout.
- * @param since the index in `peers.received` of the first RPC that counts
+ * @param since RPCs before this index of `peers.received` are ignored
  */
 export function sendRpc(
   harness: Harness,
@@ -146,8 +148,8 @@ export function sendRpc(
 }
 
 /**
- * Stops the fake leader, and asserts that the node starts an election although `interfere` is called
- * repeatedly.
+ * Stops the fake leader, then calls `interfere` repeatedly, and asserts that the node still starts an
+ * election.
  */
 export async function campaignDespite(
   harness: Harness,
@@ -166,7 +168,7 @@ export async function campaignDespite(
 
 /**
  * Asserts that the node replicates its log to `peer` up to `index` within the liveness timeout.
- * @param describe returns the messages for the case that the peer's log ends at `end`
+ * @param describe returns the texts for the failure report, given the last index that the peer has received
  */
 export async function bringUpToDate(
   harness: Harness,
@@ -181,7 +183,7 @@ export async function bringUpToDate(
 
 /**
  * Asserts that the node acknowledges a write within the liveness timeout.
- * @param request an `Idempotency-Key`, which makes all attempts the same request
+ * @param request an `Idempotency-Key` for all attempts, so that the node treats them as retries of one write
  */
 export async function acknowledgeWrite(harness: Harness, why: string, request?: string): Promise<void> {
   const outcome = await harness.time.retryUntil(
@@ -211,9 +213,9 @@ export async function notLead(
   throw violation(`no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', rule);
 }
 
-/** A gap of this many heartbeat intervals shows that the node has stepped down. */
+/** If the node sends no heartbeat for this many heartbeat intervals, it is taken to have stepped down. */
 const missedHeartbeats = 4;
-/** On an overloaded machine, heartbeats that were sent earlier can arrive this late. */
+/** On an overloaded machine, heartbeats that the node sent before it stepped down can arrive this late. */
 const lateDeliveryMs = 2_000;
 
 /** Asserts that GET /membership reports these voters. */
@@ -245,7 +247,8 @@ export async function reportVoters(
 
 /**
  * Asserts that an earlier fault did no lasting damage. The node must win an election, commit a write, remove
- * and add a voter, transfer leadership, and vote for its successor, as far as it has these features.
+ * and add a voter, transfer leadership, and vote for its successor. Operations that need a feature that the
+ * node does not support are left out.
  */
 export async function remainOperational(harness: Harness, after: string): Promise<void> {
   const { features, voters, time, peers } = harness;

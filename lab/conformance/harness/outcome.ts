@@ -6,7 +6,10 @@ import { ViolationError, type ViolatedCheck, type Violation } from '../../check/
 import type { Skip } from '../../support/check-outcome.ts';
 import { realNode } from './settings.ts';
 
-/** What a failed test case can name: a Raft rule, or one of the checks outside the catalogue. */
+/**
+ * The name of the check that a test case failed: a Raft rule, or another check such as "the node keeps
+ * running".
+ */
 export type CheckName = NonNullable<ViolatedCheck>;
 
 /** Returns undefined for a check that is not in the catalogue of Raft rules. */
@@ -16,15 +19,18 @@ export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
 
 /**
  * Returns the error that fails a test case.
- * @param expected a noun phrase: "no vote"
- * @param seen a clause: "n1 votes for n3"
- * @param rule by default the rule of the running test case
+ * @param expected what a correct node does, as a noun phrase: "no vote"
+ * @param seen what the node did, as a clause: "n1 votes for n3"
+ * @param rule the violated rule; by default the rule of the running test case
  */
 export function violation(expected: string, seen: string, rule?: CheckName): ViolationError {
   return new ViolationError({ rule, node: realNode, expected, message: seen });
 }
 
-/** Like `violation`, for evidence that does not depend on message order or timing. It needs no second run. */
+/**
+ * Returns the error that fails a test case, for a violation that message order and timing cannot explain. The
+ * runner reports such a violation without confirming it in a second run.
+ */
 export function provenViolation(expected: string, seen: string, rule: CheckName): ViolationError {
   return new ViolationError({ rule, node: realNode, expected, message: seen, isTimingIndependent: true });
 }
@@ -32,7 +38,8 @@ export function provenViolation(expected: string, seen: string, rule: CheckName)
 type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
 
 /**
- * Returns the error that fails a test case, if a function of `check/invariants/rules` has found a violation.
+ * Wraps a violation that an invariant check (`check/invariants/rules`) has found in the error that fails a
+ * test case. Returns undefined if there is no violation.
  */
 export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
   return found && new ViolationError({ ...found, ...details });
@@ -43,15 +50,15 @@ export function throwIfFound(found: Violation | undefined, details: Details): vo
   if (error !== undefined) throw error;
 }
 
-/** A precondition of the test case was not met, so the test case shows nothing about its own rule. */
+/** Thrown when a precondition of a test case is not met, so that the test case could not check its rule. */
 export class Inconclusive extends Error {
   override readonly name = 'Inconclusive';
   /** The event that did not happen, as a clause: "n1 leads". */
   readonly precondition: string;
   readonly seen: string;
   /**
-   * The rule that obliges a correct node to meet the precondition. Set only if the harness gave the node
-   * everything that it needed and waited for the full liveness timeout.
+   * The liveness rule that obliges a correct node to meet the precondition. Set only if the harness gave the
+   * node every message that it needed, and waited for the full liveness timeout.
    */
   readonly requiredBy: RaftRuleName | undefined;
 
@@ -114,7 +121,7 @@ export function noEvidence(reason: string): Skipped {
   return new Skipped('no-evidence', { reason, remedy });
 }
 
-/** Rejects every wait that is still pending when the harness is disposed or aborted. */
+/** The error with which pending waits are rejected when the harness is disposed or aborted. */
 export class HarnessStopped extends Error {
   override readonly name = 'HarnessStopped';
 }
@@ -141,8 +148,8 @@ export async function completes(wait: Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * For `catch` on background tasks: ignores the errors that only mean that the test case has ended. A
- * violation is not lost, because the next wait of the test case throws it too.
+ * A `catch` handler for background tasks. It ignores the errors that only mean that the test case has ended.
+ * Ignoring a `ViolationError` is safe, because the test case's next wait throws the same error.
  */
 export function ignoreTestEnd(error: unknown): void {
   if (!(error instanceof ViolationError || error instanceof HarnessStopped)) throw error;

@@ -30,7 +30,10 @@ export interface HarnessContext {
   readonly evidence: HarnessEvidence;
 }
 
-/** High enough that a node which has been starting elections since it booted is still in an earlier term. */
+/**
+ * The term of the first fake leader or candidate. It is high enough to exceed the node's term even if the
+ * node has been starting elections ever since it booted.
+ */
 const firstTerm = 20;
 const termStep = 10;
 /** The default RPC timeout. It allows for an overloaded machine. */
@@ -41,7 +44,10 @@ export class FakePeers {
   readonly voters: readonly NodeId[];
   /** Decides what happens to each RPC that the node sends. */
   deliveryFilter = allDelivered;
-  /** Every RPC that the node has sent, including lost ones. Save the length to examine only later RPCs. */
+  /**
+   * Every RPC that the node has sent, including dropped ones. To examine only the RPCs after some point, save
+   * the array's length at that point and pass it as `since`.
+   */
   readonly received: { readonly to: NodeId; readonly call: Call; readonly atMs: number }[] = [];
   readonly #harness: HarnessContext;
   readonly #followers: ReadonlyMap<NodeId, FakeFollower>;
@@ -160,7 +166,7 @@ export class FakePeers {
     }
   }
 
-  /** Sends the responses that were `held`. */
+  /** Sends the node the responses that the delivery filter has delayed (`held`). */
   release(): void {
     for (const send of this.#heldResponses.splice(0)) send();
   }

@@ -7,22 +7,33 @@ export interface NodeProfile {
   /** The features that the node lists in its status. */
   readonly features: readonly Feature[];
   readonly commands: Commands;
-  /** Enough time for a response that needs one round trip to the peers. Measured only with a `supply`. */
+  /**
+   * How long to wait for a client response that needs one round trip from the node to its peers. It is
+   * measured only if the `ProfileRequest` has a `supply`, and is a fixed minimum otherwise.
+   */
   readonly paceMs: number;
 }
 
-/** An upper bound on what one sequence of steps consumes. */
+/**
+ * Upper bounds on the writes and client requests in a scenario. They determine how many log entries must be
+ * recorded when the node is probed.
+ */
 export interface Supply {
-  /** The number of writes by fake leaders to each of the registers x and y. */
+  /** The maximum number of writes that fake leaders append for each of the keys x and y. */
   readonly pairs: number;
-  /** The number of client requests to the node. */
+  /** The maximum number of client requests that the node receives. */
   readonly requests: number;
 }
 
 export interface ProfileRequest {
-  /** The size of the cluster. A snapshot contains the configuration, so it fits only one size. */
+  /**
+   * The number of voters. A recorded snapshot contains the configuration, so it is valid only for this
+   * number.
+   */
   readonly voters: number;
   readonly wantsSnapshot: boolean;
-  /** If set, writes with unique values are learned instead of `standardWrites`. */
+  /**
+   * If set, the probe records enough writes with unique values for a scenario, instead of `standardWrites`.
+   */
   readonly supply?: Supply;
 }

@@ -25,8 +25,8 @@ export class HarnessResponses {
   /** The writes that have no response yet. */
   readonly openWrites = new Set<WriteRequest>();
   /**
-   * The values that a compare-and-set expected. They are not checked, because an entry may contain them
-   * without writing them.
+   * The values that compare-and-set requests expected to find. Writes of these values are not checked,
+   * because a log entry that contains such a value may be the compare-and-set rather than the write.
    */
   readonly comparedValues = new Set<string>();
   readonly #index: MessageIndex;
@@ -44,8 +44,8 @@ export class HarnessResponses {
   }
 
   /**
-   * Waits for the responses to the writes whose outcome the node knows. Throws `ViolationError` after the
-   * liveness timeout.
+   * Waits until the node has responded to every pending write whose outcome it must know by now. Throws
+   * `ViolationError` if a response is still missing after the liveness timeout.
    */
   async requireResponses(pauseMs: number): Promise<void> {
     const time = this.#time;

@@ -1,5 +1,6 @@
 /**
- * Helpers for test cases in which a fake leader sends the node the snapshot that was learned during probing.
+ * Helpers for test cases in which a fake leader sends the node a snapshot. The snapshot was recorded from the
+ * same implementation when it was probed (`learn.ts`).
  */
 import type { RpcResponse, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
@@ -73,9 +74,7 @@ export async function install(harness: Harness): Promise<FakeLeader> {
   return leader;
 }
 
-/**
- * Makes n2 the leader, and sends a snapshot whose last entry is from the term after that of the leader `old`.
- */
+/** Makes n2 the leader, and sends the node a snapshot whose last entry has the term `old.term + 1`. */
 export async function installAfter(harness: Harness, old: FakeLeader): Promise<FakeLeader> {
   const lastIncludedTerm = old.term + 1;
   const leader = leadBehindSnapshot(harness, 'n2', lastIncludedTerm);

@@ -7,15 +7,17 @@ import type { ProfileRequest } from './profile.ts';
 import type { HarnessSettings } from './settings.ts';
 
 /**
- * Handwritten test cases check one Raft rule. Those made from steps (`stepsCase`) are `TestCase<CheckName>`.
+ * A handwritten test case checks one Raft rule. A test case that is built from a scenario (`stepsCase`) can
+ * also fail checks that are not Raft rules, so its type is `TestCase<CheckName>`.
  */
 export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Selects the test case: `raft-lab rules --only NAME`. */
   readonly name: string;
-  /** The rule that is reported for a violation that does not name a Raft rule itself. */
+  /** The rule that a failure is reported under, unless the violation names a Raft rule of its own. */
   readonly rule: Rule;
   /**
-   * Checks outside the catalogue, such as a crash, that are reported under their own name instead of `rule`.
+   * Checks that are not Raft rules, such as "the node does not crash". If one of them fails, the failure is
+   * reported under the name of that check instead of `rule`.
    */
   readonly otherChecks?: readonly Rule[];
   /** The section of the paper or thesis: "Raft §5.2". */
@@ -35,11 +37,13 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Overrides of the default cluster settings. */
   readonly cluster?: Partial<HarnessSettings>;
   /**
-   * True if the disk must stall or reject writes. Unlike a power cut, these faults cannot be replaced by a
-   * kill.
+   * True if the test case stalls the disk or makes it reject writes. A kill can stand in for a power cut, but
+   * not for these faults.
    */
   readonly failsDisk?: true;
-  /** What the harness must learn about the node beforehand, if the standard writes are not enough. */
+  /**
+   * What the harness must record when it probes the node, if the entries for `standardWrites` are not enough.
+   */
   readonly profile?: ProfileRequest;
   /** True if `run` ends with its own final checks, which replace those of the runner. */
   readonly hasOwnFinalChecks?: true;
@@ -49,15 +53,16 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    */
   readonly run: (harness: Harness) => Promise<void>;
   /**
-   * Runs on an empty disk after a violation of `rule`, and returns whether a cluster of such nodes would be
-   * unsafe. If not, or if that cannot be determined, the node gets a hint instead of a failure.
+   * A follow-up test that runs on a fresh node after a violation of `rule`. Returns whether the violation
+   * would make a cluster of such nodes unsafe. If it returns false or is inconclusive, the violation is
+   * reported as a hint instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
 }
 
 /**
- * Returns whether the test case is skipped on a machine that cannot inject disk faults.
- * @param labSyncsWrites see `SingleNode`
+ * Returns whether the test case must be skipped on a machine that cannot inject disk faults.
+ * @param labSyncsWrites true if the lab flushes the node's writes for it, so that a kill equals a power cut
  */
 export function needsDiskFaults({ cluster, failsDisk }: TestCase, labSyncsWrites = false): boolean {
   return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);

@@ -13,7 +13,7 @@ import { heartbeatMs } from './settings.ts';
 
 const pollMs = 2;
 
-/** The liveness timeout, in maximum election timeouts. */
+/** The liveness timeout, as a multiple of the maximum election timeout. */
 const electionsWaited = 20;
 
 export type StallCounter = Pick<StallDetector, 'stalledMs'>;
@@ -26,8 +26,8 @@ export interface WaitOptions {
 
 export class HarnessTime {
   /**
-   * Long enough for anything that a correct node does on its own. Only a longer silence counts against the
-   * node.
+   * How long a correct node may take for anything that Raft requires of it, such as starting an election. The
+   * node is blamed for inaction only after this time.
    */
   readonly livenessTimeoutMs: number;
   readonly #afterWait: () => void;
@@ -57,7 +57,7 @@ export class HarnessTime {
   }
 
   /**
-   * Whether the machine has been too busy, since the harness was created, for a timeout to count against the
+   * Whether the machine has been so busy since the harness was created that a timeout cannot be blamed on the
    * node.
    */
   get wasOverloaded(): boolean {
@@ -109,7 +109,7 @@ export class HarnessTime {
     }
   }
 
-  /** Like `retryUntil`, for an attempt that returns whether it succeeded. */
+  /** Repeats `attempt` until it returns true. Returns false if the liveness timeout expires first. */
   succeeds(attempt: () => Promise<boolean>): Promise<boolean> {
     return this.retryUntil(attempt, (isDone) => isDone);
   }

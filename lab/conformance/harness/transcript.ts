@@ -19,7 +19,9 @@ export interface TranscriptEntry {
   readonly isLost?: true;
 }
 
-/** Above this length the oldest heartbeats are discarded, and then the oldest other entries. */
+/**
+ * The maximum length of a transcript. The oldest heartbeats are discarded first, then the oldest other lines.
+ */
 const linesMax = 400;
 
 export class Transcript {
@@ -35,8 +37,8 @@ export class Transcript {
   }
 
   get lines(): readonly TranscriptEntry[] {
-    // Pre-votes are omitted unless nothing but heartbeats follows them, since the election itself is more
-    // informative.
+    // A pre-vote is shown only if nothing but heartbeats and other pre-votes follows it. Otherwise it is
+    // omitted, because the real election is more informative.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
     const lines = withLastHeartbeats(
       this.#lines.filter((line, index) => index > last || line.isPreVote !== true),
@@ -45,7 +47,7 @@ export class Transcript {
   }
 }
 
-/** Retains only the last heartbeat in each direction between two nodes, which shows their final state. */
+/** Removes all heartbeats but the last for each sender and receiver. The last one shows their final state. */
 function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
   const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
   const last = new Map(
@@ -54,7 +56,7 @@ function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly Transcr
   return lines.filter((line) => line.topic !== 'heartbeat' || last.get(directionOf(line)) === line);
 }
 
-/** Returns the entry for an RPC or, if `response` is given, for its response. */
+/** Returns the transcript entry for an RPC or, if `response` is given, for the response to that RPC. */
 export function transcriptEntryOf(
   from: string,
   to: string,

@@ -13,7 +13,8 @@ export function reportsOf(testCase: TestCase, rule: RaftRuleName): readonly stri
 const reportsMax = 3;
 
 /**
- * Returns a few bug reports, each from a different project: the rule's own, or else those of its test cases.
+ * Returns a few bug reports for a rule, each from a different project. They come from the rule's catalogue
+ * entry or, if that lists none, from the test cases of the rule.
  */
 export function reportsOfRule(rule: RaftRuleName): readonly string[] {
   const { reports: own }: { readonly reports?: readonly string[] } = raftRules[rule];
@@ -49,6 +50,6 @@ function partsOf(report: string): Record<'issue' | 'project' | 'year', string> {
   const [issue = '', year = ''] = report.split(', ');
   const [repository = ''] = issue.split('#');
   const [, name = ''] = repository.split('/');
-  // Many repositories are named "raft", so those keep their owner's name.
+  // Many repositories are named "raft", so such a project is shown with its owner: "hashicorp/raft".
   return { issue, project: name === 'raft' ? repository : name, year };
 }

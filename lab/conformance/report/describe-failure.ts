@@ -5,7 +5,10 @@ import type { FuzzFailure } from '../runner/suite-result.ts';
 import type { FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
-/** The names under which reports list the fuzzing phase. CI systems track JUnit results by these names. */
+/**
+ * The test case names under which reports list the results of fuzzing. They must not change, because CI
+ * systems track JUnit results by name.
+ */
 export const fuzzCaseName = 'drawn-steps';
 export const diskFuzzCaseName = 'drawn-steps-with-disk-faults';
 

@@ -4,7 +4,7 @@ import { listed } from '../../check/format.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 
-/** What the earlier steps established, as far as later descriptions need it. */
+/** The state of the cluster after the steps so far, which the description of the next step refers to. */
 interface Situation {
   leader: NodeId | undefined;
   connected: readonly NodeId[] | undefined;
@@ -15,7 +15,7 @@ interface Situation {
 export function describeSteps(steps: readonly Step[]): readonly string[] {
   const situation: Situation = { leader: undefined, connected: undefined, candidate: undefined };
   return steps.map((step) => {
-    // An append without a leader implies an election.
+    // An `append` step elects n2 first if there is no leader.
     const elected = step.do === 'append' && situation.leader === undefined ? 'The peers elect n2. ' : '';
     if (step.do === 'append') situation.leader ??= 'n2';
     const description = `${elected}${describeStep(step, situation)}`;

@@ -16,7 +16,7 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
     .join('\n');
 }
 
-/** Returns the result of a replay, which is printed below the steps. */
+/** Formats the result of a replay for the terminal, where it is printed below the steps. */
 export function renderReplay(result: TestResult<CheckName>, ms: number): string {
   const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (result.outcome) {

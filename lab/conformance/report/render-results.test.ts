@@ -1,4 +1,6 @@
-/** Every output shows what a passed test case examined, and why a skipped one did not run. */
+/**
+ * Every output format shows how many messages a passed test case checked, and why a skipped one did not run.
+ */
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderReplay } from './render-reproducer.ts';

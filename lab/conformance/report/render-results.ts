@@ -64,7 +64,7 @@ export function renderSuiteResult(results: readonly TestResult[], command: strin
     .filter(({ testCase }) => testCase.isAdvice === true);
   const inconclusive = results.filter((result) => result.outcome === 'inconclusive');
   return [
-    // Skips come first, so that the failures stay on the screen.
+    // Print the skipped test cases first, so that they do not scroll the failures off the screen.
     ...renderSkipped(results),
     ...blocks,
     ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
@@ -78,7 +78,9 @@ export function renderSuiteResult(results: readonly TestResult[], command: strin
 const labelWidth = 10;
 const namesShown = 4;
 
-/** Returns one paragraph per remedy, with one line per reason for skipping. */
+/**
+ * Describes the skipped test cases. Those with the same remedy share a paragraph, which lists their reasons.
+ */
 export function renderSkipped(results: readonly TestResult[]): readonly string[] {
   return [...Map.groupBy(skippedCases(results), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
     const names = groups.flatMap((group) => group.names);
@@ -132,7 +134,7 @@ interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
 /** Identical messages to or from several nodes are merged into one line if they are less than this far apart. */
 const mergeWindowMs = 2;
 
-/** Returns one line for each of the last messages and events. */
+/** Formats the end of a transcript, with one line per message or event. */
 export function renderTranscript(transcript: readonly TranscriptEntry[]): readonly string[] {
   const lines: Line[] = [];
   for (const entry of transcript) {
@@ -167,7 +169,7 @@ export function caseToJson(testCase: TestCase): object {
   return { name, rule, source, says, reports, isAdvice };
 }
 
-/** @param node recorded so that `raft-lab shrink` can start the node again */
+/** @param node how the node was started; it is stored so that `raft-lab shrink` can start the node again */
 export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary, node?: NodeRecord): string {
   const records = results
     .map(toStoredCaseResult)

@@ -6,7 +6,10 @@ import type { TranscriptEntry } from '../harness/transcript.ts';
 const nsPerMs = 1e6;
 /** The diagram shows only the last milliseconds of the transcript, where the violation is. */
 const shownMs = 60;
-/** The latency that every arrow is given. It exceeds the real one on loopback, so that arrows visibly slant. */
+/**
+ * The latency with which every message is shown. It exceeds the real latency on loopback, so that the arrows
+ * visibly slant.
+ */
 const arrowDelayMs = 0.6;
 
 /** Returns an SVG diagram. For a failed test case, it marks the violation at the end. */

@@ -6,8 +6,8 @@ import { messageOf } from '../../support/lab-error.ts';
 import type { Problem } from '../../formats/plan/located-document.ts';
 
 /**
- * Common errors, for most of which `JSON.parse` reports no position. They are matched with all strings
- * blanked out.
+ * Patterns for common syntax errors, for most of which `JSON.parse` reports no position. The contents of JSON
+ * strings are replaced with spaces before matching, so that they cause no false matches.
  */
 const commonErrors: readonly (readonly [RegExp, string])[] = [
   [/```|~~~/, 'this Markdown code fence is not part of the JSON; remove the line'],

@@ -11,22 +11,26 @@ import { caseNamed } from './replay-case.ts';
 
 interface ReplayOptions {
   /**
-   * How many copies of the steps run in parallel. A handwritten test case is confirmed by the runner instead.
+   * How many times the steps are replayed, in parallel. Ignored for a handwritten test case, which the runner
+   * repeats by itself to confirm a failure.
    */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Enough runs to hit most bugs that depend on timing. */
+/** The default number of replays. It is enough to hit most bugs that depend on timing. */
 export const timesUsual = 5;
 
-/** Returns the test case that a reproducer stands for: the handwritten one that it names, or its steps. */
+/**
+ * Returns the test case that runs a reproducer: the handwritten test case that the reproducer names, or else
+ * a test case built from its steps.
+ */
 export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
   const [first] = scenario.steps;
   return first?.do === 'question' ? caseNamed(first.name) : stepsCase(scenario);
 }
 
-/** Like `replayOn`, for a node in a process or a container. */
+/** Replays a reproducer against a node in a process or a container. Returns and throws as `replayOn` does. */
 export async function replayReproducer(
   scenario: Scenario,
   node: SingleNode,
@@ -37,8 +41,9 @@ export async function replayReproducer(
 }
 
 /**
- * Returns the worst result of all runs. The first failure aborts the other runs.
- * @throws NodeNotTestable if the node does not lead and commit among correct peers
+ * Replays a scenario several times in parallel, and returns the worst result. The first failure aborts the
+ * other replays.
+ * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
  * @throws LabError `usage` if the reproducer needs a feature that the node does not have
  */
 export async function replayOn(

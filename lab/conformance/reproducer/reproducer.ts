@@ -66,7 +66,8 @@ export async function readReproducer(path: string): Promise<Reproducer> {
   const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
-  // Shrinking can leave absent peers in a step. They are tolerated in generated files, which have a `node` field.
+  // Shrinking can leave a step that names a peer outside the cluster. That is tolerated in generated files,
+  // recognized by their `node` field, provided that the step still has an effect.
   const problems = absentPeers(voters, steps)
     .filter(({ voidsStep }) => voidsStep || node === undefined)
     .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));
@@ -103,7 +104,8 @@ export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
 /** Returns the scenario whose only step runs the test case. */
 export function scenarioOfCase({ name, cluster }: TestCase): Scenario {
   const { snapshotEntries, voters } = { ...defaultHarnessSettings, ...cluster };
-  // A test case sets up its own cluster, which may be smaller than the format allows.
+  // The file format needs at least `votersMin` voters. Rounding up is harmless, because a handwritten test
+  // case sets up its own cluster.
   return { voters: Math.max(votersMin, voters), snapshotEntries, steps: [{ do: 'question', name }] };
 }
 

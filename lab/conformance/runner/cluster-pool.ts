@@ -31,7 +31,7 @@ export class ClusterPool implements AsyncDisposable {
     const settings = JSON.stringify(wanted);
     const index = this.#idle.findIndex((idle) => idle.settings === settings);
     const [idle] = this.#idle.splice(Math.max(0, index), 1);
-    // Without a match, the oldest idle cluster is evicted so that the pool does not grow.
+    // If no idle cluster has these settings, close the oldest idle one, so that the pool does not grow.
     if (index < 0) await idle?.cluster[Symbol.asyncDispose]();
     const options = { ...wanted, nodes: harnessNodes, alone: realNode, heartbeatMs };
     const cluster = index < 0 || idle === undefined ? await this.#open(options) : idle.cluster;
@@ -43,7 +43,7 @@ export class ClusterPool implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // If one user of the pool threw an error, others may still be running.
+    // Wait for all clusters to be returned: if one test case threw an error, others may still be running.
     await Promise.allSettled(this.#uses);
     await Promise.all(this.#idle.splice(0).map(({ cluster }) => cluster[Symbol.asyncDispose]()));
   }

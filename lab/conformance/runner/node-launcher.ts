@@ -10,8 +10,9 @@ import type { OpenCluster } from './cluster-pool.ts';
 export interface SingleNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
   /**
-   * True for course code, which persists only through the lab's Persister. The Persister flushes before it
-   * returns, so a kill loses exactly what a power cut would, and power cuts can be tested without root.
+   * True for a student's raft.go, which saves its state only through the lab's `Persister`. The `Persister`
+   * flushes before it returns, so a kill loses exactly what a power cut would, and power cuts can be tested
+   * without root.
    */
   readonly labSyncsWrites?: boolean | undefined;
 }

@@ -3,8 +3,8 @@ import type { Feature } from '../../formats/history/features.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
 /**
- * Probing failed: the node did not start, or did not lead and commit although all fake peers responded at
- * once.
+ * Thrown if no test case can run against a node: it did not start, or it did not become leader and commit a
+ * write although all fake peers responded at once.
  */
 export class NodeNotTestable extends Error {
   override readonly name = 'NodeNotTestable';

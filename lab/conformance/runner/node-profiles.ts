@@ -1,5 +1,6 @@
 /**
- * Probes the node on demand and caches the profiles. If probing fails, it is tried again with lower demands.
+ * Probes the node on demand for its profile (features, encoded writes and snapshot), and caches the result.
+ * If a probe fails, it is repeated without a snapshot or with fewer writes.
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -25,10 +26,14 @@ export interface ProbedProfile extends NodeProfile {
 
 /** Makes the node take a snapshot after a few writes. */
 export const earlySnapshotEntries = 8;
-/** Keeps a node with faulty snapshots from taking one while a whole `Supply` is learned. */
+/**
+ * A snapshot threshold that probing never reaches, so that a snapshot bug cannot disrupt a long series of
+ * writes.
+ */
 const noSnapshotEntries = 10_000;
 /**
- * The fallback for a node that cannot commit many writes in a row. It may still be enough to show the bug.
+ * A small number of writes to record if the node fails during a long series of writes. A scenario may show
+ * the bug even with these few.
  */
 const smallSupply: Supply = { pairs: 3, requests: 10 };
 
@@ -51,21 +56,27 @@ export class NodeProfiles {
     this.#options = options;
   }
 
-  /** @throws NodeNotTestable if not even the fallbacks can be learned */
+  /**
+   * @throws NodeNotTestable if the node cannot be probed, not even without a snapshot or with fewer writes
+   */
   get(request: ProfileRequest): Promise<ProbedProfile> {
     const profile = this.#byRequest.get(keyOf(request)) ?? this.#probeWithFallbacks(request);
     this.#byRequest.set(keyOf(request), profile);
     return profile;
   }
 
-  /** Returns the profile for handwritten test cases. A cached profile with a snapshot serves all of them. */
+  /**
+   * Returns the profile for handwritten test cases. If a profile with a snapshot is already cached, it is
+   * used even where no snapshot is needed.
+   */
   standard(wantsSnapshot: boolean): Promise<ProbedProfile> {
     return this.#byRequest.get(keyOf(standardRequest(true))) ?? this.get(standardRequest(wantsSnapshot));
   }
 
   /**
-   * Returns a profile whose snapshot was taken in this very cluster, or undefined if probing fails. The
-   * snapshot of a service with its own entries may contain member IDs that are valid in one cluster only.
+   * Returns a profile whose snapshot was taken in `cluster` itself, or undefined if probing fails. Nodes that
+   * append entries of their own at startup need this, because their snapshots may contain member IDs that are
+   * valid in one cluster only.
    */
   async inCluster(cluster: Cluster, settings: HarnessSettings): Promise<NodeProfile | undefined> {
     const probing =
@@ -114,9 +125,11 @@ export class NodeProfiles {
     request: ProfileRequest,
   ): Promise<Attempt<NodeProfile | NodeNotTestable>> {
     await using harness = new Harness({ ...this.#options, cluster, settings, profile: emptyProfile });
-    // Invariants are left to the test cases. They need the node's initial entries, which are not known yet.
+    // Do not check invariants while probing. The checks need the entries that the node's log starts with,
+    // which are not known yet.
     harness.judge.isLearning = true;
-    // n5 must fall behind from the start, and the node may become leader as soon as it runs.
+    // Cut off n5 so that it will need a snapshot. Do so before the start, since the node may become leader at
+    // once.
     harness.peers.deliveryFilter = lostTo('n5');
     try {
       await harness.start();
@@ -149,10 +162,14 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
   );
 }
 
-/** Removes what a service with its own entries cannot reuse in another cluster. */
+/**
+ * Removes the parts of a profile that are valid only in the cluster where it was recorded. This affects only
+ * nodes that append entries of their own at startup.
+ */
 function portable(profile: NodeProfile, { supply }: ProfileRequest): NodeProfile {
   if (!profile.commands.hasOwnEntries) return profile;
-  // Steps cannot use its snapshots, and its entries can express only some of their membership changes.
+  // Scenarios cannot use the snapshots of such a node, and only some of its membership changes can be
+  // expressed as log entries. Steps that need either feature are therefore disabled.
   const unusable: readonly Feature[] = supply === undefined ? [] : ['snapshot', 'membership'];
   const features = profile.features.filter((feature) => !unusable.includes(feature));
   return { ...profile, features, commands: { ...profile.commands, snapshot: undefined } };

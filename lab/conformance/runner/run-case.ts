@@ -12,11 +12,14 @@ import { runOnce } from './run-once.ts';
 import type { TestResult } from './test-result.ts';
 
 export interface RepeatOptions {
-  /** If false, the first result that a stall of the lab cannot explain is final. Defaults to true. */
+  /**
+   * Whether to repeat the test case to confirm a result other than a pass. Defaults to true. If false, the
+   * first result is final, unless a stall of the lab could explain it.
+   */
   readonly confirms?: boolean;
   /**
-   * If true, the caller runs other test cases in parallel and reruns an inconclusive one alone. It must then
-   * call `failIfRequired` itself on any inconclusive result that it accepts.
+   * True if other test cases run in parallel, so that an inconclusive result may be due to their load. The
+   * caller must then either rerun the test case alone, or pass the result to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
 }
@@ -71,8 +74,8 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;
     if (result.outcome === 'failed') return result;
-    // The node is blamed only if the same rule required the precondition each time, on a machine that was not
-    // overloaded.
+    // An unmet precondition is blamed on the node only if every inconclusive attempt named the same liveness
+    // rule, and none ran on an overloaded machine.
     const isConsistent = agreeing.every(
       (other) =>
         other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,

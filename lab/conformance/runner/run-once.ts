@@ -57,7 +57,8 @@ async function outcomeOf<Rule extends CheckName>(
       harness.evidence.noteGap(error);
       ownResult = outcomeFromEvidence(harness);
     }
-    // A violation may explain an unmet precondition: a node that lost acknowledged entries cannot be elected.
+    // Before reporting an unmet precondition, look for a violation that caused it. For example, a node that
+    // lost acknowledged entries cannot be elected.
     const mayHaveCause = hasFinalChecks && (error instanceof Inconclusive || error instanceof Skipped);
     const explanation = mayHaveCause
       ? await harness.checkResponses().catch((found: unknown) => found)
@@ -74,7 +75,7 @@ async function outcomeOf<Rule extends CheckName>(
   }
 }
 
-/** The checks that apply whatever the test case is about. */
+/** Runs the checks that follow every test case, whichever rule it is about. */
 async function runFinalChecks(harness: Harness): Promise<void> {
   await harness.checkResponses();
   if (mayContradictLog(harness) && !harness.judge.hasOtherVoters) await compareWithLog(harness);
@@ -103,7 +104,8 @@ function failure<Rule extends CheckName>(
     rule,
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
-    // One crash is certain, but it takes a second run to attribute it to the rule of the test case.
+    // A violation that names no Raft rule, such as a crash, is reported under the test case's rule. It needs
+    // a second run, to show that the test case caused it.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
     stepsRun,
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
@@ -123,7 +125,7 @@ function inconclusive(
  */
 async function hangs(harness: Harness): Promise<boolean> {
   if (harness.mayExit) return false;
-  // A stalled disk would be a legitimate reason to block.
+  // Resume the disk first, because a correct node may block while its disk is stalled.
   await harness.cluster.resumeDisk(realNode);
   const status = harness.time.retryUntil(() =>
     harness.client.operate('GET', '/status').catch(ignoreNoResponse),

@@ -12,8 +12,8 @@ export interface SuiteOptions {
 }
 
 /**
- * Up to this many inconclusive results may be due to the parallel load, and are rerun alone. More point to
- * the node.
+ * If at most this many test cases are inconclusive, the load of parallel test cases may be the cause, so they
+ * are rerun one at a time. If there are more, the node is the likely cause, and they are not rerun.
  */
 const rerunsMax = 5;
 
@@ -63,7 +63,8 @@ function inRunOrder(cases: readonly TestCase[]): TestCase[] {
 }
 
 /**
- * Calls `next` repeatedly in each of `lanes` parallel lanes, and yields the results. Undefined ends a lane.
+ * Runs `lanes` loops in parallel, each of which calls `next` until it returns undefined. Yields the results
+ * as they arrive.
  */
 async function* inParallel<T>(lanes: number, next: () => Promise<T | undefined>): AsyncGenerator<T> {
   const running = new Map<number, Promise<{ readonly lane: number; readonly result: T | undefined }>>();

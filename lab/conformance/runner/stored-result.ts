@@ -1,6 +1,6 @@
 /**
- * Converts results to the field names and values that `rules.json` and the Jest API have been released with.
- * No other module uses these spellings.
+ * Converts results to the format of `rules.json` and the Jest API. That format keeps the field names and
+ * values of earlier releases, which no other module uses.
  */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';

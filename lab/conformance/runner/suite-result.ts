@@ -13,12 +13,12 @@ export type FuzzSummary = CheckOutcome & {
   /** The reason for each sequence that neither passed nor failed, such as an overloaded machine. */
   readonly inconclusive: readonly string[];
   readonly failure: FuzzFailure | undefined;
-  /** Why no power cuts and disk faults were generated. */
+  /** Set if the generated steps omitted power cuts and disk faults: the reason and the remedy. */
   readonly skippedDiskSteps?: Skip | undefined;
 };
 
 export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 'transcript'> {
-  /** Generates the same steps again. */
+  /** The seed from which the failing steps can be generated again. */
   readonly seed: number;
   /** The violated Raft rule, if the failure names one. */
   readonly rule: RaftRuleName | undefined;
@@ -29,9 +29,9 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
 }
 
 /**
- * Returns the failures, without hints, in the order of the suite, which puts causes before their
- * consequences. A test case that found a violation of some other rule locates the bug less precisely, so it
- * is sorted last.
+ * Returns the failed test cases, except advisory ones. They are in the order of the suite, which puts causes
+ * before their consequences. A test case that failed on a rule other than its own comes last, because it
+ * locates the bug less precisely.
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>

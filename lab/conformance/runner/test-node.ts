@@ -14,7 +14,10 @@ interface TestNodeOptions {
   readonly readyTimeoutMs?: number;
 }
 
-/** A test case mostly waits, so one core serves several. A container costs more than a process. */
+/**
+ * How many nodes are tested in parallel per CPU core. A test case mostly waits, so several can share a core.
+ * A container needs more CPU than a process.
+ */
 const nodesPerCore = { process: 5, docker: 2 };
 
 /** Returns how many nodes can be tested in parallel on this machine. */

@@ -33,8 +33,8 @@ interface Failed<Rule> {
    */
   readonly stepsRun: number;
   /**
-   * Set if the violation is of another rule and was found afterwards: the result for the test case's own
-   * rule.
+   * The result for the test case's own rule. Set only if the test case itself had ended, and the final checks
+   * then found a violation of another rule.
    */
   readonly ownResult?: PassedOrSkipped | undefined;
 }

@@ -110,7 +110,7 @@ test('probing opens no further cluster after the runner is disposed', async () =
     return cluster;
   };
   const runner = new TestRunner({ open: simulatedSingleNode({ seed: 1, wrapCluster }) });
-  // The first attempt fails, which would normally start the fallback without a snapshot.
+  // The first probe fails, which would normally start a second probe, without a snapshot, in a new cluster.
   const probing = runner.profiles.standard(true).catch((error: unknown) => error);
   await runner[Symbol.asyncDispose]();
   expect({ error: await probing, opened }).toEqual({ error: expect.any(HarnessStopped), opened: 1 });

@@ -1,4 +1,6 @@
-/** The one runner for handwritten test cases, stored steps and generated steps. */
+/**
+ * Runs every kind of test case: handwritten ones, scenarios from reproducer files, and generated scenarios.
+ */
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
 import { HarnessStopped, withoutFeatures, type CheckName } from '../harness/outcome.ts';
@@ -114,8 +116,8 @@ export function resultIfNotRunnable<Rule extends CheckName>(
 }
 
 /**
- * Resolves with undefined as soon as `signal` is aborted. The work itself continues, since other runs share
- * it.
+ * Resolves with the result of `work`, or with undefined as soon as `signal` is aborted. `work` is not
+ * cancelled, because other test cases may be waiting for it too.
  */
 async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T | undefined> {
   let onAbort = (): void => undefined;

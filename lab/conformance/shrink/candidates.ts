@@ -9,16 +9,23 @@ import type { FailedRun } from './failed-run.ts';
 import { stepsOfRun } from './steps-of-run.ts';
 
 export interface Candidate extends Scenario {
-  /** The number of steps that the node went through in the whole run. Undefined for a test case. */
+  /**
+   * How many steps the whole run amounts to for this node. Undefined if the candidate is a handwritten test
+   * case.
+   */
   readonly runSteps?: number;
 }
 
-/** How many test cases about secondary violations may precede the steps of the run, which need time as well. */
+/**
+ * At most this many test cases for the run's secondary violations are tried before the steps that are derived
+ * from the run. The rest are tried afterwards, so that they do not use up the time limit.
+ */
 const earlyCasesMax = 50;
 
 /**
- * Returns the candidates in groups. A group is tried only if the earlier ones yield no reproducer. Test cases come
- * first: each takes about a second, and needs no shrinking.
+ * Returns the scenarios that might reproduce a failed run, in groups. A group is tried only if the earlier
+ * groups yield no reproducer. Handwritten test cases come first, because each takes about a second and needs
+ * no shrinking.
  */
 export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] {
   const cases = allCases.filter(
@@ -28,7 +35,8 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
     cases.filter(({ rule }) => rule === violation);
   const [main = [], ...others] = run.violations.map(casesAbout);
   const secondary = roundRobin(others);
-  // The harness checks some rules in every test case, although no test case is about them.
+  // If no test case is about any of the violated rules, try all test cases: the harness checks some rules in
+  // every one of them.
   const late = main.length + secondary.length === 0 ? cases : secondary.slice(earlyCasesMax);
   return [
     main.map(scenarioOfCase),
@@ -49,7 +57,10 @@ interface Round {
   readonly length: number;
   /** Omits client requests that are not evidence of the failure. */
   readonly isSparse: boolean;
-  /** Some bugs need an even number of voters, and runs usually have an odd one. */
+  /**
+   * Runs the steps with one voter fewer. Some bugs need an even number of voters, and runs usually have an
+   * odd number.
+   */
   readonly removedVoters?: 1;
 }
 
@@ -60,14 +71,23 @@ const rounds: readonly Round[] = [
   { length: 40, isSparse: true, removedVoters: 1 },
   { length: 40, isSparse: false },
 ];
-/** Each round tries only the windows closest to the violation, so that a search that finds nothing ends soon. */
+/**
+ * Each round tries only this many excerpts of the run, starting with those closest to the violation, so that
+ * a search that finds nothing ends soon.
+ */
 const candidatesPerRoundMax = 15;
-/** The distance between two windows, as a share of their length. They overlap, since the relevant steps may be spread out. */
+/**
+ * The distance between the starts of two excerpts of the run, as a fraction of their length. Excerpts
+ * overlap, so that the steps that trigger the bug are less likely to be split between two of them.
+ */
 const stride = 2 / 3;
 /** Small, so that the node takes a snapshot within a few steps. */
 const snapshotEntries = 8;
 
-/** Returns windows of what each node went through in the run: the latest ones first, and suspected nodes first. */
+/**
+ * Converts the run into steps for each node, and returns excerpts of those steps as candidates. Within a
+ * round, the latest excerpts come first, and suspected nodes come before the others.
+ */
 export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
   const { voters } = run.facts.plan;
   const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
@@ -101,7 +121,7 @@ function* variantsOfWindow(steps: readonly Step[], end: number, length: number):
   // Some bugs show only in a joint configuration.
   const stayingJoint = plain.filter((step, at) => !endsJoint(step, plain[at - 1]));
   if (stayingJoint.length < plain.length) yield stayingJoint;
-  // `behind` is allowed only as the first step.
+  // The step `behind` is allowed only at the start of a scenario, so also try the excerpt from that step on.
   const behind = window.findLastIndex((step) => step.do === 'behind');
   if (behind >= 0) yield window.slice(behind).filter((step, at) => at === 0 || isNotBehind(step));
 }
@@ -110,7 +130,10 @@ function endsJoint(step: Step, previous: Step | undefined): boolean {
   return step.do === 'members' && step.half !== true && previous?.do === 'members' && previous.half === true;
 }
 
-/** Returns the steps whose effect outlasts the given ones: the configuration, the node's leadership, and its links. */
+/**
+ * Given the steps before an excerpt, returns those that restore the state in which the excerpt starts: the
+ * configuration, the node's leadership, and its links to the peers.
+ */
 function lastingSteps(steps: readonly Step[]): readonly Step[] {
   const last = (...names: readonly Step['do'][]): readonly Step[] =>
     steps.filter((step) => names.includes(step.do)).slice(-1);

@@ -4,12 +4,16 @@ import { race } from './race.ts';
 import { reproduces, type SearchOptions } from './search.ts';
 
 /**
- * A reproducer should fail 10 of 10 later replays, so it has to fail twice as many here. A scenario that passes one
- * replay in five gets through 1 % of the time.
+ * How many replays in a row a scenario must fail. The goal is a reproducer that fails 10 of 10 later replays,
+ * so twice as many are required here. A scenario that fails only 80 % of its replays is accepted 1 % of the
+ * time.
  */
 export const confirmingReplays = 20;
 
-/** Returns true if every replay reproduces the violation. Returns false at the first that does not, or on `abandoned`. */
+/**
+ * Replays the scenario `confirmingReplays` times, and returns true if every replay reproduces the violation.
+ * Returns false as soon as one does not, or when `abandoned` is aborted.
+ */
 export async function failsReliably(
   scenario: Scenario,
   options: SearchOptions,

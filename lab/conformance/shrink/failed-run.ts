@@ -1,4 +1,4 @@
-/** The part of a checked run from which a reproducer is made. */
+/** Extracts from a failed run what the search for a reproducer needs. */
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
@@ -11,9 +11,9 @@ import { sameViolations } from './same-violation.ts';
 export interface FailedRun {
   readonly facts: Facts;
   readonly exchanges: readonly CapturedExchange[];
-  /** A reproducer must show one of these; see `sameViolations`. Never empty. */
+  /** The violations that count as reproducing the run (see `sameViolations`). Never empty. */
   readonly violations: readonly CheckName[];
-  /** The rule that the evidence at `untilNs` names, if any. */
+  /** The Raft rule that the violation at `untilNs` is reported under, if any. */
   readonly rule: RaftRuleName | undefined;
   /** When the violation was observed. */
   readonly untilNs: number;

@@ -1,4 +1,7 @@
-/** The search for a reproducer: replays candidates until one fails with the right violation, then shrinks that one. */
+/**
+ * The search for a reproducer: replays candidates until one shows the same violation as the run, then shrinks
+ * that candidate.
+ */
 import type { Skip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -12,13 +15,13 @@ export interface Found extends FailingScenario {
   readonly candidate: Candidate;
 }
 
-/** What became of the candidates of a search that found no reproducer. */
+/** Statistics of a search that found no reproducer. */
 export interface NotFound {
   /** True if the time limit or Ctrl-C stopped the search. */
   readonly wasStopped: boolean;
   /** The number of candidates that were replayed to their end. */
   readonly tried: number;
-  /** How many of them showed the violation, but were then not confirmed. */
+  /** The number of candidates that showed the violation once, but not in all confirming replays. */
   readonly unconfirmed: number;
   readonly inconclusive: number;
   /** The number of replays, including those for confirmation, that stayed inconclusive because of overload. */
@@ -46,7 +49,8 @@ export async function findReproducer(
   const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
     if (reproduces(result, options)) return { candidate, scenario: candidate, result };
-    // A cancelled candidate is tried again if the one that won the race turns out to be flaky.
+    // Do not record the result of a cancelled candidate, so that it is tried again if the candidate that
+    // failed first turns out to be flaky.
     if (!cancelled.aborted) results.set(candidate, result);
     return undefined;
   };

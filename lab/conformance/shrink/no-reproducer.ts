@@ -23,7 +23,7 @@ const explanations: Readonly<Record<NoReproducer['reason'], string>> = {
   'not-reproduced': 'no test case and no part of the run reliably shows the same violation on a single node.',
 };
 
-/** Returns a sentence, followed by indented lines on what the search saw. */
+/** Returns a sentence with the reason, followed by indented lines with the statistics of the search. */
 export function describeNoReproducer(outcome: NoReproducer): string {
   const details = 'search' in outcome ? detailsOf(outcome.violations, outcome.search) : [];
   return [`No reproducer: ${explanations[outcome.reason]}`, ...details].join('\n  ');

@@ -6,9 +6,9 @@ interface RaceOptions {
 }
 
 /**
- * Attempts the items in order, several in parallel, and returns the first result that is not undefined. It then
- * cancels the other attempts and waits for them, so that no node outlives the call. An error does the same, and is
- * rethrown, even if it comes from a cancelled attempt.
+ * Calls `attempt` for the items in order, several in parallel, and returns the first result that is not
+ * undefined. The other attempts are then cancelled and awaited, so that no node process outlives the call. An
+ * error also cancels the other attempts, and is rethrown even if it comes from a cancelled attempt.
  */
 export async function race<Item, Result>(
   items: Iterable<Item>,

@@ -8,10 +8,16 @@ import type { Scenario } from '../steps/steps.ts';
 import type { SearchOptions } from './search.ts';
 import { throttled } from './throttle.ts';
 
-/** Limits the writes per key that are learned from the node. Learning more would take longer than it is worth. */
+/**
+ * The maximum number of writes per key that are recorded when the node is probed. Recording more would slow
+ * down the search for little gain.
+ */
 const pairsMax = 40;
 
-/** Returns a supply that is large enough for each of the scenarios, so that the node is probed once for all of them. */
+/**
+ * Returns bounds on writes and client requests that cover each of the scenarios, so that the node has to be
+ * probed only once for all of them.
+ */
 export function commonSupply(scenarios: readonly Scenario[]): Supply {
   const supplies = scenarios.map(({ steps }) => supplyFor(steps));
   return {
@@ -28,12 +34,15 @@ export function replayWith(
   concurrency: number,
 ): Omit<SearchOptions, 'stop'> {
   const attempt: SearchOptions['replay'] = async (scenario, signal, purpose) => {
-    // A single attempt is enough: the search confirms its result, and `throttled` repeats after overload.
+    // Run each scenario only once: the search confirms its final result, and `throttled` repeats a replay
+    // that overload made inconclusive.
     const once = { signal, confirms: false, isProvisional: true };
-    // `otherChecks` reports a crash as such if that is what the search is looking for, not as the test case's rule.
+    // If the search is looking for a crash, `otherChecks` makes the runner report one as a crash, instead of
+    // under the test case's own rule.
     if (scenario.steps[0]?.do === 'question')
       return failIfRequired(await runner.run({ ...testCaseOf(scenario), otherChecks: violations }, once));
-    // A confirmation runs exactly what `raft-lab replay` will run, at the price of probing the node again.
+    // A confirming replay runs exactly what `raft-lab replay` will run, even though that means probing the
+    // node again.
     return runner.run(purpose === 'confirm' ? testCaseOf(scenario) : stepsCase(scenario, supply), once);
   };
   return { replay: throttled(attempt, concurrency), violations, concurrency };

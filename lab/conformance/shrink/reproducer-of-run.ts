@@ -13,7 +13,10 @@ import { failedRun } from './failed-run.ts';
 import { describeNoReproducer } from './no-reproducer.ts';
 import { shrinkRun } from './shrink-run.ts';
 
-/** Shorter than the default of `raft-lab shrink`, because the user is waiting for the run's report. */
+/**
+ * The time limit of the search. It is shorter than the default of `raft-lab shrink`, because the user is
+ * waiting for the run's report.
+ */
 const timeLimitMs = 30_000;
 
 interface ReproducerOfRunOptions {
@@ -31,7 +34,10 @@ interface ReproducerOfRunOptions {
   readonly onError?: (message: string) => void;
 }
 
-/** Writes a reproducer and returns its description, or returns undefined. The verdict does not depend on it. */
+/**
+ * Searches for a reproducer, writes it to `file`, and returns its description. Returns undefined if none is
+ * found. The run's verdict is the same either way.
+ */
 export async function reproducerOfRun(
   judgement: Judgement,
   node: SingleNode,

@@ -61,11 +61,13 @@ const leaderCompleteness: Rules = [
 const stateMachineSafety: Rules = [...stateMachine, ...appends, 'leader-completeness', ...leaderCompleteness];
 
 /**
- * For each violation that can be a mere consequence, the rules whose violation can cause it, the likeliest first.
- * Rules about votes and commits come last where the captured messages would usually have exposed them directly.
+ * Maps a violation to the rules whose violation could be its root cause, the likeliest first. Rules about
+ * votes and commits tend to come last, because the captured messages would usually have exposed their
+ * violation directly.
  */
 const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
-  // A run sees that state is missing after a restart, but not whether it was written too late or never.
+  // A cluster run shows that state is missing after a restart, but not whether it was persisted too late or
+  // never.
   'term-remembered': durableVotes,
   'votes-remembered': durableVotes,
   'log-remembered': durableLog,
@@ -73,7 +75,8 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   'durable-before-said': [...durableVotes, ...durableLog],
   'terms-grow': durableVotes,
   'one-vote-a-term': durableVotes,
-  // A run compares a vote with the log that the voter acknowledged, which may differ from the log that it has.
+  // In a cluster run, a vote is checked against the log that the voter has acknowledged. The vote also looks
+  // wrong if the voter has since lost or corrupted that log.
   'votes-for-newer-logs': [...durableLog, ...appends],
   // A node with an outdated configuration counts the wrong quorum.
   'elected-by-quorum': ['latest-configuration'],
@@ -88,7 +91,10 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   answers: [...clients, 'answered-when-committed', ...stateMachineSafety],
 };
 
-/** What a failed property means for a single node. No single node can reproduce the properties that are missing. */
+/**
+ * For each property of a cluster run, the violations by which a single node can reproduce its failure.
+ * Properties that are not listed here cannot be reproduced on a single node.
+ */
 const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   linearizable: ['answers'],
   alive: ['runs-on'],
@@ -101,11 +107,11 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
 };
 
 /**
- * Returns the violations that count as the same as the run's, the best match first. A replay reproduces the run if,
- * and only if, it fails with one of them:
- * 1. the run's main violation, which is its diagnosed cause, or else the first one of 2;
- * 2. any other violation that the run reported. Evidence that names no rule counts by its property;
- * 3. a rule whose violation can cause the main violation.
+ * Returns the violations that count as reproducing a failed run, the best match first:
+ * 1. the run's main violation: its diagnosed cause if there is one, or else the first violation under item 2;
+ * 2. any other violation that the run reported. If a failed property names no rule, `violationsOfProperty`
+ * applies;
+ * 3. the rules whose violation can cause the main violation.
  *
  * The list is empty if the run failed in a way that no single node can reproduce.
  */
@@ -115,7 +121,8 @@ export function sameViolations({
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
   const failed = properties.filter(({ verdict }) => verdict === 'fail');
   const rules = failed.flatMap(({ evidence }) => evidence.flatMap(({ rule }) => rule ?? []));
-  // A rule named by `linearizable` only explains the contradictory responses, which remain a violation themselves.
+  // A failed property is represented by the rules that it names. `linearizable` also counts by itself,
+  // because responses that are not linearizable are a violation whichever rule explains them.
   const unexplained = failed.filter(
     ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
   );

@@ -16,7 +16,7 @@ export interface SearchOptions {
   readonly concurrency: number;
   /** Aborted by the time limit or by Ctrl-C. The best scenario so far is still confirmed after that. */
   readonly stop: AbortSignal;
-  /** How long that confirmation may take after `stop`. Default: 30 s. */
+  /** How long confirming the best scenario may continue after `stop` is aborted. Default: 30 s. */
   readonly graceMs?: number;
 }
 

@@ -16,14 +16,17 @@ import { commonSupply, replayWith } from './replay-with.ts';
 
 export interface Shrunk {
   readonly reproducer: Reproducer;
-  /** The number of steps that the node went through in the run. Undefined if the reproducer is a test case. */
+  /**
+   * How many steps the whole run amounts to for the node. Undefined if the reproducer is a handwritten test
+   * case.
+   */
   readonly runSteps: number | undefined;
 }
 
 export interface ShrinkRunOptions {
   /** Identifies the node in the reproducer file. */
   readonly record: NodeRecord | undefined;
-  /** Stops the search, as the time limit does. */
+  /** Stops the search early, with the same effect as reaching `timeLimitMs`. */
   readonly signal: AbortSignal;
   /** Limits the search. Confirming the best scenario found by then may take up to 30 s more. */
   readonly timeLimitMs: number;
@@ -41,7 +44,11 @@ export async function shrinkRun(
     : shrinkCandidates(candidatesOf(run), run.violations, node, options);
 }
 
-/** Returns a confirmed reproducer of one of the violations. Throws like `shrinkRun`. */
+/**
+ * Searches the candidates for a reproducer of one of the violations. Returns it, or the reason why there is
+ * none.
+ * @throws NodeNotTestable if the node cannot lead and commit among correct fake peers
+ */
 export async function shrinkCandidates(
   groups: readonly (readonly Candidate[])[],
   violations: readonly CheckName[],
@@ -68,7 +75,7 @@ export async function shrinkCandidates(
   return { reason: search.wasStopped ? stoppedBy : 'not-reproduced', violations, search };
 }
 
-/** Returns the reproducer of a test case that has just failed. It is not replayed. */
+/** Returns a reproducer that names a handwritten test case that has just failed. No replay confirms it. */
 export function reproducerOfCase(name: string, seen: string, node: NodeRecord | undefined): Reproducer {
   const testCase = caseNamed(name);
   return createReproducer({ ...scenarioOfCase(testCase), mistake: testCase.rule, seen, node });

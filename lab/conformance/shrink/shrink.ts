@@ -7,16 +7,19 @@ import { reproduces, type FailingScenario, type SearchOptions } from './search.t
 
 type Steps = readonly Step[];
 
-/** A smaller scenario must fail this often in a row. One lucky failure would lead the search to flaky scenarios. */
+/**
+ * A smaller scenario is adopted only if it fails this often in a row. Adopting it after a single failure
+ * would steer the search towards flaky scenarios.
+ */
 const failuresInARow = 2;
 /** How long confirmation may continue after the search has been stopped. */
 const graceMsDefault = 30_000;
-/** The lengths of the suffixes that are tried first. */
+/** Shrinking first tries to keep only this many steps from the end of the scenario. */
 const suffixLengths = [2, 4, 8, 16, 32];
 
 /**
- * Returns the smallest scenario found that fails reliably, or undefined if none does. If the search is stopped, that
- * is the best one so far.
+ * Returns the smallest scenario found that fails reliably, or undefined if none does. If the search is
+ * stopped early, the result is chosen from the scenarios found until then.
  */
 export async function shrink(
   first: FailingScenario,
@@ -40,7 +43,9 @@ export async function shrink(
   }
 }
 
-/** Returns every scenario that was the smallest at some time, in that order. */
+/**
+ * Shrinks the scenario in stages, and returns every intermediate result, from the largest to the smallest.
+ */
 async function minimize(first: FailingScenario, options: SearchOptions): Promise<readonly FailingScenario[]> {
   // A handwritten test case cannot be shrunk.
   if (first.scenario.steps[0]?.do === 'question') return [first];
@@ -70,12 +75,16 @@ class Shrinker {
     await this.#adoptFirstFailing(lengths.map((length) => this.#steps.slice(-length)));
   }
 
-  /** Removes halves, then quarters, and so on, until no single step can be removed. */
+  /**
+   * Tries to remove each half of the steps, then each quarter, and so on, until no single step can be
+   * removed.
+   */
   async removeSteps(): Promise<void> {
     const half = (length: number): number => Math.max(1, Math.ceil(length / 2));
     let size = half(this.#steps.length);
     while (!this.#options.stop.aborted) {
-      // Smaller chunks queue up behind the larger ones, so that no worker idles while a few large ones are replayed.
+      // Queue the removals of all chunk sizes at once, largest first. There are only a few large chunks, so
+      // parallel workers would otherwise be idle.
       const sizes = [size];
       while (size > 1) sizes.push((size = half(size)));
       const before = this.#steps;
@@ -130,7 +139,10 @@ class Shrinker {
   }
 }
 
-/** Drops the steps after the violation, and those that a reproducer file omits, so that the file is what was replayed. */
+/**
+ * Drops the steps after the violation, and the steps without effect, which a reproducer file omits. The file
+ * then contains exactly the steps that were replayed.
+ */
 function trimmed({ scenario, result }: FailingScenario): FailingScenario {
   const steps = withoutVoidSteps({ ...scenario, steps: scenario.steps.slice(0, result.stepsRun) });
   return { scenario: { ...scenario, steps }, result };

@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { stepsOfMessages, type CapturedExchange, type NodeMapping } from './steps-of-messages.ts';
 
 /**
- * Returns the `repeat` steps for a leader that sends n1 several appends after index 20, with these entry
- * counts.
+ * Returns the `repeat` steps that are derived from several AppendEntries to n1. Each has `prevLogIndex` 20,
+ * and `counts` gives their numbers of entries.
  */
 function stepsAfter(counts: number[]) {
   const before = {

@@ -1,4 +1,4 @@
-/** Derives the steps that one node went through from the captured messages of a run. */
+/** Converts the captured messages of a cluster run into scenario steps, from the viewpoint of one node. */
 import type { Exchange } from '../../check/invariants/messages/message-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
@@ -40,7 +40,7 @@ export function* stepsOfMessages(exchanges: Exchanges, mapping: NodeMapping): It
 const isAppend = (exchange: CapturedExchange): exchange is Append =>
   exchange.request.type === 'AppendEntries';
 
-/** Returns the first response that reached the sender, unless it did so after `untilNs`. */
+/** Returns the first response that reached the sender, or undefined if none had arrived by `untilNs`. */
 function responseOf(exchange: CapturedExchange, untilNs = Infinity): RpcResponse | undefined {
   return respondedNs(exchange) <= untilNs ? firstDelivered(exchange)?.response : undefined;
 }
@@ -87,7 +87,10 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
   }
 }
 
-/** Returns the granted pre-votes that arrived after a majority had been reached, and so during the election. */
+/**
+ * Returns the granted pre-votes that arrived after a majority had been reached, that is, once the real
+ * election had started.
+ */
 function beyondMajority(preVotes: Exchanges, peers: number): Exchanges {
   return preVotes
     .filter(isGranted)
@@ -113,8 +116,8 @@ function* configurationChanges(exchanges: Exchanges, { node, nameOf }: NodeMappi
 }
 
 /**
- * Yields steps for each term in which the node announced a commit that only a minority had acknowledged. The steps
- * send new writes to that minority alone.
+ * Yields steps for each term in which the node announced a commit that only a minority had acknowledged. The
+ * steps recreate that situation: the node receives new writes, and its entries reach only that minority.
  */
 function* minorityCommits(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
   const appends = exchanges.filter(isAppend);
@@ -186,7 +189,8 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
     const end = lastIndexIn(exchange.request);
     if (reachesNode && entries.length > 0 && end <= received) {
       const back = Math.min(repeatedMax, received - prevLogIndex);
-      // Shorten a long append at its start. What matters is how many entries follow it, since a faulty node deletes those.
+      // If the duplicate append is too long for a step, drop its first entries. What matters is how many
+      // entries come after it in the node's log, since a faulty node deletes those.
       const count = Math.min(entries.length, Math.max(1, back - (received - end)));
       yield { atNs, steps: [{ do: 'repeat', back, count }] };
     }

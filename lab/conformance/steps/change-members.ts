@@ -20,23 +20,29 @@ import type { CorrectPeers } from './correct-peers.ts';
 import type { Receivers } from './steps.ts';
 
 /**
- * How long to wait for the node to apply a committed configuration. Only an overloaded machine needs this
- * long.
+ * How long to wait for the node to apply a committed configuration. The node is this slow only on an
+ * overloaded machine.
  */
 const appliedMs = 2_000;
-/** How long to wait for a change that the node has a majority for. */
+/** How long to wait for a membership change to complete when the node can reach a majority. */
 const changedMs = 3_000;
-/** How long the node may report an outdated configuration before that is a violation. */
+/** A node that still reports an outdated configuration after this time violates a rule. */
 const configuredMs = 5_000;
-/** The status with which a leader rejects a change before it has committed an entry of its term. */
+/**
+ * The HTTP status with which a leader rejects a membership change until it has committed an entry of its
+ * term.
+ */
 const leaderNotReady = 409;
-/** A removed leader has one second to step down (docs/contract.md). The rest is for heartbeats in flight. */
+/**
+ * How long to wait for a removed leader to step down: one second (docs/contract.md), plus a margin for
+ * heartbeats in flight.
+ */
 const leavingMs = 1_200;
 
 /**
  * Makes a fake leader change the configuration.
- * @param isHalf whether to stop after the first configuration entry, which is the joint one if there is one
- * @param receivers the fake peers that receive the entry; with too few, it is not committed
+ * @param isHalf whether to append only the first configuration entry of the change, such as the joint one
+ * @param receivers the fake peers that receive the entry; if they are too few, the entry is not committed
  */
 export async function changeByPeer(
   peers: CorrectPeers,
@@ -113,7 +119,10 @@ function checkConsecutiveConfigurations(calls: readonly Call[], first: VoterConf
   }
 }
 
-/** Asserts that the node uses `configuration`. Expects a node that has its leader's fully committed log. */
+/**
+ * Asserts that the node reports the voters of `configuration`. Call it only when the leader's whole log is
+ * committed and replicated to the node.
+ */
 export async function mustUseConfiguration(harness: Harness, configuration: Configuration): Promise<void> {
   const config = voterConfigOf(configuration);
   const isActive = await reportsVoterConfig(harness, config, configuredMs);
@@ -125,8 +134,8 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
 }
 
 /**
- * Asserts that the node leaves a joint configuration. Expects a leader that has committed an entry of its
- * term.
+ * Asserts that the node leaves a joint configuration. Call it only when the node is leader and has committed
+ * an entry of its term.
  */
 export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
   const hasLeft = await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs);
@@ -135,8 +144,8 @@ export async function mustLeaveJoint(harness: Harness, { voters }: Configuration
 }
 
 /**
- * Updates the voter configurations that the node may be using. After a restart it may use an earlier one,
- * until it learns that the latest is committed.
+ * Updates the harness's list of voter configurations that the node might be using. A restarted node is
+ * allowed to use an earlier configuration until it learns that the latest one is committed.
  */
 export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeers): Promise<void> {
   const last = voterConfigs.at(-1);
@@ -145,12 +154,12 @@ export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeer
   harness.judge.messages.voterConfigs = isKnown ? [last] : [...voterConfigs];
 }
 
-/** Polls GET /membership, and returns whether the node reports `wanted` within the time. */
+/** Polls GET /membership, and returns whether the node reports `wanted` within `withinMs`. */
 async function reportsVoterConfig(harness: Harness, wanted: VoterConfig, withinMs: number): Promise<boolean> {
   const nameOf = ({ voters, outgoing }: VoterConfig): string =>
     JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
   const endMs = harness.time.nowMs + withinMs;
-  // The backoff is exponential because every request appears in the transcript.
+  // Back off exponentially, because frequent polls would flood the transcript.
   let pauseMs = heartbeatMs;
   do {
     const membership = membershipIn(await harness.client.operate('GET', '/membership'));

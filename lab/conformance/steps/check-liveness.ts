@@ -1,6 +1,6 @@
 /**
- * The final phase of every sequence of steps. All faults are healed, and the node must work as leader and as
- * follower in whatever configuration the steps have left. This exposes lasting damage and lost liveness.
+ * The final phase of every scenario. All faults are healed, and the node must then work as leader and as
+ * follower, in the configuration that the steps ended with. This exposes lasting damage and lost liveness.
  */
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -18,7 +18,7 @@ import type { CorrectPeers } from './correct-peers.ts';
 const keys = ['x', 'y'] as const;
 /** At most this many peers with outdated logs request the node's vote. */
 const staleCandidatesMax = 2;
-/** A leader must send a heartbeat within this many intervals. */
+/** A node that sends no heartbeat for this many heartbeat intervals is not considered leader. */
 const heartbeatsAwaited = 3;
 /** The final membership change adds this node, or removes it if it is already a voter. */
 const newNode = 'n6';
@@ -28,7 +28,8 @@ export async function checkLiveness(executor: StepExecutor): Promise<void> {
   peers.history.step = 'the end';
   await executor.resumeNode();
   await executor.resumeDisk();
-  // The pause separates a premature response from the messages that would justify it afterwards.
+  // Wait before the peers are reconnected. If the node has responded to a client too early, the response is
+  // then recorded before the acknowledgements that would make it look legitimate.
   await harness.time.wait(heartbeatMs);
   await checkWithoutFakeLeader(executor);
   elections.isUnrestricted = false;
@@ -71,17 +72,17 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
 }
 
 /**
- * Asserts that the node serves reads, a write and its retry. Returns false if the node is excused from
- * leading.
+ * Asserts that the node serves reads, a write and a retry of that write. Returns false instead if a request
+ * fails and `isExcused` reports that the node need not be leader.
  */
 async function checkServing(
   { harness, clients }: StepExecutor,
   isExcused: () => Promise<boolean>,
 ): Promise<boolean> {
-  // After a restart a service may append its own entries again.
+  // A node that appends entries of its own at startup may do so again after a restart.
   if (harness.commands.hasOwnEntries) await harness.waitUntilServing();
   const duties = new Map<string, () => Promise<boolean>>();
-  // Reads come first, because they depend on the new leader committing an entry of its term by itself.
+  // Read before writing: a write would hide a new leader that fails to commit a no-op entry of its term.
   for (const key of keys) duties.set(`a response to a read of ${key}`, () => clients.read({ key }));
   duties.set('an acknowledged write', async () => (await clients.write({ key: 'z' })) === 'ok');
   if (harness.features.includes('idempotency'))
@@ -133,7 +134,7 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   if (!(await checkServing(executor, () => isLeaving(harness)))) return;
   if (joint !== undefined) await mustLeaveJoint(harness, joint);
   await checkReplication(harness);
-  // This forces the node to send a snapshot to the voter that is added next.
+  // Compacting the log forces the node to send a snapshot to the voter that is added next.
   if (harness.features.includes('snapshot')) await clients.requestSnapshot();
   if (!harness.features.includes('membership')) return;
   const voters = await votersOf(harness);
@@ -206,9 +207,9 @@ async function sendsHeartbeats({ peers, time }: Harness): Promise<boolean> {
 }
 
 /**
- * Asserts that the node uses the latest configuration in its log, and makes it a voter again if it was
- * removed.
- * @returns the configuration if it is joint, since the node must then leave it as leader
+ * Asserts that the node uses the latest configuration in its log. If that configuration removes the node, a
+ * fake leader adds the node as a voter again.
+ * @returns the configuration if it is joint, since the node must complete the change once it is leader
  */
 async function checkLatestConfiguration({
   harness,

@@ -33,7 +33,9 @@ export interface Anomaly {
 }
 
 export class ClientHistory {
-  /** Names the running step in explanations: "step 3". */
+  /**
+   * The running step, such as "step 3". The explanation of an anomaly uses it to say when an operation ran.
+   */
   step = 'the beginning';
   readonly #nowMs: () => number;
   readonly #events: RegisterEvent[] = [];

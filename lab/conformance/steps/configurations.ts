@@ -20,15 +20,15 @@ export function isVoterIn({ voters, outgoing }: VoterConfig, node: NodeId): bool
 }
 
 /**
- * Returns the path to the target: through a joint configuration if the node supports it, or one voter at a
- * time.
+ * Returns the sequence of configurations that leads to the members `to`. It goes through a joint
+ * configuration if the node supports that, and otherwise changes one voter at a time.
  */
 export function changesTo(
   { voters, joint, learners: others }: Configuration,
   to: MemberLists,
   supportsJoint: boolean,
 ): readonly Configuration[] {
-  // A joint configuration from an earlier leader must be left first.
+  // If an earlier leader stopped in a joint configuration, that change must be completed first.
   if ((joint ?? null) !== null) {
     const left = { voters, learners: others };
     return [left, ...changesTo(left, to, supportsJoint)];

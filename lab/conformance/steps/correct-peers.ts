@@ -28,14 +28,17 @@ interface OpenWrite {
   readonly end: ReturnType<ClientHistory['invoke']>;
 }
 
-/** How long to wait for the node's vote, in addition to `paceMs`. */
+/** How long to wait for the node's vote. The usual response time (`harness.paceMs`) is added to it. */
 const voteMs = 150;
 /**
  * A leader may serve lease reads for one minimum election timeout after its last acknowledged heartbeat. The
  * peers wait this multiple of that time before they elect another leader, which allows for clock drift.
  */
 const leaseFactor = 1.2;
-/** A node whose election timer fired can depose the fake leader, which is then elected again. */
+/**
+ * How many fake leaders in a row try to replicate an append. One may not suffice, because the node deposes a
+ * fake leader when its own election timer fires.
+ */
 const appendTries = 3;
 
 export class CorrectPeers {
@@ -46,9 +49,11 @@ export class CorrectPeers {
   /** The replication state of the current fake leader, if there is one. */
   replicator: Replicator | undefined;
   isNodePaused = false;
-  /** Set by the step `echo`. */
+  /** Whether fake leaders send duplicate and reordered AppendEntries. Set by the step `echo`. */
   echoes = false;
-  /** The peer to which the node has sent TimeoutNow. It can be elected without waiting for the lease. */
+  /**
+   * The peer to which the node has sent TimeoutNow. This peer can be elected before the node's lease expires.
+   */
   successor: NodeId | undefined;
   /** All voter configurations so far. */
   readonly voterConfigs: VoterConfig[];
@@ -68,9 +73,15 @@ export class CorrectPeers {
   #electionTerm = 0;
   /** The latest term in which a peer was leader. */
   #ledTerm = 0;
-  /** A leader that stepped down on seeing a later term. It is preferred in the next election. */
+  /**
+   * The fake leader that last stepped down on seeing a later term. It is the default candidate in the next
+   * election.
+   */
   #deposed: NodeId | undefined;
-  /** The node's term as leader, and when a peer last received an RPC of that term. */
+  /**
+   * The node's latest term as leader, and when a peer last received an RPC of that term. The node's leader
+   * lease is computed from this time.
+   */
   #nodeLeadership = { term: 0, lastContactMs: -Infinity };
 
   constructor(harness: Harness) {
@@ -127,7 +138,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Deposes a leader that has seen a later term. On an overloaded machine this can also happen between steps.
+   * Deposes a fake leader that has seen a later term in a response from the node. On an overloaded machine
+   * this can also happen between two steps.
    */
   stepDown(leader: FakeLeader, term: number): void {
     this.#observeTerm(term, leader.name);
@@ -188,8 +200,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Elects `wanted` or, if it cannot win, another peer. A vote that the node has granted counts towards the
-   * quorum.
+   * Elects the peer `wanted`, or another peer if `wanted` cannot win. A vote that the node has granted counts
+   * towards the quorum.
    * @param isSameTerm whether a peer that is already a candidate should try to win its current term
    */
   async electPeer(wanted = this.#deposed ?? 'n2', isSameTerm = false): Promise<void> {
@@ -240,7 +252,10 @@ export class CorrectPeers {
     }
   }
 
-  /** Appends a client write to the log of a fake leader. Does nothing if the learned writes are used up. */
+  /**
+   * Appends a client write to the log of a fake leader. Does nothing if all entries that were recorded for
+   * this key have been used.
+   */
   appendWrite(leader: FakeLeader, key: string): void {
     const { writes } = this.harness.commands;
     const position = writes.findIndex((write, index) => index >= this.#nextWrite && write.key === key);
@@ -254,7 +269,7 @@ export class CorrectPeers {
     this.#openWrites.push({ index, term: leader.term, end });
   }
 
-  /** Uses the configuration of `peer`. */
+  /** Returns whether the voters that satisfy `isIn` form a quorum in the latest configuration of `peer`. */
   #isQuorum(peer: NodeId, isIn: (voter: NodeId) => boolean): boolean {
     return isQuorum(voterConfigOf(this.configurationOf(peer)), isIn);
   }
@@ -272,8 +287,8 @@ export class CorrectPeers {
       this.#isQuorum(peer, (voter) => [...some, ...votesOfNode].includes(voter));
     if (!isElectedBy(voters)) return false;
     this.stopLeader();
-    // Only a minimal quorum enters the new term, if possible without the previous leader. The others can
-    // still be candidates.
+    // Only a minimal quorum enters the new term, if possible without the previous leader. The other peers
+    // stay in their old terms, so that later steps can still make them candidates in this term.
     let needed = voters;
     for (const voter of [this.formerLeader?.name, ...voters.toReversed()]) {
       const fewer = needed.filter((other) => other === peer || other !== voter);
@@ -293,17 +308,19 @@ export class CorrectPeers {
     const others = this.others.filter(
       (peer) => peer !== leader.name && members.has(peer) && this.#fakes.follower(peer).term <= leader.term,
     );
-    // `most` omits the previous leader, as if it were still partitioned with entries that no other peer has.
+    // With `receivers` set to `most`, the previous leader gets no entries, as if it were still partitioned.
+    // It thus retains any entries that no other peer has.
     const before = this.formerLeader?.name ?? others.at(-1);
     const allButOne = others.filter((peer) => peer !== before);
     const holding = [leader.name, ...allButOne, ...(this.isConnected(leader.name) ? [realNode] : [])];
     const isMajority = this.#isQuorum(leader.name, (voter) => holding.includes(voter));
-    // After a membership change, the quorum may need every peer.
+    // After a membership change, the other peers may be too few for a quorum. `most` then includes every
+    // peer.
     const most = isMajority ? allButOne : others;
     const holders = { all: others, most, one: others.slice(0, 1), none: [] }[receivers];
     for (const peer of holders) {
       this.#observeTerm(leader.term, peer);
-      // A compacted log is complete only together with its snapshot.
+      // Copy the leader's snapshot along with its log, because the log may have been compacted.
       const { installed } = this.#fakes.follower(leader.name);
       Object.assign(this.#fakes.follower(peer), { log: leader.log.copy(), installed });
     }

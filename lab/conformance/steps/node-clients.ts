@@ -26,13 +26,15 @@ interface ClientWrite {
   waiting: number;
 }
 
-/** Any key is allowed, because the final liveness check writes to z, which steps cannot name. */
+/**
+ * A `write` step that accepts any key. Scenarios use only x and y, but the final liveness check writes to z.
+ */
 type WriteStep = Omit<StepOf<'write'>, 'do' | 'key'> & { readonly key: string };
 type OpenFlag = Pick<StepOf<'write'>, 'open'>;
 
 /**
- * How long to wait for a response that a correct node sends at once. Only an overloaded machine needs this
- * long.
+ * How long to wait for a response that a correct node sends at once. The node is this slow only on an
+ * overloaded machine.
  */
 const responseTimeoutMs = 2_000;
 /** How long to wait at the end for responses that are still outstanding. */
@@ -56,8 +58,8 @@ export class NodeClients {
   /** Resolves with the type of the outcome, or with undefined if no response came in time. */
   write({ key, client, large, open }: WriteStep): Promise<Outcome['type'] | undefined> {
     const number = this.#writes.length + 1;
-    // The names differ from those used in probing, because a learned snapshot may contain the sessions of
-    // those clients.
+    // These client names differ from the names used when the node was probed, because the snapshot that was
+    // recorded then may contain sessions for those names.
     const name = `tester${client ?? 1}`;
     // A client has only one request in flight, so a concurrent write uses a new client.
     const isBusy = this.#writes.some(({ id, waiting }) => waiting > 0 && id.startsWith(`${name}/`));
@@ -73,7 +75,10 @@ export class NodeClients {
     return write && this.#send(write, { open });
   }
 
-  /** Sends a compare-and-set that expects the value that a client last wrote to the key at the node. */
+  /**
+   * Sends a compare-and-set whose expected value is that of the last write to `key` that was sent to the
+   * node.
+   */
   async swap({ key, open }: StepOf<'swap'>): Promise<void> {
     const { history, harness } = this.#peers;
     const from = this.#writes.findLast((write) => write.key === key)?.value ?? null;
@@ -116,7 +121,8 @@ export class NodeClients {
     const writing = harness.client.write(key, value, id).then(({ type }) => {
       write.waiting -= 1;
       write.isUnknown ||= type === 'info';
-      // A rejection of one attempt does not exclude that another attempt took effect.
+      // The operation stays open if its outcome is unknown. Even if this attempt was rejected, another
+      // attempt of the same write may have taken effect.
       if (type === 'info' || (type === 'fail' && (write.isUnknown || write.waiting > 0))) return type;
       write.isRefused = type === 'fail' && write.end !== undefined;
       write.end?.({ type });
@@ -127,13 +133,14 @@ export class NodeClients {
   }
 
   /**
-   * Waits a limited time, so that a blocked request does not delay later steps. A later response is still
-   * recorded.
+   * Waits a limited time for the response, so that a blocked request does not delay later steps. A response
+   * that arrives later is still recorded.
    */
   async #awaitResponse<T>(request: Promise<T>, { open }: OpenFlag = {}): Promise<T | undefined> {
     const { harness } = this.#peers;
     const response = request.catch(ignoreNoResponse);
-    // An error of a request that is not awaited here is thrown by `finish`.
+    // Avoid an unhandled rejection. If the request fails after this method has returned, `finish` throws the
+    // error.
     response.catch(() => undefined);
     this.#requests.push(response);
     if (open === true) return undefined;

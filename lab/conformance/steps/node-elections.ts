@@ -23,7 +23,9 @@ import { isVoterIn, voterConfigOf } from './configurations.ts';
 import type { CorrectPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
-/** How long to wait for an election that the node can win. Only an overloaded machine needs this long. */
+/**
+ * How long to wait for an election that the node can win. It takes this long only on an overloaded machine.
+ */
 const electionWaitMs = 3_000;
 /** How long to wait for the node to replicate its log to reconnected peers. */
 const catchUpWaitMs = 500;
@@ -39,9 +41,9 @@ export class NodeElections {
   #reached: ReadonlySet<NodeId>;
   /** Peers that receive the node's heartbeats, but not its entries. */
   #heartbeatsOnly: ReadonlySet<NodeId> = new Set();
-  /** Peers whose responses to entries are delayed until the next `connect`. */
+  /** Peers whose responses to RPCs other than heartbeats are delayed until the next `connect` step. */
   #slow: ReadonlySet<NodeId> = new Set();
-  /** During `elect`, the peers that receive the node's vote requests. */
+  /** What happens to the node's vote request to each peer. Set only during an `elect` step. */
   #electors: ReadonlyMap<NodeId, Delivery> | undefined;
   /** Peers whose votes are delayed until the node's next election. */
   #late: ReadonlySet<NodeId> = new Set();
@@ -70,14 +72,15 @@ export class NodeElections {
     this.#noteChanges(call);
     if (this.isUnrestricted) return 'delivered';
     const isLate = this.#late.has(to);
-    // All peers respond to pre-votes, so that the node proceeds to the real election.
+    // During an `elect` step all peers respond to pre-votes, so that the node proceeds to the real election.
     if (isPreVote(call)) return this.#electors === undefined ? 'lost' : isLate ? 'held' : 'delivered';
     if (isVoteRequest(call)) {
       if (call.term > this.#electionTerm) this.#harness.peers.release();
       this.#electionTerm = Math.max(this.#electionTerm, call.term);
       const delivery = this.#electors?.get(to) ?? 'lost';
       if (delivery === 'delivered' && isLate) return 'held';
-      // A peer that is already in this term or a later one responds according to its actual state.
+      // A peer can pretend to have voted for itself only in a term that is new to it. A peer that is already
+      // in this term or a later one responds according to its actual state.
       return delivery === 'refused' && this.#harness.peers.follower(to).term >= call.term
         ? 'delivered'
         : delivery;
@@ -88,8 +91,8 @@ export class NodeElections {
   }
 
   /**
-   * Changes the links. If the node is leader, waits until it has sent the connected peers their missing
-   * entries or a snapshot.
+   * Changes which peers the node is connected to. If the node is leader, waits until it has sent the
+   * connected peers their missing entries or a snapshot.
    */
   async connect(step: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
     const { to, beats = [], hears: inbound = [], late = [], open } = step;
@@ -116,8 +119,8 @@ export class NodeElections {
       ...against.map((peer) => [peer, 'refused'] as const),
       ...by.map((peer) => [peer, 'delivered'] as const),
     ]);
-    // Responses are delayed only if the remaining peers form a quorum. Otherwise the node would never pass
-    // its pre-vote.
+    // The votes of the peers in `late` are delayed only if the other peers and the node form a quorum.
+    // Otherwise the node would never win its pre-vote.
     this.#late = new Set(this.#isMajority((peer) => !late.includes(peer)) ? late : []);
     const isVoter = isVoterIn(this.#config, realNode);
     // A correct leader sends TimeoutNow only to a voter that has its whole log.
@@ -159,7 +162,10 @@ export class NodeElections {
     return isQuorum(this.#config, (voter) => voter === realNode || isIn(voter));
   }
 
-  /** Returns whether the peers in `by` that accept the node's log form a quorum with it. */
+  /**
+   * Returns whether the node wins if the peers in `by` receive its vote request. A peer votes for the node
+   * only if the request passes the up-to-date check.
+   */
   #canWin(request: Call, by: readonly NodeId[]): boolean {
     if (!isCampaign(request)) return false;
     const { peers } = this.#harness;
@@ -167,7 +173,9 @@ export class NodeElections {
     return this.#isMajority((peer) => by.includes(peer) && isUpToDate(end, peers.follower(peer).log.last));
   }
 
-  /** Records the configurations that the node has appended as leader, since it may use them from then on. */
+  /**
+   * Records the configurations that the node has appended as leader, since it is allowed to use them at once.
+   */
   #noteChanges(call: Call): void {
     const own = ownConfigurationsIn(call).map(([, configuration]) => voterConfigOf(configuration));
     if (own.length === 0) return;

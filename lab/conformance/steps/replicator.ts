@@ -15,7 +15,10 @@ import type { FakePeers } from '../harness/peers.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
 const responseTimeoutMs = 1_000;
-/** Each rejection halves `nextIndex`, so this is enough for any log that steps can build. */
+/**
+ * The maximum number of AppendEntries in one catch-up. Each rejection halves `nextIndex`, so this is enough
+ * for the longest log that a scenario can build.
+ */
 const attemptsMax = 20;
 
 /** The part of `CorrectPeers` that replication needs. */
@@ -24,8 +27,8 @@ interface ReplicationContext {
   readonly disk: StalledDisk;
   readonly call: FakePeers['call'];
   /**
-   * Whether leaders resend entries that the node already has, and deliver each append again after the next
-   * one.
+   * Whether fake leaders resend entries that the node already has, and deliver a duplicate of each
+   * AppendEntries after the next one.
    */
   readonly echoes: boolean;
   /** Returns whether the peer's messages reach the node. */
@@ -95,7 +98,9 @@ export class Replicator {
     return response;
   }
 
-  /** The node rejected entries after `index`, although it had acknowledged the log up to there. */
+  /**
+   * Records a violation: the node rejected entries after `index`, although it had acknowledged that index.
+   */
   #reportRejection(index: number): void {
     const facts = { kind: 'rejected-append', prevLogIndex: index, hasRestarted: this.hasRestarted } as const;
     const found = checkLogSurvivesRestart(realNode, facts) ?? checkLogMatching(realNode, facts);
@@ -103,7 +108,10 @@ export class Replicator {
     this.#peers.harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
   }
 
-  /** Halves `nextIndex`. The first entry after the leader's snapshot is tried before the snapshot itself. */
+  /**
+   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` stops once at the first
+   * entry after the snapshot, so that the snapshot is sent only if the node rejects that entry too.
+   */
   #backOff(previous: number): void {
     const half = Math.ceil(previous / 2);
     const base = this.leader.log.base.index;

@@ -60,8 +60,8 @@ test('fuzzing omits disk faults and reports that', async () => {
   const enough = new AbortController();
   const { open } = targetWithoutRoot();
   let opened = 0;
-  // One cluster checks the disks, one probes the node, and the first seeds each need one with a different
-  // number of voters.
+  // Stop fuzzing once a few seeds have run. The number of opened clusters measures the progress: one checks
+  // the disks, one probes the node, and the first seeds open more because their numbers of voters differ.
   const counting: TestTarget['open'] = (settings) => {
     opened += 1;
     if (opened > 5) enough.abort();

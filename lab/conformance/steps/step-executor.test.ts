@@ -117,7 +117,8 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   [
     'installs-without-restoring',
     'answers',
-    // The snapshot contains client sessions, which must not collide with those of the steps.
+    // The snapshot contains client sessions. The client that writes here must not be confused with those
+    // clients.
     [{ do: 'behind' }, { do: 'elect', by: ['n2', 'n3'] }, { do: 'write', key: 'x' }],
   ],
   ['installs-old-snapshots', 'runs-on', [{ do: 'behind' }, write('all', 2), { do: 'install' }]],

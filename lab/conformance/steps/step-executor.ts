@@ -75,8 +75,8 @@ export class StepExecutor {
       case 'lead':
         return this.#lead(step);
       case 'append': {
-        // After `behind`, y is never overwritten, so that reading it shows whether the snapshot was
-        // installed.
+        // Writes normally alternate between x and y. If the peers started with a snapshot (step `behind`),
+        // only x is written, so that a read of y shows whether the node has installed the snapshot.
         const keyAt = (_: unknown, index: number): string =>
           this.#startedBehind || index % 2 === 0 ? 'x' : 'y';
         return this.peers.append(Array.from({ length: step.writes }, keyAt), step.peers);
@@ -186,8 +186,8 @@ export class StepExecutor {
   }
 
   /**
-   * Requests a leadership transfer. The target is elected as soon as it receives TimeoutNow, unless the step
-   * `fails`.
+   * Asks the node to transfer leadership to `peer`. That peer is elected as soon as it receives TimeoutNow,
+   * unless the step sets `fails`.
    */
   async #transfer({ peer, fails, open }: StepOf<'transfer'>): Promise<void> {
     const { harness, peers, elections } = this;
@@ -210,7 +210,8 @@ export class StepExecutor {
 
   async #restart({ power }: StepOf<'restart'>): Promise<void> {
     this.elections.isLeading = false;
-    // Stop checking first: a process that is blocked on its disk may run for a moment before it dies.
+    // End the stalled-disk check before the kill: a process that is blocked on its disk may run for a moment
+    // before it dies, and a response that it sends then is not a violation.
     this.peers.disk.resume();
     if (this.peers.replicator !== undefined) this.peers.replicator.hasRestarted = true;
     try {

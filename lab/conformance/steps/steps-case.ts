@@ -9,14 +9,18 @@ import { missingFeature, needsPowerCuts, type Scenario, type Step } from './step
 /** The number of client requests that `checkLiveness` adds. */
 const finalRequests = 6;
 
-/** @param supply must cover `steps`. Test cases with equal supplies share one probing of the node. */
+/**
+ * @param supply upper bounds on the writes and client requests in `steps`. The node is probed only once for
+ * all test cases with equal bounds.
+ */
 export function stepsCase(
   { voters, snapshotEntries, steps }: Scenario,
   supply = supplyFor(steps),
 ): TestCase<CheckName> {
   return {
     name: 'steps',
-    // Every violation in a sequence of steps names its rule, except a malformed message.
+    // The default rule. It is reported only for a malformed message, since every other violation names its
+    // own rule.
     rule: 'messages',
     otherChecks: ['answers', 'runs-on'],
     source: 'Raft §5',
@@ -33,7 +37,8 @@ export function stepsCase(
       }
       harness.stepNumber = steps.length + 1;
       await checkLiveness(executor);
-      // With only a part of the supply, the fake leaders may have omitted writes, so this is no pass.
+      // If the probing of the node was cut short, the fake leaders may have had no entries for some writes.
+      // The scenario is then inconclusive instead of passed.
       if (harness.commands.obstacle !== undefined) throw harness.commands.obstacle;
     },
   };

@@ -10,7 +10,10 @@ const peer = z.string().regex(/^n[2-9]$/, 'a peer is n2, n3, …');
 const peers = z.array(peer);
 const members = z.array(z.string().regex(/^n[1-6]$/, 'a member is n1, n2, … or n6'));
 const key = z.enum(['x', 'y']);
-/** More than `snapshotEntries` of generated scenarios, so that a single step can trigger a snapshot. */
+/**
+ * The maximum number of writes in one step. It exceeds the `snapshotEntries` of generated scenarios, so that
+ * a single step can trigger a snapshot.
+ */
 const writesMax = 12;
 const few = z.int().min(0).max(writesMax);
 const holders = z.enum(['all', 'most', 'one', 'none']);
@@ -22,13 +25,13 @@ export const stepSchema = z.discriminatedUnion('do', [
   /** The peers start with a snapshot, while the node's log is empty. Allowed only as the first step. */
   z.strictObject({ do: z.literal('behind') }),
   /**
-   * A peer requests the node's vote: in a new term, in the `same` term as the last request, or in the `old`
-   * term before it.
+   * A peer requests the node's vote, by default in a new term. With `term: 'same'` it uses the term of the
+   * latest election, and with `term: 'old'` the term before that.
    */
   z.strictObject({ do: z.literal('ask'), peer, term: z.enum(['same', 'old']).optional() }),
   /**
-   * The peers elect `peer`, or another peer if its log is outdated. They use a new term, or the `same` term
-   * in which the peer is already a candidate.
+   * The peers elect `peer`, or another peer if the log of `peer` is outdated. They use a new term, or with
+   * `term: 'same'` the term in which the peer is already a candidate.
    */
   z.strictObject({ do: z.literal('lead'), peer, term: z.literal('same').optional() }),
   /**
@@ -37,21 +40,21 @@ export const stepSchema = z.discriminatedUnion('do', [
    */
   z.strictObject({ do: z.literal('append'), writes: few, peers: holders }),
   /**
-   * The fake leader resends `count` entries, starting `back` entries before the end of what the node has
-   * acknowledged.
+   * The fake leader resends `count` entries that the node has already acknowledged. It goes back `back`
+   * entries from the last acknowledged index.
    */
   z.strictObject({ do: z.literal('repeat'), back: few, count: few }),
   /**
-   * From now on, fake leaders resend entries that the node has, and each append is delivered again after the
-   * next one.
+   * From now on, fake leaders resend entries that the node already has, and deliver a duplicate of each
+   * AppendEntries after the next one.
    */
   z.strictObject({ do: z.literal('echo') }),
   /** A delayed append from the previous fake leader arrives. */
   z.strictObject({ do: z.literal('late') }),
   /**
-   * The node starts an election. The peers in `by` vote for it, those in `against` for themselves, and the
-   * rest receive nothing. Responses from `late`, including pre-votes, are delayed until the node's next
-   * election.
+   * The node starts an election. The peers in `by` vote for the node, those in `against` vote for themselves,
+   * and the rest receive no vote request. Responses from the peers in `late`, including pre-votes, are
+   * delayed until the node's next election.
    */
   z.strictObject({
     do: z.literal('elect'),
@@ -77,8 +80,8 @@ export const stepSchema = z.discriminatedUnion('do', [
     ),
   /**
    * Connects the node to the peers in `to` only. Peers in `beats` still receive its heartbeats, but no
-   * entries. Peers in the field `hears` can send to the node, but not receive. Responses to entries from
-   * `late` are delayed until the next `connect`.
+   * entries. Peers in the field `hears` can send to the node, but receive nothing from it. Peers in `late`
+   * receive entries, but their responses are delayed until the next `connect` step.
    */
   z.strictObject({
     do: z.literal('connect'),
@@ -97,20 +100,22 @@ export const stepSchema = z.discriminatedUnion('do', [
   /** A client sends a compare-and-set that expects the value that was last written at the node. */
   z.strictObject({ do: z.literal('swap'), key, open }),
   /**
-   * The node is told to transfer leadership to `peer`, which takes over on TimeoutNow unless the transfer
-   * `fails`.
+   * The node is told to transfer leadership to `peer`. That peer takes over when it receives TimeoutNow,
+   * unless `fails` is set.
    */
   z.strictObject({ do: z.literal('transfer'), peer, fails: yes, open }),
   /** The fake leader stops, and more than an election timeout passes. */
   z.strictObject({ do: z.literal('wait') }),
-  /** The node is killed, or loses `power`, and is restarted. */
+  /**
+   * The node is killed and restarted. With `power`, the crash is a power cut, which discards unflushed data.
+   */
   z.strictObject({ do: z.literal('restart'), power: yes }),
   /** The node's disk blocks all writes until the step `works` or a restart. */
   z.strictObject({ do: z.literal('stall') }),
   z.strictObject({ do: z.literal('works') }),
   /**
-   * The node's process is paused. It stays paused during `lead`, `append` and client requests. Any other step
-   * resumes it.
+   * The node's process is paused with SIGSTOP. It stays paused during the steps `lead` and `append`, and
+   * during client requests. Any other step resumes it.
    */
   z.strictObject({ do: z.literal('sleep') }),
   z.strictObject({ do: z.literal('snapshot') }),
