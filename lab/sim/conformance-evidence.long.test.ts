@@ -1,6 +1,6 @@
 /**
- * No test case passes without evidence, neither for a node that does nothing nor on a machine that injects no
- * faults.
+ * Checks that a conformance test case passes only if it has really observed correct behaviour. It must not
+ * pass for a node that does nothing, or on a machine that cannot inject the faults that the test case needs.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -33,10 +33,11 @@ const namesOf = (results: readonly TestResult[], outcome: TestResult['outcome'])
 const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
 
 /**
- * A defect that becomes active when a test case starts. Probing happens before that, so every test case runs.
+ * A defect in the node under test. It is activated only when a test case starts: the harness probes the
+ * node's features before that, and would otherwise skip test cases.
  */
 interface Defect {
-  /** Changes a message that the node sends. Null drops it. */
+  /** Rewrites each message that the node sends. Returning null drops the message. */
   readonly sends?: (message: Message) => Message | null;
   /** The node ignores the first matching message and all later messages. */
   readonly hangsAt?: (message: Message, term: number) => boolean;

@@ -1,6 +1,6 @@
 /**
- * Runs the conformance suite in virtual time, with the delays of an overloaded machine in the lab, the
- * network and the disk.
+ * Runs the conformance suite in virtual time on a simulated overloaded machine, which delays the lab's
+ * timers, the network and the disk.
  */
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
@@ -13,7 +13,10 @@ import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
-/** The delays make some test cases inconclusive. If most were, the absence of failures would prove nothing. */
+/**
+ * The minimum number of test cases that must pass. The delays make some test cases inconclusive, but if most
+ * were inconclusive, the absence of failures would prove nothing.
+ */
 const passedMin = 0.9 * allCases.length;
 
 const busy = {

@@ -1,5 +1,6 @@
 /**
- * An unmet precondition is a failure if the node was given everything that a correct node needs to meet it.
+ * Tests what happens when a node does not reach the state that a test case needs as its precondition. If a
+ * correct node would have reached that state, the test case fails instead of being inconclusive.
  */
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';

@@ -1,4 +1,7 @@
-/** Responses to clients and operators are checked against the node's messages in every test case. */
+/**
+ * In every test case, the harness checks that the node's responses to clients and operators are consistent
+ * with the messages that the node exchanged with its peers.
+ */
 import { expect, test } from '@jest/globals';
 import type { ChangeResult, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';
@@ -13,7 +16,10 @@ import { selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
-/** Runs a function that asserts nothing itself. Returns the violated rule, or else the outcome. */
+/**
+ * Runs `run` as a test case. It contains no assertions, so only the harness's built-in checks can fail it.
+ * Returns the violated rule if the test case failed, and otherwise its outcome.
+ */
 async function violatedRule(run: (harness: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
   const cases = selectCases('equal-log-gets-vote').map((testCase) => ({ ...testCase, run }));
   const [result] = await runCasesInVirtualTime({ seed: 1, cases, mutant });
@@ -65,7 +71,10 @@ test('a client gets a response even if the leader is deposed', async () => {
   ).toBe('clients-answered');
 });
 
-/** Reports the target of a leadership transfer as the leader, before it has been elected. */
+/**
+ * A faulty node that reports the target of a leadership transfer as the leader before the target has been
+ * elected.
+ */
 class TrustsSuccessor extends Raft {
   #successor: NodeId | null = null;
 
@@ -80,7 +89,10 @@ class TrustsSuccessor extends Raft {
   }
 }
 
-/** Acknowledges a membership change as soon as it has appended it. */
+/**
+ * A faulty leader that reports a membership change as done once it is appended, without waiting for it to
+ * commit.
+ */
 class AcknowledgesAppendedChanges extends Raft {
   #pending: number[] = [];
 

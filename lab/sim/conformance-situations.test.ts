@@ -1,4 +1,7 @@
-/** Each test case for a rare situation catches a mutant that misbehaves only in that situation. */
+/**
+ * Some test cases set up a rare situation. Checks that each of them catches a mutant that misbehaves only in
+ * that situation.
+ */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from './conformance.ts';

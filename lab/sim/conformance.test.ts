@@ -1,6 +1,6 @@
 /**
- * The conformance suite in virtual time: a correct node passes every test case, and each mutant fails the
- * expected one.
+ * Runs the conformance suite in virtual time. A correct node must pass every test case, and each mutant must
+ * fail the test case that targets its bug.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { Position } from '@raft-lab/node/core/entry.ts';
@@ -63,7 +63,8 @@ test('a correct node passes even if vote requests are delayed', async () => {
     run(harness: Harness) {
       const call = harness.peers.call.bind(harness.peers);
       harness.peers.call = async (...args) => {
-        // As on an overloaded machine, the node starts its own elections during the delay.
+        // Delay the vote request as an overloaded machine would, for so long that the node starts its own
+        // elections.
         if (args[1].type === 'RequestVote') await harness.time.wait(2 * harness.settings.electionMs[1]);
         return call(...args);
       };
@@ -71,7 +72,8 @@ test('a correct node passes even if vote requests are delayed', async () => {
     },
   }));
   const results = await runCasesInVirtualTime({ seed: 1, cases });
-  // This test case needs its request to arrive within one election.
+  // One test case is inconclusive, because its vote request must arrive before the node starts another
+  // election.
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toMatchObject([
     { testCase: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
   ]);
@@ -156,7 +158,10 @@ test.each([
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-/** Shortens the short waits of the test cases, as if the node were far slower than the harness expects. */
+/**
+ * Returns the named test cases with every wait below one second made a thousand times shorter. To the
+ * harness, the node then seems far slower than expected.
+ */
 function hurried(names: readonly string[]): readonly TestCase[] {
   return names.flatMap(selectCases).map((testCase) => ({
     ...testCase,

@@ -24,7 +24,10 @@ interface VirtualSuiteOptions extends SimulatedNode, SuiteOptions, Omit<TestTarg
   readonly cases?: readonly TestCase[];
 }
 
-/** Returns a factory for simulated clusters in which a single node runs. */
+/**
+ * Returns a factory for simulated clusters in which only the node under test runs. The harness fakes its
+ * peers.
+ */
 export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
   return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
     const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };

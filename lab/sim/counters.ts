@@ -1,6 +1,6 @@
 /**
- * Coverage counters. A campaign proves nothing about a kind of event whose counter stays at zero. The names
- * are keys of `raft-lab sim --json`.
+ * Coverage counters, one for each kind of event. If a counter stays at zero in all simulated runs, that kind
+ * of event was not tested. The names appear as keys in the output of `raft-lab sim --json`.
  */
 export const counterNames = [
   'operationsBegun',

@@ -1,4 +1,7 @@
-/** Simulates runs on a cluster that cannot inject disk faults, as when the lab runs without root. */
+/**
+ * Tests runs on a simulated cluster that cannot inject disk faults, like a real cluster when the lab has no
+ * root privileges.
+ */
 import { describe, expect, test } from '@jest/globals';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { pinsOf } from '../run/nemesis/pins.ts';

@@ -1,6 +1,6 @@
 /**
- * Tests what the playground needs: advancing a simulated cluster in steps, and replacing its rules during a
- * run.
+ * Tests two simulator features that the browser playground relies on: advancing virtual time in steps, and
+ * replacing the nodes' Raft rules during a run.
  */
 import { expect, test } from '@jest/globals';
 import type { InvariantName } from '../check/invariants/violation.ts';

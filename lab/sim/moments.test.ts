@@ -11,7 +11,8 @@ test('a reconstructed past state equals the state seen at that time, and log len
     moments = new Moments(cluster.nodes);
     let events = 0;
     cluster.onEvent((event, atNs) => {
-      // Before the first event at a given time, the current state is still that of one nanosecond earlier.
+      // Take a sample before the event is recorded. If no other event has this timestamp yet, the current
+      // state is also the state of one nanosecond earlier.
       const last = seen.at(-1);
       events += 1;
       if (events % 397 === 0 && last?.atNs !== atNs - 1) seen.push(moments.at(atNs - 1));

@@ -21,21 +21,24 @@ import type { WorldEvent } from './world/world-event.ts';
 
 /** Number of events between two checkpoints. */
 const checkpointInterval = 2_000;
-/** A time window omits messages that were sent more than this long before its start. */
+/**
+ * The longest that a message is assumed to be in flight. `between` omits messages that were sent more than
+ * this long before the requested time range.
+ */
 const flightNsMax = 500e6;
-/** How far `next` and `previous` search for a notable event. */
+/** How far in virtual time `next` and `previous` search for an event to step to. */
 const lookAheadNs = 1e9;
 
 interface NodeFrame extends NodeMoment {
   /** When the node last requested votes. */
   readonly voteRequestNs?: number;
-  /** The pending disk writes, each with the last log index after it. */
+  /** The pending disk writes. `last` is the last log index that will be durable once the write completes. */
   readonly writes: readonly { readonly sequence: number; readonly last: number }[];
 }
 
 /**
- * The cluster's state at one time. Node frames are immutable, so a shallow copy of the collections is a full
- * copy.
+ * The state of the cluster at one time. `NodeFrame` objects are immutable, so copying the map and the set is
+ * enough to take a checkpoint.
  */
 interface Frame {
   readonly nodes: Map<string, NodeFrame>;
@@ -53,7 +56,7 @@ const copied = ({ nodes, inFlightIds, cuts }: Frame): Frame => ({
 export class Moments {
   readonly #events: { readonly event: WorldEvent; readonly atNs: number }[] = [];
   readonly #present: Frame;
-  /** Checkpoints: the frame before each event whose number is a multiple of `checkpointInterval`. */
+  /** Checkpoint `i` is the state of the cluster after the first `i * checkpointInterval` events. */
   readonly #checkpoints: Frame[] = [];
   /** All messages in the order of sending. The message with id `n` is at index `n - 1`. */
   readonly #transmissions: Transmission[] = [];
@@ -116,7 +119,10 @@ export class Moments {
     };
   }
 
-  /** Returns the time of the next notable event, or undefined if there is none within a second. */
+  /**
+   * Returns the time of the next event that is worth stepping to (see `#notableTimes`), or undefined if there
+   * is none within a second.
+   */
   next(atNs: number): number | undefined {
     const later = this.#notableTimes(atNs, atNs + lookAheadNs).filter((timeNs) => timeNs > atNs);
     return later.length === 0 ? undefined : Math.min(...later);
@@ -128,8 +134,8 @@ export class Moments {
   }
 
   /**
-   * Returns the times of the notable events: role changes, marks, and the sending and arrival of messages
-   * other than heartbeats.
+   * Returns the times of the events that a user can step to: role changes, marked events such as violations,
+   * and the sending and arrival of messages other than heartbeats.
    */
   #notableTimes(fromNs: number, toNs: number): number[] {
     const { transmissions, roleSpans, marks } = this.between(fromNs, toNs);
@@ -144,7 +150,7 @@ export class Moments {
     ];
   }
 
-  /** Returns the frame after the first `count` events. */
+  /** Returns the state of the cluster after the first `count` events. */
   #frameBefore(count: number): Frame {
     const from = Math.floor(count / checkpointInterval);
     const frame = copied(this.#checkpoints[from] ?? this.#present);
@@ -206,8 +212,8 @@ function change(
 }
 
 /**
- * Starts a new tally when a node requests votes or pre-votes. The requests of one election are sent at the
- * same time.
+ * Starts a new vote tally when a node requests votes or pre-votes. All requests of one election have the same
+ * timestamp, so only the first of them resets the tally.
  */
 function onVoteRequest(
   { id, role, voteRequestNs }: NodeFrame,

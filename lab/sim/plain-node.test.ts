@@ -1,4 +1,7 @@
-/** The lab must not rely on a feature that a node does not list in its status. */
+/**
+ * Checks that the lab does not rely on an optional feature, here idempotent retries, unless the node
+ * advertises it in its status.
+ */
 import { expect, test } from '@jest/globals';
 import { mutantNamed } from '../support/mutants.ts';
 import type { Step } from '../formats/plan/plan.ts';
@@ -17,7 +20,8 @@ const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
 ]);
 
 /**
- * Removes `idempotency` from the nodes' features, and delays their statuses as an overloaded machine would.
+ * Removes `idempotency` from the features that the nodes advertise. Also delays their status responses, as an
+ * overloaded machine would.
  */
 function plain(cluster: SimCluster): void {
   const endpoint = cluster.endpoint.bind(cluster);

@@ -1,4 +1,7 @@
-/** The simulator finds mutants by searching seeds, and a failing seed reproduces the failure. */
+/**
+ * Checks that the simulator catches mutants by trying one seed after another, and that rerunning a failing
+ * seed reproduces the failure.
+ */
 import { expect, test } from '@jest/globals';
 import { mutantNamed } from '../support/mutants.ts';
 import { simulate } from './sim-run.ts';
@@ -7,8 +10,8 @@ const short = { nodes: 5, durationMs: 12_000, rate: 40 };
 const limitMs = 600_000;
 
 /**
- * Number of seeds to try. It is higher than needed, so that the test survives changes to the core that shift
- * the failing seed.
+ * The number of seeds to try. It is generous, because any change to the Raft core can change which seed fails
+ * first.
  */
 const seedsMax = 60;
 test.each([

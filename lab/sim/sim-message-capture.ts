@@ -15,10 +15,10 @@ interface InFlight {
 }
 
 /**
- * Maps the leader's heartbeat round to the one that the receiver's codec assigned. A real node numbers
- * heartbeats as their requests arrive, but a simulated node receives the leader's message directly and
- * responds with the leader's round. An append without entries is a heartbeat in the RPC protocol too, but its
- * `round` is null.
+ * A received heartbeat, with its two round numbers. A simulated follower responds with the leader's number,
+ * `round`. The follower's RPC codec numbers heartbeats in order of arrival instead, and needs that number,
+ * `codecRound`, to pair a response with its request. `round` is null for an append without entries, which
+ * only the RPC protocol treats as a heartbeat.
  */
 interface Heartbeat {
   readonly round: number | null;
@@ -36,7 +36,7 @@ export class SimMessageCapture {
   readonly #heartbeats = new Map<string, Heartbeat[]>();
   /** The latest request with entries, by sender and receiver. */
   readonly #appends = new Map<string, { readonly id: number; readonly term: number }>();
-  /** The RPC lines of the messages in flight, by message ID. */
+  /** The messages in flight, encoded in the RPC protocol and keyed by message ID. */
   readonly #inFlight = new Map<number, InFlight>();
 
   see(event: WorldEvent, time: number): void {
@@ -83,7 +83,10 @@ export class SimMessageCapture {
         });
   }
 
-  /** Drops a malformed line. A real node would close the connection. */
+  /**
+   * Decodes one line of the RPC protocol. A malformed line is ignored here, whereas a real node would close
+   * the connection.
+   */
   #decode(from: NodeId, to: NodeId, line: RpcLine): readonly Message[] {
     try {
       return this.#codecOf(to, from).incoming(line);
@@ -99,9 +102,9 @@ export class SimMessageCapture {
       if ('type' in line && message.kind === 'append')
         this.#appends.set(`${from} ${to}`, { id: line.id, term: message.term });
     if (!('matched' in message) || lines.some((line) => 're' in line && line.success !== false)) return lines;
-    // A simulated follower also acknowledges part of a request, whereas a real one responds only when it has
-    // all the entries. Such a partial acknowledgement is recorded as a response to the latest AppendEntries
-    // request.
+    // A simulated follower can acknowledge just some of the entries of a request, whereas the RPC protocol
+    // responds only once the follower has all of them. Record such a partial acknowledgement as a response to
+    // the latest AppendEntries request.
     const append = this.#appends.get(`${to} ${from}`);
     const { term, matched: matchIndex } = message;
     return append?.term === term ? [...lines, { re: append.id, term, success: true, matchIndex }] : lines;
@@ -112,7 +115,8 @@ export class SimMessageCapture {
     if (message.kind !== 'heartbeat-ack') return codec.outgoing(message);
     const heartbeats = this.#heartbeats.get(`${from} ${to}`) ?? [];
     const position = heartbeats.findIndex(({ round }) => round === message.round);
-    // Earlier heartbeats will never get a response, so they are flushed from the codec too.
+    // Heartbeats that arrived before the acknowledged one will never get their own response. Pass them
+    // through the codec as well so that it stops waiting for them, but keep only the last response.
     const responses = heartbeats
       .splice(0, position + 1)
       .map(({ codecRound }) => codec.outgoing({ ...message, round: codecRound }));
@@ -120,8 +124,8 @@ export class SimMessageCapture {
   }
 
   /**
-   * Returns a request ID that is unique in the run. The codecs number the requests for each pair of nodes
-   * separately.
+   * Returns a request ID that is unique across the whole run. The codec's own IDs are unique only within one
+   * pair of nodes.
    */
   #idOf(from: NodeId, to: NodeId, id: number): number {
     const pair = `${from} ${to}`;

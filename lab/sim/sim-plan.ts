@@ -1,4 +1,7 @@
-/** Generates the plan and the conditions of a simulated run from its seed. */
+/**
+ * Derives a simulated run from its seed: the test plan, and the fault rates and delays of the network, disks
+ * and clocks.
+ */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
@@ -14,8 +17,8 @@ export interface SimRunOptions {
    */
   readonly rate: number;
   /**
-   * Uses the plan of `raft-lab test` and realistic conditions, and checks only what is observable from
-   * outside the nodes.
+   * Whether to simulate a test of real nodes. The run then uses the plan of `raft-lab test` and a reliable
+   * network and disks, and checks only what is observable from outside the nodes.
    */
   readonly blackBox?: boolean | undefined;
   /** Whether a node keeps running after it violates an invariant. Violations then do not fail the run. */
@@ -33,14 +36,14 @@ export const simDefaults = { nodes: 5, durationMs: 60_000, rate: 16 } as const;
 const clientsPerNode = 3;
 
 /**
- * One run in five has a higher rate, so that a partitioned leader accumulates entries that the other nodes do
- * not have.
+ * Each run multiplies the request rate by one of these factors. One run in five gets a higher rate, so that a
+ * partitioned leader accumulates entries that the other nodes do not have.
  */
 const rateFactors = [1, 1, 1, 1, 4] as const;
 
 /**
- * Probability that a run includes each kind of fault, so that a campaign covers all combinations (swarm
- * testing).
+ * The probability that a given kind of fault is enabled in a run. Different runs thus test different
+ * combinations of faults (swarm testing).
  */
 const faultChance = 0.7;
 
@@ -60,7 +63,8 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
   const kinds = generatedKinds
     .filter((kind) => kind !== 'power-cut')
     .filter(() => random.chance(faultChance))
-    // Membership changes come either from the simulator's churn or from the plan, never from both.
+    // Leave membership changes out of the plan if the simulator already requests random ones
+    // (`churnEveryMs`).
     .filter((kind) => kind !== 'membership' || conditions.churnEveryMs === null);
   const plan = generatePlan({
     seed,
@@ -79,8 +83,8 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
       schedule: random.chance(1 / 2) ? plan.schedule : slowed(plan),
       snapshotEntries: conditions.snapshotEntries,
       othersChangeVoters: conditions.churnEveryMs !== null,
-      // A single run has no coverage requirements. The campaign's counters check the coverage of all runs
-      // together.
+      // A single run is not required to cover any particular situation. Coverage is checked over all seeds
+      // together, with the counters in `counters.ts`.
       coverage: [],
     },
   };
@@ -89,8 +93,8 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
 const slowedBy = 3;
 
 /**
- * Stretches the schedule by `slowedBy`, and drops the steps that no longer fit. Some bugs need a fault that
- * lasts for seconds.
+ * Makes all start times and durations of the faults `slowedBy` times longer, because some bugs need a fault
+ * that lasts for seconds. Drops the faults that would then outlast the run.
  */
 function slowed({ schedule, durationMs }: Plan): Plan['schedule'] {
   return schedule

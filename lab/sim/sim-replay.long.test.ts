@@ -1,6 +1,6 @@
 /**
- * Runs one plan on two clusters that elect different leaders. Its faults hit the same nodes only if the
- * recorded targets are replayed.
+ * Tests that a replay injects each fault into the same nodes as the original run. The two runs elect
+ * different leaders, so a target such as "the leader" would otherwise resolve to different nodes.
  */
 import { expect, test } from '@jest/globals';
 import { SimCluster } from './world/sim-cluster.ts';
@@ -11,8 +11,8 @@ import { run } from '../run/run.ts';
 
 const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };
 const { conditions } = generateSimRun(options);
-// Use only faults that the lab injects directly, since a cluster can reject requests such as membership
-// changes.
+// Use only faults that the lab can always inject. A membership change, for example, is a request that the
+// cluster may reject.
 const plan = generatePlan({ ...options, kinds: ['partition', 'latency', 'kill', 'pause'] });
 
 /** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */

@@ -1,6 +1,6 @@
 /**
- * Runs one seed in the simulator and returns its verdict. It uses the same runner and properties as a real
- * cluster.
+ * Runs one seed in the simulator and returns its verdict. The test runner and the checks are the same as for
+ * a real cluster.
  */
 import { LabError } from '../support/lab-error.ts';
 import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
@@ -22,7 +22,8 @@ export interface FirstFinding {
   readonly property: string;
   readonly message: string;
   /**
-   * The virtual time of an invariant violation, or the end of the run if the finding comes from the history.
+   * The virtual time at which the invariant was violated. For a problem that was found by checking the
+   * history afterwards, it is the time at which the run ended.
    */
   readonly atSeconds: number;
 }
@@ -72,7 +73,8 @@ export async function simulate(
     if (event.kind !== 'trace') return;
     const trace = traces.get(event.node) ?? [];
     traces.set(event.node, trace);
-    // These are the same lines that a real process prints, but they skip serialization and parsing.
+    // A real process would print these trace lines as JSON. Here the objects are passed on without being
+    // serialized.
     for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
   });
   const capture = new SimMessageCapture();
@@ -95,8 +97,8 @@ export async function simulate(
     virtualClock: cluster.clock,
   });
   const { violation } = cluster;
-  // An invariant violation takes precedence, since the runner may have failed only because the violating node
-  // crashed.
+  // Report an invariant violation in preference to an error of the test runner. The runner may have failed
+  // only because the violation crashed a node.
   if (failure !== undefined && violation === undefined) throw failure;
   const judgement = judge({ plan, history, traces, messages: capture.passed, brokenLaw: violation });
   const { verdict, exitCode } = judgement;

@@ -1,6 +1,6 @@
 /**
- * A run ends early if the cluster has stopped serving. The tests use virtual time, so machine load cannot
- * affect them.
+ * Tests that a run ends early if the cluster stops serving client requests. The tests use virtual time, so
+ * machine load cannot affect them.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,10 @@ import { SimCluster } from './world/sim-cluster.ts';
 
 const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 20, concurrency: 9 });
 
-/** Runs a 30-second plan in which every client request between second `from` and second `to` fails. */
+/**
+ * Runs a 30-second plan. Every client request between `from` and `to`, both in seconds, fails with status
+ * 500.
+ */
 async function silentFrom(from: number, to: number) {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-stuck-'));
   await using cluster = new SimCluster({ ...plan, conditions: realConditions });

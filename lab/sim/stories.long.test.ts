@@ -1,7 +1,8 @@
 /**
- * Golden tests for the stories of twelve failures, which must be clear to a reader who knows the Raft paper
- * but not this code. In six runs the nodes print traces; the other runs have only captured messages, or only
- * statuses and client responses. The `real-*` runs were recorded with real processes.
+ * Golden tests for the step-by-step explanations ("stories") that the lab writes for twelve failed runs. Each
+ * explanation must be clear to a reader who knows the Raft paper but not this code. In six runs the nodes
+ * print trace lines. The others provide only captured messages, or only statuses and client responses. The
+ * `real-*` runs were recorded with real processes.
  */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -31,7 +32,10 @@ async function simulated(
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
-/** Formats each node of a step: role, term, value of the key, and commit index / last log index. */
+/**
+ * Formats the state of each node at one step of the explanation: its role, term, register values, and commit
+ * index / last log index.
+ */
 function nodesAt({ moment }: StoryStep): string {
   return moment.nodes
     .map(({ id, state, role, term, registers, commitIndex, lastIndex }) => {

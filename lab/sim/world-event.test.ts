@@ -29,7 +29,7 @@ class Listener {
   nowNs = 0;
   arrived = 0;
   applied = 0;
-  /** The highest number of flows that were cut at the same time. */
+  /** The largest number of one-way links that were cut at the same time. */
   cuts = 0;
 
   take(event: WorldEvent, atNs: number): void {

@@ -1,4 +1,4 @@
-/** Runs a campaign: many simulator seeds, with one combined result. */
+/** Runs a campaign: one simulated run for each of many seeds, combined into a single result. */
 import type { ExitCode } from '../../check/verdict.ts';
 import { addCounts, counterNames, zeroCounts, type CounterName } from '../counters.ts';
 import type { SeedSummary } from './seed-summary.ts';
@@ -7,9 +7,12 @@ import { withConsecutiveSeeds, Workers, type CampaignOptions } from './workers.t
 /** The content of `store/sim-latest.json`. */
 export type CampaignResult = Awaited<ReturnType<typeof runCampaign>>;
 
-/** Maximum number of failed runs, and of inconclusive runs, that the result lists. */
+/** The result lists at most this many failed runs, and at most this many inconclusive runs. */
 const failuresMax = 100;
-/** Minimum number of operations that clients must invoke per minute of faults for a pass to count. */
+/**
+ * A passing run counts only if its clients invoked at least this many operations per minute of the fault
+ * phase. A nearly idle run tests too little.
+ */
 const operationsMinPerMinute = 500;
 const msPerMinute = 60_000;
 const progressEveryMs = 2_000;
@@ -47,7 +50,9 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     ({ verdict, counts }) => verdict === 'pass' && counts.operationsBegun < operationsMin,
   ).length;
   const isComplete = summaries.length === seeds && neverSeen.length === 0 && idleRuns === 0;
-  /** Lists runs with their first finding and their replay command. */
+  /**
+   * Lists each run with its first failed or inconclusive check, and with the command that replays the run.
+   */
   const summarize = (some: readonly SeedSummary[]) =>
     some.slice(0, failuresMax).map(({ seed, finding, digest }) => ({
       seed,
@@ -62,13 +67,20 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     undecided: undecided.length,
     wallSeconds: Math.round(wallSeconds * 10) / 10,
     virtualSeconds: Math.round(summaries.reduce((sum, { virtualSeconds }) => sum + virtualSeconds, 0)),
-    /** The lowest number of operations that were invoked in any run, and the lowest that got a response. */
+    /**
+     * The minimum, over all runs, of the number of invoked operations and of the number of successful ones.
+     */
     fewestOperations: fewest('operationsBegun'),
     fewestAnswered: fewest('operationsAnswered'),
-    /** Number of runs that passed with too few operations. A single one makes the campaign inconclusive. */
+    /**
+     * The number of runs that passed with too few client operations. Even one such run makes the campaign
+     * inconclusive.
+     */
     idleRuns,
     counters,
-    /** Coverage counters that stayed at zero. A single one makes the campaign inconclusive. */
+    /**
+     * The kinds of event that occurred in no run. Unless this list is empty, the campaign is inconclusive.
+     */
     neverSeen,
     failures: summarize(failed),
     undecidedRuns: summarize(undecided),
@@ -77,8 +89,9 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
 }
 
 /**
- * Returns the most severe exit code of the runs. The order is: safety violation, error of the lab, failed
- * recovery, inconclusive run. If all runs passed, an incomplete campaign is inconclusive.
+ * Returns the most severe exit code among the runs. From most to least severe: safety violation (1), error in
+ * the lab (4), failure to recover from the faults (2), inconclusive (3). If all runs passed but `isComplete`
+ * is false, the campaign is inconclusive.
  */
 function exitCodeOf(summaries: readonly SeedSummary[], isComplete: boolean): ExitCode {
   for (const code of [1, 4, 2, 3] as const)

@@ -1,4 +1,7 @@
-/** Measures which mutants the conformance suite catches, in virtual time, and writes docs/rules-power.md. */
+/**
+ * Runs the conformance suite against every mutant in virtual time, and generates docs/rules-power.md, which
+ * lists the mutants that the suite catches.
+ */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
@@ -17,7 +20,10 @@ import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';
 
 const seed = 1;
 
-/** Why the suite misses a mutant that violates a safety rule, by the mutant's name. */
+/**
+ * Mutants that violate a safety rule but pass the conformance suite, each with the reason why the suite
+ * misses it.
+ */
 const missedAndUnsafe: Readonly<Record<string, string>> = {
   'applies-before-restoring':
     'the snapshot and the entries must become ready to apply at the same moment, which no message can force',
@@ -31,13 +37,19 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
   'trusts-torn-snapshots': 'the power must fail between two consecutive writes',
 };
 
-/** The same for mutants that violate no safety rule. */
+/**
+ * Mutants that violate no safety rule and pass the conformance suite, each with the reason why the suite
+ * misses it.
+ */
 const missedButSafe: Readonly<Record<string, string>> = {
   'empty-is-null': 'the bug is in the registers, and `raft-lab doctor` finds it',
   'ignores-who-came-back': 'the other nodes elect a leader without its vote',
 };
 
-/** The liveness rules. Violating one stalls or disrupts a cluster, but causes no incorrect response. */
+/**
+ * The liveness rules. A node that violates one can stall or disrupt the cluster, but does not give clients
+ * incorrect responses.
+ */
 const livenessRules: readonly RaftRuleName[] = [
   'voters-campaign',
   'time-outs-drawn',
@@ -90,9 +102,9 @@ async function testMutant(mutant: NamedMutant) {
   }
   return {
     mutant,
-    /** The violated rules, in the order of the suite. */
+    /** The failed test cases in suite order, each with the Raft rule that the mutant violated. */
     failures,
-    /** The test cases that gave a hint. */
+    /** The advisory test cases that the mutant failed. The suite reports these as hints, not as failures. */
     hints: results.flatMap(({ outcome, testCase }) =>
       outcome === 'failed' && testCase.isAdvice === true ? testCase.name : [],
     ),
@@ -139,7 +151,10 @@ function pageOf(rows: readonly Row[]): string {
   );
 }
 
-/** Lists the public bug reports for each test case, and for each invariant that all test cases check. */
+/**
+ * Returns the Markdown tables that list public bug reports by the test case, invariant or fault combination
+ * that targets the bug.
+ */
 function reportsTable(): readonly Block[] {
   const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
   const reported = [...allCases, ...invariants].flatMap(({ name, says, reports = [] }) =>
@@ -162,14 +177,20 @@ function reportsTable(): readonly Block[] {
   ];
 }
 
-/** Returns whether the first reported rule cites the same section as the mutant. */
+/**
+ * Returns whether the mutant's first failure points at its bug: the reported rule or the test case must cite
+ * the same section of the Raft paper or thesis as the mutant does.
+ */
 function namesItsRule({ mutant, failures: [first] }: Row): boolean {
   if (first === undefined) return false;
   const sources = `${raftRules[first.rule].source}, ${first.testCase.source}`.split(betweenSources);
   return sources.some((source) => mutant.source.includes(source));
 }
 
-/** Splits a list of citations. "Raft, figure 2" is a single citation. */
+/**
+ * Matches the commas that separate citations. The comma inside a citation such as "Raft, figure 2" is not
+ * matched.
+ */
 const betweenSources = /(?<!^Raft|, Raft), /;
 
 function percent(some: number, all: number): string {

@@ -1,6 +1,7 @@
 /**
- * Measures whether the lab diagnoses the correct Raft rule when a mutant fails a default black-box run, with
- * and without the nodes' trace lines.
+ * Measures the accuracy of the lab's diagnosis: when a mutant fails a default black-box run, does the lab
+ * name the Raft rule that the mutant violates? Each failure is diagnosed twice, with and without the nodes'
+ * trace lines.
  */
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -11,15 +12,18 @@ import type { SeedSummary } from './seed-summary.ts';
 import { hasFailed, logMutantResult, Workers, type CampaignOptions } from './workers.ts';
 
 /**
- * These seeds were not used while developing the diagnosis. A mutant that fails in none of them is not
- * counted.
+ * The measurement uses seeds that were not used while developing the diagnosis, so that the diagnosis is not
+ * tuned to them. A mutant that passes with all of these seeds is left out.
  */
 const firstSeed = 10_001;
 const seeds = 6;
 
 const marks = { correct: '✓', incorrect: '✗', none: '–' };
 
-/** Runs every externally observable mutant until it fails. Returns a section for docs/mutants.md. */
+/**
+ * Runs each mutant whose bug is visible to a black-box test, with one seed after another until a run fails.
+ * Returns a section for docs/mutants.md.
+ */
 export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly Block[]> {
   const failures = new Map<string, SeedSummary>();
   await using workers = new Workers(runs);
@@ -38,8 +42,8 @@ export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly 
 }
 
 /**
- * Returns the section. The held-out mutants, whose authors did not know how the diagnosis works, are counted
- * separately.
+ * Returns the Markdown section on the accuracy of the diagnosis. The held-out mutants are counted separately:
+ * they are the fair measure, because their authors did not know how the diagnosis works.
  */
 function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[] {
   const rows = mutants.flatMap((mutant) => {

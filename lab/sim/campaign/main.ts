@@ -1,4 +1,7 @@
-/** A worker thread of a campaign. It runs one seed at a time and posts the summary back. */
+/**
+ * The entry point of the simulator's worker threads. A worker simulates one seed at a time, and posts a
+ * summary of the run to the main thread.
+ */
 import { parentPort } from 'node:worker_threads';
 import { runSeed, type SeedTask } from './seed-summary.ts';
 
@@ -6,6 +9,7 @@ const port = parentPort;
 if (port === null)
   throw new Error('This file is a worker thread of `raft-lab sim`. Run that command instead.');
 port.on('message', (task: SeedTask) => {
-  // An exception from a run is a bug in the lab. It terminates the thread, and the campaign reports it.
+  // If a run throws, the lab has a bug. The unhandled rejection terminates this thread, and the main thread
+  // reports the error.
   void runSeed(task).then((summary) => port.postMessage(summary));
 });

@@ -1,9 +1,10 @@
 /**
  * Searches for fault plans that make a mutant's bug visible to a black-box test.
  *
- * A first run records the times at which the mutant violates an invariant. The run is then repeated many
- * times up to such a time, each time followed by different random faults. If the violation shows in the
- * client history or a node status, the schedule is shrunk to the steps that are needed.
+ * A first run records the times at which the mutant violates an internal invariant. The search then repeats
+ * the run up to such a time, again and again, and continues it with different random faults each time. Once
+ * the bug becomes visible in the client history or in a node's status, the fault schedule is shrunk to the
+ * steps that are needed to expose it.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
@@ -22,17 +23,20 @@ import {
 export interface MinedPlan {
   readonly plan: Plan;
   readonly finding: FirstFinding;
-  /** The plan was rerun with other seeds: how many were tried, and how many of them failed too. */
+  /**
+   * How reliably the plan exposes the bug: it was rerun with `seeds` other seeds, and `shown` of those runs
+   * failed too.
+   */
   readonly again: { readonly seeds: number; readonly shown: number };
 }
 
-/** Maximum number of violation times that are explored per seed. */
+/** For each seed, the search injects faults after at most this many of the mutant's invariant violations. */
 const momentsMax = 3;
 /** Number of random fault schedules that are tried after each violation. */
 const triesPerMoment = 40;
-/** Minimum distance between two explored violation times. */
+/** The invariant violations that the search explores are at least this far apart in time. */
 const apartMs = 500;
-/** Maximum delay between the violation and the added faults. */
+/** The random faults start at most this long after the invariant violation that they are meant to expose. */
 const followsWithinMs = 400;
 /** How long a run continues after its last fault has ended. */
 const afterwardsMs = 4_000;
@@ -98,7 +102,10 @@ function spread(moments: readonly number[]): readonly number[] {
 const endOf = (schedule: readonly Step[]): number =>
   Math.max(0, ...schedule.map(({ afterMs, forMs }) => afterMs + forMs));
 
-/** Returns the steps that start before `atMs`, followed by one or two random fault templates. */
+/**
+ * Returns the plan steps that start before `atMs`, followed by the steps of one or two randomly chosen fault
+ * templates.
+ */
 function followedBy(schedule: readonly Step[], atMs: number, random: Random): Step[] {
   const templates = random.sample(
     faultTemplates.filter(({ lane }) => lane === 'hard'),
@@ -126,7 +133,10 @@ async function shrinkSchedule(
   return kept;
 }
 
-/** Returns whether the schedule contains every step that a fault's target refers to. */
+/**
+ * Returns whether the schedule has no dangling references. A fault's target can refer to another step, and
+ * shrinking may have removed that step.
+ */
 function isComplete(schedule: readonly Step[]): boolean {
   const ids = new Set(schedule.map(({ id }) => id));
   const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));

@@ -25,12 +25,16 @@ interface Search {
 /** The content of `store/sim-mutants.json`. */
 export interface MutantBank {
   readonly mutants: readonly (Search & { readonly mutant: string })[];
-  /** The control: the reference node, run up to the highest seed that any mutant needed. No run may fail. */
+  /**
+   * The control experiment: the reference node, run with every seed up to the highest one that was needed to
+   * catch a mutant. None of these runs should fail.
+   */
   readonly reference: Search | null;
 }
 
 /**
- * Maximum number of seeds for a mutant that is listed in `outOfReach`, and so is not expected to be caught.
+ * Mutants listed in `outOfReach` are not expected to be caught, so at most this many seeds are tried for each
+ * of them.
  */
 const outOfReachSeedsMax = 200;
 

@@ -5,8 +5,8 @@ import type { MutantBank } from './mutant-bank.ts';
 import { outOfReach } from './out-of-reach.ts';
 
 /**
- * @param mutants in the order of the table
- * @param appendix blocks for the end of the page
+ * @param mutants the mutants to list, in the order of the table's rows
+ * @param appendix Markdown blocks to add at the end of the page
  */
 export function mutantTable(
   mutants: readonly NamedMutant[],

@@ -26,7 +26,10 @@ const powers: readonly Power[] = [
 ];
 const page = (all = powers): string => powerTable([mutant('one'), mutant('leads-alone')], all, 1_001);
 
-/** Returns the cells after the label in each row of the summary table: mutants, share in one run, share in three. */
+/**
+ * Returns three cells for each row of the summary table: the number of mutants, the percentage caught by one
+ * run, and the percentage caught within three runs.
+ */
 function summaryOf(text: string): string[][] {
   const rows = text.split('\n').filter((line) => line.includes(' % '));
   return rows.map((row) =>

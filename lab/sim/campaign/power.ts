@@ -1,6 +1,6 @@
 /**
- * Measures the detection power of a default run: which mutants it catches as black boxes. The reference node
- * runs as a control, and must never fail.
+ * Measures which mutants a run with default settings catches when it treats them as black boxes. The
+ * reference node is run as a control, and must never fail.
  */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { chanceWithin } from '../../check/notes/chance.ts';
@@ -18,10 +18,11 @@ import {
   type RunRequest,
 } from './workers.ts';
 
-/** Number of runs of the reference node per seed of a mutant. */
+/** The reference node is run with this many times as many seeds as each mutant, to check for false alarms. */
 const referenceRunsPerSeed = 20;
 /**
- * Number of runs that a careful user is assumed to make. The table shows the chance that any of them fails.
+ * The number of runs that a careful user is assumed to make. The table shows the probability that at least
+ * one of these runs catches the mutant.
  */
 const repeatedRuns = 3;
 
@@ -31,7 +32,7 @@ export interface PowerRun {
   readonly seed: number;
   /** Null if the run did not fail. */
   readonly finding: FirstFinding | null;
-  /** Whether the run did not fail although the nodes' trace lines showed a violated rule. */
+  /** True if the run did not fail, but the nodes' trace lines showed that a Raft rule was violated. */
   readonly isTold: boolean;
 }
 
@@ -43,7 +44,8 @@ export interface Power {
 }
 
 /**
- * Runs the seeds that the result file is still missing. Returns only the mutants whose runs are all complete.
+ * Runs every mutant with every seed, except for the runs that the result file already contains. If the
+ * measurement is interrupted, mutants with missing runs are left out of the return value.
  */
 export async function measurePower(
   runs: CampaignOptions,
@@ -83,7 +85,7 @@ export async function measurePower(
 
 /**
  * Returns the text of docs/power.md.
- * @param mutants in the order of the table
+ * @param mutants the mutants to list, in the order of the table's rows
  */
 export function powerTable(
   mutants: readonly NamedMutant[],
@@ -169,8 +171,9 @@ function medianSeconds(findings: readonly FirstFinding[]): string {
 }
 
 /**
- * Returns the JSON from which the lab estimates how much a pass means. For each mutant and seed, it has the
- * seconds until a default run caught the mutant, or null if the run missed it.
+ * Returns the measurements as JSON. For each mutant and seed, the JSON has the number of seconds until a
+ * default run caught the mutant, or null if the run missed it. The lab uses these figures to tell users how
+ * much confidence a passing run gives.
  */
 export function powerFigures(powers: readonly Power[]): string {
   const lines = powers.flatMap(({ mutant, runs }) => {

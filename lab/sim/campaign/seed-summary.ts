@@ -1,4 +1,7 @@
-/** Runs one seed, and reduces the outcome to the summary that a campaign keeps. */
+/**
+ * Simulates one seed, and reduces the outcome to a small summary that a worker thread can send to the main
+ * thread.
+ */
 import { hintFrom } from '../../check/diagnosis/cause.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
@@ -9,7 +12,10 @@ import type { WorldEvent } from '../world/world-event.ts';
 
 export type SeedSummary = Awaited<ReturnType<typeof runSeed>>;
 
-/** The options of one run. It is sent to a worker thread, so it refers to the mutant by name. */
+/**
+ * The options of one run. They are sent to a worker thread, which cannot receive functions, so the mutant is
+ * given by name.
+ */
 export interface SeedTask extends SimRunOptions {
   readonly mutant: string | undefined;
 }
@@ -35,7 +41,10 @@ export async function runSeed({ mutant, ...options }: SeedTask) {
     violationsAtMs: violationsNs.map((atNs) => (atNs - faultsNs) / 1e6).filter((atMs) => atMs > 0),
     /** The invariants that were violated. Empty unless `keepGoing` is set. */
     violatedRules: [...violatedRules],
-    /** The diagnosed cause of a failure. `hint` is the diagnosis without the nodes' trace lines. */
+    /**
+     * `cause` is the lab's diagnosis of the failure. `hint` is the diagnosis that it reaches without the
+     * nodes' trace lines.
+     */
     cause,
     hint: hintFrom(properties),
   };

@@ -11,7 +11,7 @@ import type { SeedSummary, SeedTask } from './seed-summary.ts';
 const heapMbMax = 2_048;
 const sourceCondition = '--conditions=raft-lab:source';
 
-/** The options that all kinds of campaign share. */
+/** The options of a campaign, which is a batch of simulated runs with different seeds. */
 export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'durationMs' | 'rate'> {
   readonly firstSeed: number;
   readonly seeds: number;
@@ -24,7 +24,10 @@ export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'duration
   readonly logLine: (line: string) => void;
 }
 
-/** The file that lets a long campaign be resumed. */
+/**
+ * The file in which a long campaign saves its results, so that the campaign can be resumed after an
+ * interruption.
+ */
 export interface ResultFile<Results> {
   /** Results of an earlier, interrupted campaign. Their runs are not repeated. */
   readonly earlier: Results;
@@ -55,7 +58,9 @@ export class Workers implements AsyncDisposable {
   constructor(runs: CampaignOptions, tasksMax = Infinity) {
     this.#runs = runs;
     const file = siblingModule(import.meta.url, 'main');
-    // When the lab runs from source, its threads need the same export condition, however the lab was loaded.
+    // When the lab runs from TypeScript source, a worker must resolve the workspace packages to their source
+    // too. Pass the export condition explicitly, because this process may have got it by other means than
+    // `execArgv`.
     const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
     this.#workers = Array.from(
       { length: Math.min(runs.workers, tasksMax) },
@@ -64,9 +69,9 @@ export class Workers implements AsyncDisposable {
   }
 
   /**
-   * Runs the tasks, and returns the runs in order of completion.
+   * Runs the tasks on the worker threads, and returns the finished runs in order of completion.
    * @param onRun called after each run. Once it returns true, no new run starts.
-   * @throws LabError with the seed, if a run throws an exception.
+   * @throws LabError if a run throws an exception. The error message names the run's seed.
    */
   async run(
     tasks: Iterable<RunRequest>,
@@ -94,7 +99,7 @@ export class Workers implements AsyncDisposable {
   }
 }
 
-/** Yields the task with `seeds` consecutive seeds, starting at `task.seed`. */
+/** Yields `seeds` copies of the task with consecutive seeds, starting at `task.seed`. */
 export function* withConsecutiveSeeds(task: RunRequest, seeds: number): Generator<RunRequest> {
   for (let at = 0; at < seeds; at += 1) yield { ...task, seed: task.seed + at };
 }

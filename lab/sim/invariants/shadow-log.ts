@@ -1,4 +1,7 @@
-/** A copy of a node's log that is built from its disk writes, so that the checks need no access to the node's internals. */
+/**
+ * A copy of a node's log, rebuilt from the node's disk writes. It lets the invariant checks read the log
+ * without access to the node's internals.
+ */
 import type { AppendEffect } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { RecoveredState } from '@raft-lab/node/core/state.ts';
@@ -10,7 +13,10 @@ export class ShadowLog extends TermLog {
     this.#push(entries);
   }
 
-  /** Applies a disk write, and returns the number of entries that it truncated. */
+  /**
+   * Applies one of the node's disk writes to this copy. Returns the number of entries that the write
+   * truncated.
+   */
   take({ base, truncateFrom, entries }: Pick<AppendEffect, 'base' | 'truncateFrom' | 'entries'>): number {
     const isInstalled = base !== null && this.termAt(base.position.index) !== base.position.term;
     if (isInstalled) this.restore(base.position);

@@ -11,7 +11,10 @@ import { ShadowLog } from './shadow-log.ts';
 
 const reported: InvariantName[] = [];
 
-/** By default, every disk has every entry and a later term than any vote. */
+/**
+ * Creates a checker. By default, each node's disk holds every entry and a term higher than any in these
+ * tests, so that the durability checks pass.
+ */
 function checkerOf(
   disk: DiskView<Entry> | ((node: string) => DiskView<Entry>) = {
     hardState: { term: 100, votedFor: null },
@@ -45,7 +48,7 @@ function logOf(...entries: readonly Entry[]): ShadowLog {
   return new ShadowLog({ base: { index: 0, term: 0 }, entries });
 }
 
-/** The other nodes vote for `node`, which then becomes the leader. */
+/** Makes the other nodes vote for `node`, and reports `node` to the checker as the leader of `term`. */
 function elect(checker: SimInvariants, node: string, term: number, log: ShadowLog): void {
   for (const voter of first.voters) if (voter !== node) checker.onSend(voter, voteFor(node, term));
   checker.onLeader(node, term, log, first);
@@ -80,7 +83,8 @@ describe('the cluster-wide invariants', () => {
     checker.onAppend('n1', [command(1, 1, 'a'), command(2, 2, 'b')], 0);
     checker.onAppend('n2', [command(1, 1, 'a')], 0);
     checker.onAppend('n2', [command(2, 2, 'b')], 1);
-    // An entry of a different term at the same index is allowed. It will be truncated later.
+    // A conflicting entry with a different term at the same index does not violate log matching. A later
+    // leader will overwrite one of the two.
     checker.onAppend('n3', [command(2, 3, 'c')], 1);
     expect(violatedBy(() => checker.onAppend('n3', [command(1, 1, 'other')], 0))).toEqual(['log-matching']);
     expect(violatedBy(() => checker.onAppend('n3', [command(2, 2, 'b')], 0))).toEqual(['log-matching']);
@@ -150,7 +154,8 @@ describe('the cluster-wide invariants', () => {
     expect(violatedBy(() => disk(null, 0).onSend('n1', vote))).toEqual(['durable-before-said']);
     expect(violatedBy(() => disk('n2', 0).onSend('n1', request))).toEqual(['durable-before-said']);
     expect(violatedBy(() => disk(null, 4).onSend('n1', ack))).toEqual(['durable-before-said']);
-    // One flush wrote both the entries of term 2 and their truncation in term 3.
+    // Not a violation: the acknowledgement is from term 2, and the disk is already in term 3. A single flush
+    // may have written both the acknowledged entries and their truncation by the new leader.
     disk(null, 4).onSend('n1', { to: 'n2', message: { ...ack.message, term: 2 } });
   });
 
@@ -228,7 +233,10 @@ describe('an entry on the disks of two of the first three voters, while the conf
     configuration(1, 1, ['n1', 'n2', 'n3', 'n4']),
     configuration(2, 1, ['n1', 'n2', 'n3', 'n4', 'n5']),
   ];
-  /** A node that has applied everything up to `applied` commits the entry after these configurations. */
+  /**
+   * Commits the given configuration entries, and then one more entry on a node that has applied its log up to
+   * index `applied`. Returns the invariants that this last commit violates.
+   */
   const commit = (applied: number, ...configurations: readonly Entry[]): readonly InvariantName[] => {
     const index = configurations.length + 1;
     const checker = checkerOf((node) => ({

@@ -1,4 +1,7 @@
-/** Adapts the cluster-wide invariant checker to the entries and messages of the reference node, and updates the counters. */
+/**
+ * Adapts the cluster-wide invariant checker to the reference node's entry and message types. Also counts
+ * elections and configuration changes for the coverage counters.
+ */
 import { isJoint, isVoter, votersOnly, type Configuration } from '@raft-lab/node/core/configuration.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Outgoing } from '@raft-lab/node/core/messages.ts';
@@ -37,7 +40,7 @@ export class SimInvariants extends ClusterChecker<Entry, Configuration> {
     });
   }
 
-  /** Checks a message against its sender's disk at the moment when it is sent. */
+  /** Checks that a vote or an acknowledged entry is already on the sender's disk when the message is sent. */
   onSend(node: NodeId, { to, message }: Outgoing): void {
     if (message.kind === 'vote' && message.granted && !message.pre) this.onVoteSent(node, message.term, to);
     else if (message.kind === 'vote-request' && !message.pre) this.onVoteSent(node, message.term, node);
@@ -46,7 +49,10 @@ export class SimInvariants extends ClusterChecker<Entry, Configuration> {
   }
 }
 
-/** Compares by value, because a payload that was read from a disk is a copy whose fields may be in a different order. */
+/**
+ * Returns whether two entries have equal payloads. They are compared field by field, because a payload that
+ * was read from disk is a copy, and its fields may be in a different order.
+ */
 function hasSameContent({ payload: a }: Entry, { payload: b }: Entry): boolean {
   if (a === b) return true;
   if (a.kind === 'command' && b.kind === 'command') return String(a.command) === String(b.command);

@@ -21,7 +21,10 @@ export const actionSchema = z.union([
   z.strictObject({ do: z.enum(['kill', 'cut-power', 'start', 'pause', 'resume', 'snapshot', 'lead']), node }),
   /** Sends the leader a request to change the voters to these nodes. */
   z.strictObject({ do: z.literal('voters'), nodes: z.array(node).min(1) }),
-  /** Disables or restores a Raft rule on all nodes. `rule` is the name of the mutant that violates it. */
+  /**
+   * Disables a Raft rule on all nodes, or enables it again. The rule is identified by the name of the mutant
+   * that violates it.
+   */
   z.strictObject({ do: z.enum(['break', 'mend']), rule: z.string().max(60) }),
 ]);
 export type Action = z.infer<typeof actionSchema>;
@@ -31,7 +34,7 @@ export type TimedAction = z.infer<typeof timedActionSchema>;
 
 export const setupSchema = z.strictObject({
   seed: z.int().min(0),
-  /** The operations per second of the background clients. */
+  /** The request rate of the background clients, in operations per second. */
   rate: z.int().min(0).max(200),
   /** The initial voters. The other nodes run too, and wait to be added. */
   voters: z.array(node).min(1),

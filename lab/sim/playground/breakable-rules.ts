@@ -3,8 +3,8 @@ import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import { mutantImplementations } from '../mutant-implementations.ts';
 
 /**
- * Grouped by theme. Mutants that replace other parts of the node are excluded, because they can be chosen
- * only at startup.
+ * The mutants that only replace Raft rules, grouped by theme. A mutant that replaces another component of the
+ * node, such as its storage, is excluded, because components cannot be swapped while the node runs.
  */
 export const breakableRules: readonly (readonly [theme: string, rules: readonly NamedMutant[]])[] = [
   ...Map.groupBy(

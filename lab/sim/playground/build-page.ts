@@ -5,8 +5,9 @@ import { keyCss } from '../../results/diagram/key.ts';
 import { htmlPage, styleSheets } from '../../results/report/html-page.ts';
 
 /**
- * @param docs the URL pattern of documentation pages relative to the playground, with `*` in place of the
- * page's path
+ * Returns the playground as a self-contained HTML page.
+ * @param docs the relative URL from the playground to a documentation page, with `*` standing for the page's
+ * path
  */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
   const { outputFiles } = await build({

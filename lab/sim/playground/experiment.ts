@@ -41,7 +41,7 @@ export interface Alerts {
 
 export const nodeNames: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** The timing is slow enough for the user to see messages in flight. */
+/** The heartbeat interval and the network delay are long enough for the user to watch messages in flight. */
 const heartbeatMs = 100;
 const conditions: Conditions = {
   ...realConditions,
@@ -56,13 +56,15 @@ export class Experiment {
   readonly setup: Setup;
   readonly moments = new Moments(nodeNames);
   readonly acts: TimedAction[] = [];
-  /** The names of the disabled rules. */
+  /**
+   * The Raft rules that the user has disabled, each identified by the name of the mutant that violates it.
+   */
   readonly disabledRules = new Set<string>();
   readonly alerts: Alerts = { rule: undefined, client: undefined };
   nowNs = 0;
-  /** The scheduled actions that have not been performed yet, when an earlier experiment is replayed. */
+  /** When an earlier experiment is being replayed, this holds its actions that are still to be performed. */
   readonly #scheduled: TimedAction[];
-  /** The error of an action that `runTo` has not thrown yet. */
+  /** The error of a failed action. The next call to `runTo` throws it. */
   #failure: Error | undefined;
   readonly #cluster: SimCluster;
   readonly #stage: Stage;
@@ -153,7 +155,10 @@ export class Experiment {
     });
   }
 
-  /** Replays this experiment up to `untilNs` in a new copy, which can then diverge. */
+  /**
+   * Returns a new experiment that replays this one up to `untilNs`. The user can then continue it with
+   * different actions.
+   */
   async fork(untilNs: number): Promise<Experiment> {
     const earlier = this.acts.filter(({ atMs }) => inNs(atMs) <= untilNs);
     const copy = new Experiment(this.setup, earlier);

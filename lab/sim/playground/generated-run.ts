@@ -1,6 +1,6 @@
 /**
- * A randomly generated simulator run, with clients and faults, which is identified by its seed and its
- * mutant.
+ * Lets the playground show a randomly generated simulator run, with clients and faults. The seed and the
+ * mutant fully determine the run.
  */
 import { mutantNamed } from '../../support/mutants.ts';
 import { Moments } from '../moments.ts';
@@ -27,8 +27,9 @@ export async function generatedRun(seed: number, mutant?: string) {
 }
 
 /**
- * Returns the alert for the run's failure, if it has one. The alert's time is that of the invariant violation
- * or, if there is none, of the last event in the evidence.
+ * Returns the alert that the playground shows if the run failed. The alert appears at the time of the
+ * invariant violation or, if no invariant was violated, at the last history event that the failed check cites
+ * as evidence.
  */
 function alertsOf({ finding, judgement, history }: SimOutcome, { marks }: Moments): Alerts {
   if (finding === undefined) return { rule: undefined, client: undefined };

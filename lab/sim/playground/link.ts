@@ -14,7 +14,10 @@ const linkedSchema = z.union([
 ]);
 export type LinkTarget = z.infer<typeof linkedSchema>;
 
-/** Scenarios and seeds get short query-style fragments. A manual experiment is encoded as JSON. */
+/**
+ * Returns the URL fragment for a view. A scenario or a generated run gets a short fragment such as
+ * `#seed=12`. An experiment that the user made is encoded as JSON.
+ */
 export function linkTo(linked: LinkTarget): string {
   if ('scenario' in linked)
     return `#scenario=${linked.scenario}${linked.atMs === undefined ? '' : `&at=${Math.round(linked.atMs)}`}`;
@@ -26,7 +29,7 @@ export function linkTo(linked: LinkTarget): string {
 /** Returns undefined if the fragment is not a valid playground link. */
 export function parseLink(hash: string): LinkTarget | undefined {
   const fields = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
-  // Reports from earlier releases use the old name of the `scenario` parameter.
+  // Links in reports from earlier releases use `scene=` instead of `scenario=`.
   const { made, scenario = fields.scene, at, mutant, seed } = fields;
   if (made !== undefined) return linkedSchema.safeParse(parseJson(made)).data;
   return linkedSchema.safeParse(

@@ -10,15 +10,15 @@ export interface ScenarioRun {
 }
 
 /**
- * A scenario may depend on a particular election result. This many seeds nearly always include one that
- * produces it.
+ * The number of seeds to try for a scenario. Some scenarios need a particular election result, such as a
+ * split vote, and this many seeds nearly always include one that produces it.
  */
 export const seedsMax = 12;
 
 /**
- * Runs a scenario to its end, with the first seed that produces the intended situation. Returns the
- * experiment and the narrated steps.
- * @throws Error if no seed produces the situation
+ * Runs a scenario to its end, and retries with the next seed until the run shows what the scenario is meant
+ * to demonstrate. Returns the experiment and the narrated steps.
+ * @throws Error if none of the seeds works
  */
 export async function openScenario(scenario: PlaygroundScenario): Promise<ScenarioRun> {
   let why: unknown;

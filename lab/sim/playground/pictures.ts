@@ -6,8 +6,8 @@ import { openScenario } from './open-scenario.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 /**
- * Each picture spans `lastMs`, and ends `omittedMs` milliseconds before its scenario does, to omit the idle
- * tail.
+ * The scenarios to render. Each picture covers `lastMs` milliseconds of virtual time. It leaves out the final
+ * `omittedMs` milliseconds of the scenario, in which the cluster is idle.
  */
 const pictures = {
   'first-election': { lastMs: 320, omittedMs: 110 },

@@ -58,7 +58,7 @@ describeInBrowser('the playground', () => {
     if (await button.isVisible()) await button.click();
   };
 
-  /** Returns the leaders shown in the ring, formatted as `n3 leads term 2`. */
+  /** Returns the leaders that the ring diagram of the cluster shows, each formatted as `n3 leads term 2`. */
   const shownLeaders = async (): Promise<string[]> => {
     const texts = await page.locator('.ring .leader').allTextContents();
     return texts.map((text) => text.replace(/^(n\d)term (\d+).*$/, '$1 leads term $2'));
@@ -141,7 +141,10 @@ describeInBrowser('the playground', () => {
       await page.locator('main').click({ position: { x: 2, y: 2 } });
       const time = page.locator('output');
       const seconds = async () => Number.parseFloat(await time.innerText());
-      /** Repeats the key, because several steps may fall within one displayed millisecond. */
+      /**
+       * Presses the key until the displayed time satisfies `isThere`. One press may not be enough, because
+       * several events can fall within the same displayed millisecond.
+       */
       const pressUntil = async (key: string, isThere: (now: number) => boolean) => {
         for (let presses = 0; presses < 50 && !isThere(await seconds()); presses++) {
           await page.keyboard.press(key);

@@ -15,17 +15,20 @@ export interface PlaygroundScenario {
   readonly solution: Text;
   /** The section of the Raft paper or thesis to read. */
   readonly section: string;
-  /** The course lab that covers this topic. */
+  /** The number of the course's lab assignment that covers this topic. */
   readonly lab: keyof typeof labs;
-  /** Overrides of the default setup. Its seed is the first one to be tried. */
+  /** Settings that override the default setup. If a seed is given, it is the first seed to be tried. */
   readonly setup?: Partial<Setup>;
   /** The script, which performs the actions and narrates the steps. */
   readonly script: (driver: ScenarioDriver) => Promise<void>;
-  /** Returns whether the run produced the intended situation. If not, the next seed is tried. */
+  /**
+   * Returns whether the run showed what the scenario is meant to demonstrate. If not, the scenario is rerun
+   * with the next seed.
+   */
   readonly isReproduced: (experiment: Experiment) => boolean;
 }
 
-/** The page name of each course lab, by lab number. */
+/** The name of the documentation page for each lab assignment of the course, by assignment number. */
 export const labs = {
   1: '1-election',
   2: '2-replication',
@@ -90,8 +93,8 @@ export class ScenarioDriver {
   }
 
   /**
-   * Waits for a leader that has committed an entry of its own term and is not one of `others`, and returns
-   * it.
+   * Waits for a leader that has committed an entry of its own term, and returns it. The nodes in `others` are
+   * ignored.
    */
   async leader(...others: readonly NodeId[]): Promise<NodeId> {
     await this.until((moment) => leaderIn(moment, others) !== undefined);
@@ -145,7 +148,9 @@ export class ScenarioDriver {
   }
 }
 
-/** Returns a running leader that has committed an entry of its own term and is not one of `others`. */
+/**
+ * Returns a running leader that has committed an entry of its own term. The nodes in `others` are ignored.
+ */
 function leaderIn({ nodes }: Moment, others: readonly NodeId[]): NodeId | undefined {
   return nodes.find(
     ({ id, role, state, term, commitIndex, entries }) =>

@@ -1,6 +1,6 @@
 /**
- * Mutants that misbehave in only one situation, keyed by the test case that detects them, and one correct
- * node that resembles a mutant.
+ * Mutants that misbehave in only one rare situation, each keyed by the name of the test case that detects it.
+ * The file also has one correct node that could easily be taken for faulty.
  */
 import type { Effects, Input, RequestId } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';
@@ -14,7 +14,10 @@ import { OpenRaft } from './bug-reports/open-raft.ts';
 const leaseMs = 250;
 const longestStepMs = 20;
 
-/** Serves lease reads, but times the lease with a clock that stops while the node is paused. */
+/**
+ * A faulty leader that serves lease reads, but times the lease with a clock that stops while its process is
+ * paused.
+ */
 class Sleeps extends Raft {
   #beforeMs = 0;
   #awakeMs = 0;
@@ -30,7 +33,7 @@ class Sleeps extends Raft {
   }
 }
 
-/** Counts heartbeat responses from learners as responses from voters. */
+/** A faulty leader that counts heartbeat responses from learners as responses from voters. */
 class CountsLearnerHeartbeats extends Raft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
@@ -41,7 +44,7 @@ class CountsLearnerHeartbeats extends Raft {
   }
 }
 
-/** Drops a read that arrives while another read is pending. */
+/** A faulty node that drops any read that arrives while another read is pending. */
 class ReadsOneAtATime extends Raft {
   #open: RequestId | undefined;
 
@@ -61,7 +64,10 @@ class ReadsOneAtATime extends Raft {
   }
 }
 
-/** Makes itself the only voter if it starts with an empty configuration. */
+/**
+ * A faulty node that makes itself the only voter if it starts with an empty configuration, instead of waiting
+ * to be added.
+ */
 class BootstrapsItself extends Raft {
   constructor(options: RaftOptions) {
     const { id, recovered } = options;
@@ -71,7 +77,7 @@ class BootstrapsItself extends Raft {
   }
 }
 
-/** Resets its election timer on every vote request, even one that it rejects. */
+/** A faulty node that resets its election timer on every vote request, even one that it rejects. */
 class WaitsForCandidates extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
@@ -79,7 +85,7 @@ class WaitsForCandidates extends OpenRaft {
   }
 }
 
-/** Clears its vote whenever it becomes a follower, even within the same term. */
+/** A faulty node that clears its vote whenever it becomes a follower, even within the same term. */
 class ClearsVoteAsFollower extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { role, term } = this.state;
@@ -89,7 +95,10 @@ class ClearsVoteAsFollower extends OpenRaft {
   }
 }
 
-/** Sends 0 as its last log term when the log is fully compacted, instead of the term of its snapshot. */
+/**
+ * A faulty candidate that sends 0 as its last log term when its log is fully compacted. It should send the
+ * term of its snapshot.
+ */
 class IgnoresSnapshotTerm extends OpenRaft {
   override takeEffects(): Effects {
     return withMessages(super.takeEffects(), ({ to, message }) => ({
@@ -102,7 +111,7 @@ class IgnoresSnapshotTerm extends OpenRaft {
   }
 }
 
-/** Sends entries only together with a heartbeat. */
+/** A faulty leader that holds new entries back until its next heartbeat, instead of sending them at once. */
 class SendsWithHeartbeats extends Raft {
   #waiting: Effects['send'] = [];
 
@@ -120,7 +129,10 @@ class SendsWithHeartbeats extends Raft {
   }
 }
 
-/** Sends one entry at a time, and the next one with the next heartbeat. */
+/**
+ * A faulty leader that sends only one entry per append, and waits for the next heartbeat before it sends
+ * more.
+ */
 class SendsOneEntry extends SendsWithHeartbeats {
   override takeEffects(): Effects {
     const effects = super.takeEffects();
@@ -132,7 +144,7 @@ class SendsOneEntry extends SendsWithHeartbeats {
   }
 }
 
-/** Picks a random election timeout once, and reuses it for all elections. */
+/** A faulty node that picks a random election timeout once, and reuses it for all elections. */
 class ReusesElectionTimeout extends Raft {
   constructor(options: RaftOptions) {
     const value = options.random();
@@ -141,14 +153,14 @@ class ReusesElectionTimeout extends Raft {
 }
 
 /**
- * Timeout of a vote request. It exceeds every election timeout, and ends just before a tick so that all waits
- * are equally long.
+ * How long the node waits for the response to a vote request. This is longer than any election timeout. It
+ * expires just before a tick, so that every wait lasts the same number of ticks.
  */
 const voteTimeoutMs = 690;
 
 /**
- * A correct node with at most one vote request in flight per peer. The next request waits for the response or
- * a timeout.
+ * A correct node that has at most one vote request in flight per peer. It sends the next request only after
+ * the previous one got a response or timed out.
  */
 class OneVoteRequestAtATime extends Raft {
   #nowMs = 0;

@@ -1,8 +1,8 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 
 /**
- * Makes a simulated cluster behave like processes run without root: a power cut is only a kill, and disk
- * faults do nothing.
+ * Makes a simulated cluster behave like a cluster of real processes without root privileges: a power cut only
+ * kills the node, and disk faults have no effect.
  */
 export function withoutRoot(cluster: Cluster): Cluster {
   const nothing = (): Promise<void> => Promise.resolve();

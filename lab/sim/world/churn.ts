@@ -12,18 +12,20 @@ import type { World } from './world.ts';
 /** Interval between attempts to restore the initial configuration. */
 const restoreEveryMs = 50;
 /**
- * Probabilities that a request is a membership change or a transfer. The remaining requests are snapshots.
+ * The probabilities that a random request is a membership change, and that it is a leadership transfer. All
+ * other requests ask for a snapshot.
  */
 const changeChance = 0.6;
 const transferChance = 0.3;
 /**
- * Minimum number of voters in a configuration that includes the spare machine. The spare can lose its disk at
- * any time, so the other voters must form a quorum without it.
+ * The minimum number of voters in a configuration that includes the spare machine. The spare machine is an
+ * extra node that can lose its disk at any time, so the other voters must be able to form a quorum without
+ * it.
  */
 const votersMinWithSpare = 3;
 /**
- * Probability that a request goes to a random node instead of the leader, and also of an extra transfer
- * request.
+ * The probability that a request goes to a random node instead of the leader. Also the probability that a
+ * request is immediately followed by a leadership transfer request.
  */
 const strayChance = 0.15;
 
@@ -44,7 +46,7 @@ export class Churn {
     this.#scheduleRequest(everyMs);
   }
 
-  /** Whether a leader has had the initial configuration again since `stopFaults`. */
+  /** Whether a leader has been seen with the initial configuration since `stopFaults` was called. */
   get isRestored(): boolean {
     return this.#restored;
   }
@@ -107,7 +109,10 @@ export class Churn {
     time.after(restoreEveryMs * nsPerMs, () => this.#restore());
   }
 
-  /** Returns the nodes of the plan, and the spare machine under its current name. */
+  /**
+   * Returns the nodes of the plan, plus the spare machine, which gets a new node name each time its disk is
+   * wiped.
+   */
   #currentNodes(): readonly SimNode[] {
     const spare = this.#spare?.node;
     return spare === undefined ? this.#nodes : [...this.#nodes, spare];

@@ -6,8 +6,10 @@ import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**
- * Wraps a node's components so that they make the clock yield whenever they complete a client request.
- * @param incarnation identifies the commands that this node's own clients submitted
+ * Wraps a node's Raft core and state machine. Whenever either completes a client request, the virtual clock
+ * waits until the client has handled the response.
+ * @param incarnation the ID of this start of the node. Commands with this ID were submitted through this
+ * node, so a client is waiting for them here.
  */
 export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
   return {

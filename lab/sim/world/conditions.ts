@@ -12,10 +12,15 @@ export interface Conditions {
     readonly reordered: number;
     /** Maximum extra delay of a duplicated or reordered message. */
     readonly extraDelayMsMax: number;
-    /** How often a link is clogged (it holds back all messages), and for how long at most. */
+    /**
+     * How often a random link is clogged, and the maximum duration of a clog. A clogged link holds back all
+     * messages, and delivers them afterwards.
+     */
     readonly clogsPerMinute: number;
     readonly clogMsMax: number;
-    /** Whether a message that was sent before the receiver restarted is delivered to its new incarnation. */
+    /**
+     * Whether a message that is in flight while its receiver restarts is still delivered after the restart.
+     */
     readonly reachesNextIncarnation: boolean;
     /** Maximum number of entries per append. The network drops the remaining entries. */
     readonly appendEntriesMax: number;
@@ -24,7 +29,7 @@ export interface Conditions {
     /** Probability that killing a node stops only its process. Otherwise the machine loses power too. */
     readonly keepsPower: number;
     readonly flushMs: readonly [min: number, typical: number];
-    /** Probability that a flush is slow, and takes up to `slowMsMax`. */
+    /** The probability that a flush is slow. A slow flush takes up to `slowMsMax`. */
     readonly slow: number;
     readonly slowMsMax: number;
     /** Maximum extra duration of a write to a snapshot file. */
@@ -41,7 +46,8 @@ export interface Conditions {
   /** Range of the startup time of a node. */
   readonly startMs: readonly [min: number, max: number];
   /**
-   * Mean interval between random requests for a membership change, transfer or snapshot. Null disables them.
+   * The mean interval between the simulator's random requests for a membership change, leadership transfer or
+   * snapshot. Null disables these requests.
    */
   readonly churnEveryMs: number | null;
   readonly snapshotEntries: number;
@@ -87,14 +93,17 @@ export const realConditions: Conditions = {
   wipeEveryMs: null,
 };
 
-/** Maximum number of appends that a new node should need to receive the entries after the last snapshot. */
+/**
+ * A new node should need at most this many AppendEntries requests to receive the entries that follow the last
+ * snapshot.
+ */
 const appendsToLearnLog = 150;
 
 export function generateConditions(seed: number): Conditions {
   const random = seededRandom(forkSeed(seed, 'conditions'));
   /**
-   * Returns a random rate up to `max`. It is zero in a third of the runs, so that faults are also tested in
-   * isolation.
+   * Returns a random fault rate up to `max`. The rate is zero in a third of the runs, so that the other
+   * faults are also tested without this one.
    */
   const rate = (max: number): number => (random.chance(1 / 3) ? 0 : randomFraction(random) * max);
   const conditions = {
@@ -126,8 +135,8 @@ export function generateConditions(seed: number): Conditions {
   const wipeEveryMs = random.chance(0.4) ? random.int(4_000, 20_000) : null;
   const chunkBytes = random.pick([100, 1_000, 2 ** 17]);
   const { network, snapshotEntries, churnEveryMs } = conditions;
-  // A new node needs up to `snapshotEntries` entries. Keep appends large enough for it to catch up within
-  // seconds on a healthy network.
+  // After installing a snapshot, a new node needs up to `snapshotEntries` more entries. Allow enough entries
+  // per append for it to catch up within seconds on a healthy network.
   const appendEntriesMax = Math.max(network.appendEntriesMax, Math.ceil(snapshotEntries / appendsToLearnLog));
   return {
     ...conditions,

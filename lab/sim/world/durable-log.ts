@@ -1,6 +1,6 @@
 /**
- * The part of a node's log that would survive a power cut right now. The invariants query it for every
- * message that the node sends, so it is read incrementally.
+ * The part of a node's log that would survive a power cut right now. The invariant checks query it for every
+ * message that the node sends, so it parses only the newly flushed bytes each time.
  */
 import type { HardState, Position } from '@raft-lab/node/core/entry.ts';
 import { readRecords, type LogRecord } from '@raft-lab/node/storage/records.ts';
@@ -11,7 +11,7 @@ import { SimDirectory, SimFile } from './sim-files.ts';
 export class DurableLog {
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
   #base: Position = { index: 0, term: 0 };
-  /** The entries that have not been compacted yet. The first of them may also be covered by a snapshot. */
+  /** The entries in the log files. The oldest entries may also be covered by a snapshot. */
   #entries = new TermLog({ index: 0, term: 0 });
   readonly #root: SimDirectory;
   /** The name of the log file that was read last, and the offset up to which it was read. */

@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import { EventQueue } from './event-queue.ts';
 
 test('returns due events in time order, and simultaneous events in insertion order', () => {
-  // A number adds an event at that time, and undefined takes an event.
+  // In a generated sequence, a number means "add an event at this time", and undefined means "remove the
+  // earliest event".
   const steps = fc.array(fc.option(fc.integer({ min: 0, max: 20 }), { nil: undefined, freq: 3 }));
   fc.assert(
     fc.property(steps, (operations) => {

@@ -47,7 +47,11 @@ function open(disk: DiskFixture, fileBytesMax: number): Promise<OpenedStorage> {
   });
 }
 
-/** @param saved the position of the latest snapshot. The write never truncates entries up to it. */
+/**
+ * Returns a random write to the log.
+ * @param saved the last index and term of the latest snapshot. The write never truncates entries that the
+ * snapshot covers.
+ */
 function randomWrite(random: Random, { base, entries, hardState }: State, saved: Position): LogWrite {
   const lastIndex = entries.at(-1)?.index ?? base.index;
   const from = random.chance(1 / 4)

@@ -1,6 +1,7 @@
 /**
- * Observes the core and the registers of one incarnation of a node. It checks the invariants after every
- * step, emits events and updates the counters. The node itself runs unmodified.
+ * Observes a node's Raft core and state machine (the registers) between one start and the next exit. After
+ * every step of the core, it checks the invariants, emits events and updates the coverage counters. The
+ * node's own code runs unmodified.
  */
 import type { ChangeResult, Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry } from '@raft-lab/node/core/entry.ts';
@@ -30,7 +31,7 @@ export class NodeMonitor {
   #emittedStatus: RaftStatus | null = null;
   /** The target of this node's pending leadership transfer. */
   #successor: NodeId | null = null;
-  /** The index of the snapshot that the registers are about to be restored from. */
+  /** The last log index of the snapshot that the state machine is about to be restored from. */
   #restoring = 0;
 
   /** @param recovered the state that the node read from its disk at startup */
@@ -53,7 +54,7 @@ export class NodeMonitor {
     return this.#changes.size > 0 || (this.#status?.outgoing.length ?? 0) > 0;
   }
 
-  /** Wraps the node's core and registers so that this monitor sees every step. */
+  /** Wraps the node's Raft core and state machine, so that this monitor sees every call to them. */
   watch(composition: Composition): Composition {
     let registers: StateMachine | null = null;
     return {
@@ -72,7 +73,10 @@ export class NodeMonitor {
     this.#world.invariants.onSend(this.#node, outgoing);
   }
 
-  /** Wraps `random` to emit a `timer` event. The core uses random numbers only for its election timeout. */
+  /**
+   * Wraps `random` so that each call emits a `timer` event. The Raft core uses random numbers only to pick an
+   * election timeout, so each call means that the election timer was reset.
+   */
   #watchTimer({ timing, random }: Pick<RaftOptions, 'timing' | 'random'>): () => number {
     const { emit, tickMs } = this.#world;
     const tickNs = tickMs * nsPerMs;

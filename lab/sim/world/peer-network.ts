@@ -1,6 +1,6 @@
 /**
- * The simulated network between nodes. It drops, duplicates, delays and reorders messages according to the
- * run's conditions.
+ * The simulated network between nodes. It drops, duplicates, delays and reorders messages at the rates that
+ * were chosen for the run.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { entryBytes, type Entry } from '@raft-lab/node/core/entry.ts';
@@ -151,8 +151,8 @@ export class PeerNetwork {
   }
 
   /**
-   * Limits the entries of an append, like a sender with a small maximum message size. The leader has to
-   * resend the rest.
+   * Drops the entries of an append beyond `appendEntriesMax`, as if the sender had a small maximum message
+   * size. The leader has to send the dropped entries again.
    */
   #limitEntries(message: Message): Message {
     const { appendEntriesMax } = this.#world.conditions.network;
@@ -179,9 +179,9 @@ export class PeerNetwork {
 }
 
 /**
- * Returns whether a message may be duplicated. Raft's own messages may. A forwarded client request relies on
- * a transport without duplicates: the rejection of a duplicate would be mistaken for the response to the
- * original, which may have been accepted.
+ * Returns whether the network is allowed to duplicate a message. Raft tolerates duplicates of its own
+ * messages, but a forwarded client request must arrive at most once. Otherwise the leader could accept one
+ * copy and reject the other, and the client would be told that an accepted write had failed.
  */
 function mayDuplicate({ kind }: Message): boolean {
   return kind !== 'forward';

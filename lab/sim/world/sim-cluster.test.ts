@@ -1,7 +1,7 @@
 /**
- * The cases of the shared cluster test suite, adapted to virtual time. That suite runs a stub process that
- * greets its peers. The simulator runs the reference core, so these tests observe links through elections and
- * client responses.
+ * The tests that every kind of cluster must pass, adapted to virtual time. On real clusters, these tests run
+ * a stub process that sends greetings to its peers. The simulator can only run the reference node, so here
+ * link faults are observed through elections and client responses.
  */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
@@ -13,7 +13,10 @@ import { SimCluster } from './sim-cluster.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
-/** Timeout in virtual time. It is generous because waiting costs nothing. */
+/**
+ * The timeout for each awaited condition. It is generous, because waiting in virtual time costs almost
+ * nothing.
+ */
 const withinMs = 10_000;
 
 /** Conditions without random faults, so that every effect comes from a fault that the test injects. */
@@ -356,7 +359,7 @@ describe('sim cluster', () => {
     expect(counts.wipes).toBeGreaterThan(2);
     expect(counts.votersWiped).toBeGreaterThan(0);
     expect(counts.crashes).toBe(counts.wipes);
-    // No name was started twice.
+    // The spare machine rejoins under a new name each time, so no start counts as a restart.
     expect(counts.restarts).toBe(0);
     // When the faults stop, the voters of the plan are restored.
     await changing.links.reset();

@@ -38,8 +38,8 @@ export interface SimOptions extends Pick<
   readonly seed: number;
   readonly conditions: Conditions;
   /**
-   * The mutant to run. A name is enough for a listed mutant; a test's own mutant also supplies its rules and
-   * components.
+   * The mutant to run instead of the correct node. For a built-in mutant, the name is enough. A mutant that a
+   * test defines also provides the rules and components that it replaces.
    */
   readonly mutant?: Mutant | undefined;
   /**
@@ -53,7 +53,8 @@ export interface SimOptions extends Pick<
 }
 
 /**
- * Ticks are coarse because each costs CPU time, but fine enough for nodes to get different election timeouts.
+ * The number of clock ticks per heartbeat interval. It is low because each tick costs CPU time, but high
+ * enough for the nodes to get different election timeouts.
  */
 const ticksPerHeartbeat = 2;
 /**
@@ -61,9 +62,12 @@ const ticksPerHeartbeat = 2;
  * nodes, because simulated runs are short.
  */
 const catchUpMs = 5_000;
-/** Maximum time that a kill waits for the node's next disk write. */
+/** A kill that is meant to interrupt a disk write waits at most this long for the node to start one. */
 const killWithinMs = 300;
-/** Timeout and polling interval for the initial configuration to be restored after the faults. */
+/**
+ * After the faults stop, the simulator restores the initial voters. These are the timeout and the polling
+ * interval for waiting until that is done.
+ */
 const restoreTimeoutMs = 2 * catchUpMs;
 const restorePollMs = 20;
 
@@ -76,7 +80,8 @@ export class SimCluster implements Cluster {
   readonly steadyPower = undefined;
   readonly counts: Counts = zeroCounts();
   /**
-   * The rules that all cores share. Replacing a rule changes the behaviour of every node from its next step.
+   * The Raft rules (decision functions, such as `mayVote`) that all nodes share. Replacing a rule changes the
+   * behaviour of every node from its next step on.
    */
   readonly rules: Rules;
   readonly #options: SimOptions;
@@ -188,7 +193,8 @@ export class SimCluster implements Cluster {
     if (cachedEndpoint !== undefined) return cachedEndpoint;
     const endpoint = new SimEndpoint({
       time: this.clock,
-      // Do not rename this label: it seeds the random delays, so every seed would give a different run.
+      // Keep the text of this label. The seed for the random delays is derived from it, so changing it would
+      // change every simulated run.
       random: seededRandom(forkSeed(this.#options.seed, `door ${name}`)),
       links: this.links,
       node: this.#node(node),
@@ -247,8 +253,8 @@ export class SimCluster implements Cluster {
   }
 
   /**
-   * Kills a node. With probability `killDuringWrite`, waits briefly for its next disk write and kills it around
-   * that write.
+   * Kills a node. With probability `killDuringWrite`, the kill is delayed until the node's next disk write,
+   * so that it happens during or just after that write.
    */
   #end(node: NodeId, isPowerCut: boolean): Promise<void> {
     const found = this.#node(node);
@@ -322,8 +328,8 @@ export class SimCluster implements Cluster {
   }
 
   /**
-   * Stops the simulator's random faults. Called when the links are reset, so that the rest of the run tests
-   * recovery.
+   * Stops the simulator's own random faults. Called when the test runner heals all links, so that the rest of
+   * the run tests recovery.
    */
   #stopFaults(): void {
     this.#network.stopFaults();
@@ -338,7 +344,8 @@ export class SimCluster implements Cluster {
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
     const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
     this.#violation ??= { law: rule, node, message, atNs: this.clock.nowNs() };
-    // The spare machine is not in the plan, so the runner is not notified of its exit. The run still fails.
+    // The test runner knows only the nodes of the plan, so it is not notified when the spare machine exits.
+    // The violation recorded above still fails the run.
     if (!this.nodes.includes(node)) return;
     const exit: NodeExit = { node, code: 1, signal: null, output: this.#node(node).output };
     for (const listener of this.#exitListeners) listener(exit);

@@ -6,8 +6,9 @@ import { DiskFixture } from './testdata/disk-fixture.ts';
 describeDisk('a simulated disk', (work) => work(new DiskFixture(1).start(), ''));
 
 /**
- * Crashes the disk during `work` with many seeds, and returns the distinct outcomes. Each outcome lists the
- * files with their contents, where a run of equal bytes is collapsed and a zero byte is shown as `0`.
+ * Crashes the disk during `work`, once for each of many seeds, and returns the distinct outcomes. An outcome
+ * lists the files with their contents. Repeated bytes are collapsed into one, and a zero byte is shown as
+ * `0`: 1,024 bytes of `o` followed by zeros become `o0`.
  */
 async function outcomesOfCrash(work: (disk: Disk) => Promise<unknown>): Promise<string[]> {
   const seen = new Set<string>();

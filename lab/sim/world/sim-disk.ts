@@ -20,12 +20,18 @@ export class SimDisk {
   readonly #world: SimContext;
   readonly #random: Random;
   #root = new SimDirectory();
-  /** Built on demand, and discarded after a power cut or wipe. */
+  /**
+   * The node's durable log, parsed from the flushed files. Built on demand, and discarded after a power cut
+   * or wipe.
+   */
   #durableLog: DurableLog | null = null;
   /** Number of crashes so far. Used to cancel the flushes that were pending at a crash. */
   #crashes = 0;
   #wipes = 0;
-  /** Completions that a stall is holding back. Undefined if the disk is not stalled. */
+  /**
+   * While the disk is stalled, the callbacks that will complete the blocked operations. Undefined if the disk
+   * is not stalled.
+   */
   #waiting: (() => void)[] | undefined;
   #failure: DiskFailure | undefined;
   #faultsStopped = false;
@@ -116,8 +122,8 @@ export class SimDisk {
 
   /**
    * Returns the file system interface for one process.
-   * @param inProcess runs a callback in that process: deferred while it is paused, and never after it has
-   * exited
+   * @param inProcess runs a callback on behalf of that process. It defers the callback while the process is
+   * paused, and drops the callback once the process has exited.
    */
   mount(inProcess: (work: () => void) => void): Disk {
     const atOnce = <T>(work: () => T): Promise<T> =>
@@ -131,7 +137,7 @@ export class SimDisk {
     /**
      * Runs an operation that takes virtual time.
      * @param begin starts the operation and returns its duration in milliseconds
-     * @param isOnDisk whether a stalled disk blocks it
+     * @param isOnDisk whether the operation is blocked while the disk is stalled
      */
     const later = (begin: () => number, end: () => void, isOnDisk = true): Promise<void> =>
       new Promise((resolve) => {

@@ -1,6 +1,6 @@
 /**
- * A simulated HTTP connection to a node. Client traffic goes through the links and their faults; observer
- * traffic bypasses them.
+ * A simulated HTTP connection to a node. Client requests go through the simulated links, so link faults
+ * affect them. The lab's status polls (the `observer` path) bypass the links.
  */
 import type { Random } from '@raft-lab/workloads';
 import type { AccessPath } from '../../cluster/cluster.ts';
@@ -61,8 +61,8 @@ export class SimEndpoint implements Endpoint {
         if (node.isUp) node.serve(request, respond);
         else fail('not-sent');
       };
-      // Like the real proxy, accept the connection and close it at once. The client cannot know whether its
-      // request was delivered.
+      // The link is cut. Like the proxy in a real cluster, accept the connection and close it at once, so
+      // that the client cannot know whether its request was delivered.
       if (!this.#transmit('request', request.body?.length ?? 0, arrive)) {
         time.after(delayMsMin * nsPerMs, () => fail('closed'));
       }

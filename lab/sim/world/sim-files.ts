@@ -4,7 +4,7 @@
  */
 import type { Random } from '@raft-lab/workloads';
 
-/** Sector writes are atomic. */
+/** The size of a disk sector. The write of a single sector is atomic. */
 const sectorBytes = 512;
 /** Probability that a power cut persists a random subset of the unflushed sectors, instead of a prefix. */
 const scatteredChance = 1 / 4;
@@ -48,7 +48,10 @@ type Remainder = 'all' | 'part' | 'nothing';
 export class SimFile {
   readonly #visible = new Bytes();
   readonly #flushed = new Bytes();
-  /** The dirty range. Outside it, the visible and the flushed bytes are equal. */
+  /**
+   * The byte range that has changed since the last flush. Outside this range, `#visible` and `#flushed` are
+   * equal.
+   */
   #changed = { from: Infinity, to: 0 };
 
   get length(): number {
@@ -118,7 +121,10 @@ type Names = Map<string, SimFile | SimDirectory>;
 export class SimDirectory {
   #visible: Names = new Map();
   readonly #flushed: Names = new Map();
-  /** Unflushed changes. The file system persists the changes of one directory in order. */
+  /**
+   * The changes to this directory since its last flush. They become durable in order, so a power cut keeps a
+   * prefix of them.
+   */
   #changes: ((names: Names) => void)[] = [];
 
   get names(): ReadonlyMap<string, SimFile | SimDirectory> {

@@ -7,8 +7,8 @@ import type { LinkEffect } from '../../cluster/network/links.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
 /**
- * The result of a send. `refused` means that the connection is closed, which the sender notices; `lost` is
- * silent.
+ * The result of sending a packet. `refused` means that the connection is closed, which the sender notices.
+ * `lost` means that the packet is dropped without the sender noticing.
  */
 export type SendResult = 'sent' | 'refused' | 'lost';
 
@@ -65,7 +65,7 @@ export class SimFlow {
     return held.length;
   }
 
-  /** Whether the flow currently drops or holds all packets. */
+  /** Whether this direction of the link currently drops or holds back all packets. */
   get isCut(): boolean {
     return this.#any('close') || this.#any('black-hole') || this.#any('hold');
   }

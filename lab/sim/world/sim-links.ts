@@ -1,4 +1,7 @@
-/** The links of a simulated cluster: one flow per direction between each pair of endpoints. */
+/**
+ * The network links of a simulated cluster. Each pair of endpoints has two `SimFlow` objects, one per
+ * direction.
+ */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { LabError } from '../../support/lab-error.ts';
 import type { LinkEnd, LinkRule, Links } from '../../cluster/network/links.ts';
@@ -13,7 +16,7 @@ export class SimLinks implements Links {
   readonly #world: SimContext;
 
   /**
-   * @param ends the endpoints, which are fully connected
+   * @param ends the endpoints. Every pair of them gets a link.
    * @param onReset called after `reset` has lifted all link faults, so that the simulator can stop its other
    * faults too
    */

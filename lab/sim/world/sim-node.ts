@@ -49,7 +49,7 @@ export class SimNode implements Receiver {
   readonly #open = new Set<(reply: HttpReply) => void>();
   readonly #output: string[] = [];
   #lastTickNs = 0;
-  /** Factor by which the node's ticks are longer than nominal. */
+  /** The clock drift: the node's ticks last this many times their nominal length. */
   #drift = 1;
 
   constructor(id: NodeId, world: World) {
@@ -68,7 +68,8 @@ export class SimNode implements Receiver {
   }
 
   /**
-   * Whether connections to the node succeed. They do for a paused node too, as the kernel would accept them.
+   * Whether connections to the node succeed. This includes a paused node, because the kernel still accepts
+   * connections for a paused process.
    */
   get isUp(): boolean {
     return this.#state === 'up' || this.#state === 'paused';
@@ -102,7 +103,7 @@ export class SimNode implements Receiver {
 
   /**
    * Stops the node immediately.
-   * @param finalLine a final output line, for an exit that the node has time to log
+   * @param finalLine a last message for the node's output. A node that is killed has no time to print one.
    * @param isPowerCut whether the machine loses power, so that unflushed data can be lost
    */
   end(finalLine?: string, isPowerCut = false): void {
@@ -221,8 +222,8 @@ export class SimNode implements Receiver {
   }
 
   /**
-   * Binds `work` to an incarnation. The returned function runs it at once, defers it while the node is
-   * paused, and drops it if that incarnation has exited.
+   * Returns a function that runs `work` only on behalf of the node's `start`-th process. The function defers
+   * `work` while that process is paused, and does nothing once that process has exited.
    */
   #later(work: () => void, start = this.#starts): () => void {
     const guarded = (): void => {
@@ -236,7 +237,7 @@ export class SimNode implements Receiver {
   #tickLater(start: number): void {
     const { time, tickMs } = this.#world;
     time.after(tickMs * this.#drift * nsPerMs, () => {
-      // A paused node skips its ticks. `resume` restarts them.
+      // A paused node gets no ticks. `resume` starts the ticks again.
       if (this.#state !== 'paused') this.#tick(start, 0);
     });
   }
@@ -245,7 +246,8 @@ export class SimNode implements Receiver {
     if (this.#starts !== start || this.#state !== 'up') return;
     this.#lastTickNs = this.#world.time.nowNs();
     this.#tickLater(start);
-    // The tick timed out a client request and so settled a promise.
+    // `tick` returns true if a client request timed out. The clock must then wait until the client has
+    // handled the timeout.
     if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
   }
 

@@ -1,6 +1,6 @@
 /**
- * Fake peers for a single simulated node. They exchange the lines of the peer protocol with it in virtual
- * time.
+ * Fake peers for a single simulated node. They exchange the JSON messages of the peer protocol with the node,
+ * in virtual time.
  */
 import { RpcCodec } from '@raft-lab/node/transport/rpc/codec.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -49,7 +49,7 @@ export class SimPeers implements PeerSimulator {
     if (this.#isDisposed) return false;
     const connection = this.#connectionOf(to);
     for (const line of connection.codec.outgoing(message)) {
-      // Serialize the line, so that it goes through the same parser as a line from a real process.
+      // Serialize the message, so that it goes through the same parser as a message from a real process.
       const text = JSON.stringify(line);
       this.#time.after(delayMs * nsPerMs, () => this.#receiveFromNode(to, connection, text));
     }
@@ -81,8 +81,8 @@ export class SimPeers implements PeerSimulator {
   }
 
   /**
-   * Delivers a line from a fake peer to the node after the network delay, unless the connection has closed by
-   * then.
+   * Delivers a message from a fake peer to the node after the network delay, unless the connection has closed
+   * by then.
    */
   #arrive(from: NodeId, connection: Connection, line: object): void {
     this.#time.after(delayMs * nsPerMs, () => {

@@ -1,7 +1,7 @@
 /**
- * An extra machine, not part of the plan, that periodically loses its disk. As the node contract requires, it
- * rejoins under a new name each time, because a node that has lost its votes and its log must not keep its
- * identity.
+ * An extra machine, not part of the test plan, that periodically loses its disk. It rejoins the cluster under
+ * a new node name each time, as docs/contract.md requires: a node that has lost its votes and its log must
+ * not keep its identity.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { randomDelayMs } from './conditions.ts';
@@ -9,7 +9,10 @@ import type { SimNode } from './sim-node.ts';
 import type { SimContext } from './sim-context.ts';
 import { nsPerMs } from './virtual-time.ts';
 
-/** Number of names that the spare machine can use. Under the last one, its disk is no longer wiped. */
+/**
+ * The number of node names that the spare machine can use. Each disk wipe uses up one name, so the wipes stop
+ * when the last name is reached.
+ */
 const namesMax = 8;
 
 export const spareNames: readonly string[] = Array.from({ length: namesMax }, (_, i) => `s${i + 1}`);
@@ -21,7 +24,7 @@ export class SpareMachine {
   #current = 0;
   #faultsStopped = false;
 
-  /** @param names one node per name, in the order of use */
+  /** @param names the nodes that this machine runs one after another, moving to the next at each disk wipe */
   constructor(world: SimContext, names: readonly SimNode[], everyMs: number) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'spare'));
@@ -30,7 +33,7 @@ export class SpareMachine {
     this.#wipeLater(everyMs);
   }
 
-  /** The node for the machine's current name. */
+  /** The node that the machine currently runs. It changes at each disk wipe. */
   get node(): SimNode | undefined {
     return this.#names[this.#current];
   }

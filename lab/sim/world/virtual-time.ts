@@ -1,6 +1,7 @@
 /**
- * A discrete-event clock that jumps from one event to the next. Events are synchronous callbacks. When one
- * settles a promise, the clock waits until all continuations have run, which keeps the order deterministic.
+ * A discrete-event clock that jumps from one event to the next. Events are synchronous callbacks. When an
+ * event settles a promise, the clock waits until all code that awaits the promise has run. This keeps the
+ * order of events deterministic.
  */
 import type { Clock } from '../../cluster/cluster.ts';
 import { EventQueue, type ScheduledEvent } from './event-queue.ts';
@@ -20,7 +21,10 @@ export class VirtualTime implements Clock {
   #nowNs = 0;
   /** The clock does not advance beyond this time. */
   #untilNs = Infinity;
-  /** The running event loop, if any. Resolves when no event is left up to `#untilNs`. */
+  /**
+   * The promise of the active `#run` loop, or null if the loop is idle. It resolves when no more events are
+   * due by `#untilNs`.
+   */
   #running: Promise<void> | null = null;
   #settled = false;
   #stopped = false;
@@ -53,7 +57,8 @@ export class VirtualTime implements Clock {
   }
 
   /**
-   * Signals that the current event has settled a promise. Its continuations then run before the next event.
+   * Notifies the clock that the current event has settled a promise. The clock then lets the code that awaits
+   * the promise run before the next event.
    */
   settled(): void {
     this.#settled = true;
@@ -119,16 +124,17 @@ export class VirtualTime implements Clock {
 const inNode = 'process' in globalThis;
 
 /**
- * Resolves once the microtask queue is empty. It must be called from a promise continuation, because Node
- * then drains the microtask queue before it runs `nextTick` callbacks. This costs a tenth of a full turn of
- * the event loop.
+ * Resolves once the microtask queue is empty, at a tenth of the cost of a full event loop iteration. Call it
+ * only from a promise continuation: only then does Node drain the microtask queue before it runs `nextTick`
+ * callbacks.
  */
 function microtasksDone(): Promise<void> {
   return inNode ? new Promise((resolve) => process.nextTick(resolve)) : nextTurn();
 }
 
 /**
- * Resolves in a later turn of the event loop, so that pending signals, messages and timers are handled first.
+ * Resolves in a later iteration of the event loop, so that pending signals, messages and timers are handled
+ * first.
  */
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
@@ -137,7 +143,10 @@ function nextTurn(): Promise<void> {
   });
 }
 
-/** Browsers throttle nested timers but not messages, so a message channel is used to yield for one turn. */
+/**
+ * In a browser, the clock yields to the event loop by posting a message on this channel. `setTimeout` would
+ * be slower, because browsers throttle nested timers.
+ */
 const { port1, port2 } = new MessageChannel();
 const waiting: (() => void)[] = [];
 // In Node, a listening port would prevent the process from exiting.

@@ -46,7 +46,10 @@ export type WorldEvent =
   | { readonly kind: 'recovered'; readonly node: NodeId; readonly recovered: RecoveredState }
   /** A field of the node's status changed, such as its role, term or commit index. */
   | { readonly kind: 'status'; readonly node: NodeId; readonly status: RaftStatus }
-  /** The node reset its election timer. Gives the chosen timeout and the maximum possible one. */
+  /**
+   * The node reset its election timer. `timeoutNs` is the timeout that it picked, and `timeoutNsMax` is the
+   * longest that it could have picked.
+   */
   | {
       readonly kind: 'timer';
       readonly node: NodeId;
@@ -67,7 +70,7 @@ export type WorldEvent =
     }
   /** Trace lines that the node printed. Emitted only if tracing is enabled. */
   | { readonly kind: 'trace'; readonly node: NodeId; readonly lines: readonly TraceLine[] }
-  /** Link faults changed. Lists all flows that are now cut. */
+  /** A link fault was injected or lifted. `flows` lists every link direction that is now cut. */
   | { readonly kind: 'cut'; readonly flows: readonly Flow[] }
   | {
       readonly kind: 'violation';

@@ -11,7 +11,10 @@ import type { SimContext } from './sim-context.ts';
 export interface World extends SimContext {
   readonly invariants: SimInvariants;
   readonly network: PeerNetwork;
-  /** All nodes that can ever join, including the names of the spare machine. */
+  /**
+   * The names of all nodes that can ever join the cluster, including each name that the spare machine can
+   * take.
+   */
   readonly nodes: readonly NodeId[];
   readonly voters: readonly NodeId[];
   readonly settings: Omit<NodeOptions['settings'], 'id'>;
@@ -25,7 +28,10 @@ export interface World extends SimContext {
   readonly isTraced: boolean;
   /** The keys of all registers that have been written. */
   readonly keys: Set<string>;
-  /** The rules that all cores share. They are looked up on each use, so they can be replaced during a run. */
+  /**
+   * The Raft rules (decision functions, such as `mayVote`) that all nodes share. Nodes look them up on each
+   * use, so a rule can be replaced during a run.
+   */
   readonly rules: Rules;
   /** Returns the running nodes that currently consider themselves leader, with their logs. */
   readonly leaders: () => Iterable<Leader>;

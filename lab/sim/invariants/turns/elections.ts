@@ -19,11 +19,14 @@ import { changesConfiguration, isFromLeader, type Arrival, type TurnEnd, type Tu
 export class ElectionChecker {
   readonly #timing: Timing;
   readonly #configurationAt: (index: LogIndex) => Configuration;
-  /** Ticks since the last message from a leader. It starts at the timeout, because a new incarnation has received none. */
+  /**
+   * Ticks since the last message from a leader. The initial value is a full election timeout, because a node
+   * that has just started has had no contact with a leader.
+   */
   #ticksSinceContact: number;
   /** Ticks since the last event that resets the election timer. */
   #idleTicks = 0;
-  /** Whether a snapshot that will replace the log is being written to disk. */
+  /** Whether the node is writing a received snapshot to disk. That snapshot will replace its log. */
   #isInstalling = false;
 
   constructor(timing: Timing, configurationAt: (index: LogIndex) => Configuration) {
@@ -56,7 +59,11 @@ export class ElectionChecker {
     else if (input.kind === 'snapshot-stored' || input.kind === 'snapshot-failed') this.#isInstalling = false;
   }
 
-  /** A voter ignores removed candidates, refuses elections while it has a leader, and responds to all other requests. */
+  /**
+   * Checks the node's reaction to a vote request. The node must ignore a candidate that was removed from the
+   * cluster, must not help to replace a live leader (leader stickiness), and must respond to every other
+   * request.
+   */
   #checkVoteRequest(turn: Turn, arrival: Arrival, request: VoteRequest): void {
     const { node, before, after, outgoing, report } = turn;
     const { from: candidate } = arrival;
@@ -77,7 +84,8 @@ export class ElectionChecker {
       return;
     }
     checkCommitInVote(turn, arrival, request.committed);
-    // While a new term is being written to disk, the status does not show the leader of that term.
+    // While a new term is being written to disk, `status` still describes the old term. The current leader is
+    // then unknown, so skip the remaining checks.
     if (status.term !== before.term) return;
     const ticksSinceContact = this.#ticksSinceContact;
     const recentLeader = ticksSinceContact < this.#timing.electionTicksMin ? status.leader : null;
@@ -88,7 +96,8 @@ export class ElectionChecker {
       return;
     }
     report(checkVoteRequestGetsResponse(node, reaction));
-    // The node has not yet voted in a later term, so only the logs can justify a refusal.
+    // What remains is a refusal in a term that is new to the node. The node cannot have voted in that term,
+    // so the refusal is justified only if the candidate's log is less up to date.
     if (response === undefined || isGranted || term <= before.term) return;
     report(
       checkElectionRestriction(node, {

@@ -14,7 +14,7 @@ import {
 import { carriesCommittedEntry, termOf, type Arrival, type Turn } from './turn.ts';
 
 export class FollowerChecker {
-  /** The index up to which the log is known to match that of the current term's leader. */
+  /** The follower's log is known to match the current leader's log up to this index. */
   #matchIndex: LogIndex;
 
   constructor(initialCommitIndex: LogIndex) {
@@ -41,12 +41,14 @@ export class FollowerChecker {
     }
     const { node, before, after, report } = turn;
     const committed = before.status.commitIndex;
-    // In a new term, only the committed entries and those that this message proves are known to match.
+    // When the term changes, the match with the previous leader's log no longer counts. Only the committed
+    // entries, and the entries that this message vouches for, are known to match the new leader's log.
     const previous = after.term === before.term ? this.#matchIndex : committed;
     this.#matchIndex = Math.max(previous, committed, matchIndexProvenBy(arrival, after.term));
     if (message.kind !== 'append' && message.kind !== 'heartbeat' && message.kind !== 'read-index-answer')
       return;
-    // The entries that the leader of another term has committed may differ from those in this log.
+    // If the sender is not the leader of the node's current term, its log may differ from this one. Then only
+    // the entries that are already committed here are known to match.
     const matchIndex = termOf(message) === after.term ? this.#matchIndex : committed;
     report(
       checkFollowerCommit(node, {
@@ -59,7 +61,10 @@ export class FollowerChecker {
   }
 }
 
-/** Returns the index up to which a message proves that the log of a node in `term` matches the leader's. */
+/**
+ * Returns the highest index up to which the received message proves that the follower's log matches the
+ * leader's. Returns 0 if the message is not from `term`, or proves nothing.
+ */
 function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
   if (arrival === null || termOf(arrival.message) !== term) return 0;
   const { message, localTerm } = arrival;
@@ -67,7 +72,10 @@ function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
   return message.kind === 'snapshot-chunk' && localTerm === message.base.term ? message.base.index : 0;
 }
 
-/** The consistency check of AppendEntries. A committed entry always matches. */
+/**
+ * Returns whether the follower's log has the entry that precedes the new ones (the AppendEntries consistency
+ * check). An entry below the commit index is assumed to match, since every leader has the committed entries.
+ */
 function hasPreviousEntry({ before }: Turn, { localTerm }: Arrival, { previous }: Append): boolean {
   return previous.index < before.status.commitIndex || localTerm === previous.term;
 }

@@ -1,4 +1,7 @@
-/** Checks that the responses which a leader received in its term justify its commits and the reads that it serves. */
+/**
+ * Checks that a leader commits entries and serves reads only when the responses that it received in its term
+ * allow it to.
+ */
 import { isMember } from '@raft-lab/node/core/configuration.ts';
 import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import type { Message, ReadIndex } from '@raft-lab/node/core/messages.ts';
@@ -25,15 +28,24 @@ export class LeaderChecker {
   #ticks = 0;
   /** The tick of the last response from each peer. */
   readonly #lastResponseTicks = new Map<NodeId, number>();
-  /** The tick at which the configuration became active. Until then, a different quorum was sufficient. */
+  /**
+   * The tick at which the current configuration took effect. The quorum check counts from here, because the
+   * leader needed responses from different voters before.
+   */
   #configTick = 0;
   /** The latest heartbeat round that the leader has started. */
   #round = 0;
-  /** For each pending read, the value of `#round` when it arrived. */
+  /**
+   * For each pending read, the latest heartbeat round at the time of its arrival. Only a later round can
+   * confirm the leadership for that read.
+   */
   readonly #readRounds = new Map<string, number>();
-  /** The disk writes in progress, each with the last log index after it. */
+  /**
+   * The disk writes in progress. `lastIndex` is the last log index that will be durable once the write
+   * completes.
+   */
   readonly #writes: { readonly sequence: number; readonly lastIndex: LogIndex }[] = [];
-  /** The last index that the leader has written and persisted in this term. */
+  /** The highest log index that the leader has persisted during this term. */
   #durableIndex: LogIndex = 0;
   /** Whether a response arrived or a write completed since the commit index was last checked. */
   #hasProgress = false;
@@ -42,13 +54,16 @@ export class LeaderChecker {
     this.term = term;
   }
 
-  /** Records the inputs of a turn. Not called for the turn in which the node is elected. */
+  /**
+   * Records the ticks, responses and reads that the leader has just processed. Not called for the inputs that
+   * made the node leader.
+   */
   update({ inputs, before }: Turn): void {
     for (const input of inputs) {
       if (input.kind === 'tick') this.#ticks += 1;
       else if (input.kind === 'message') this.#onMessage(input.from, input.message, before.status);
       else if (input.kind === 'read') this.#readRounds.set(`${input.request}`, this.#round);
-      // The leader must find the match index of a restarted peer again.
+      // A leader forgets the match index of a peer that has restarted, and has to learn it again.
       else if (input.kind === 'peer-restarted') this.matchIndexes.delete(input.peer);
       else if (input.kind === 'persisted') this.#onPersisted(input.sequence);
     }
@@ -83,7 +98,8 @@ export class LeaderChecker {
   #onMessage(from: NodeId, message: Message, status: RaftStatus): void {
     if (message.kind === 'read-index') {
       const read = remoteReadKey(from, message);
-      // The network may duplicate the request. The first response belongs to the first copy.
+      // The network may duplicate the request. Keep the round at which the first copy arrived, because the
+      // leader's first response is to that copy.
       if (!this.#readRounds.has(read)) this.#readRounds.set(read, this.#round);
       return;
     }
@@ -108,7 +124,10 @@ export class LeaderChecker {
     }
   }
 
-  /** A leader checks its quorum once per maximum election timeout, so it may take two of them to notice the loss. */
+  /**
+   * Checks that a leader steps down when it loses contact with a quorum. A leader verifies its quorum only
+   * once per maximum election timeout, so it gets two such timeouts to notice the loss.
+   */
   #checkQuorum({ node, after: { status }, report }: Turn, timing: Timing): void {
     const windowTicks = 2 * timing.electionTicksMax;
     const hasResponded = (voter: NodeId): boolean =>
@@ -128,7 +147,8 @@ export class LeaderChecker {
 
   #checkCommitTerm({ node, before, after, arrival, log, report }: Turn): void {
     const { commitIndex } = after.status;
-    // A commit index that was learned from a vote does not come from counting replicas.
+    // Votes and vote requests carry the sender's commit index, which the leader may adopt. That is not a
+    // commit by counting replicas, so the entry does not have to be from the current term.
     const mayBeLearned = arrival !== null && carriesCommittedEntry(arrival.message);
     if (commitIndex === before.status.commitIndex || mayBeLearned) return;
     report(checkCommitInOwnTerm(node, this.term, { index: commitIndex, term: log.termAt(commitIndex) }));

@@ -17,14 +17,20 @@ import { changesConfiguration, remainsLeader, type Turn } from './turn.ts';
 export class MembershipChecker {
   /** The indexes of the configuration entries in the log, in order. */
   #configIndexes: LogIndex[];
-  /** The target of the latest leadership transfer. Null stands for the voter with the longest log. */
+  /**
+   * The target of the latest leadership transfer. Null means "the voter with the longest log", and undefined
+   * means that no transfer was requested.
+   */
   #transferTarget: NodeId | null | undefined;
 
   constructor(initialConfigIndexes: readonly LogIndex[]) {
     this.#configIndexes = [...initialConfigIndexes];
   }
 
-  /** Records configuration entries and transfer requests. Called for every turn, whatever the node's role. */
+  /**
+   * Records new configuration entries and leadership transfer requests. Called on followers and candidates
+   * too.
+   */
   update({ before, after, inputs, effects: { append } }: Turn): void {
     for (const input of inputs)
       if (input.kind === 'transfer' && (input.to === null || isVoter(before.status, input.to)))
@@ -91,7 +97,10 @@ function checkTransfer(
   report(checkTransferTargetCaughtUp(node, { target, matchIndex: matchIndexes.get(target) ?? 0, lastIndex }));
 }
 
-/** A leader notifies a removed member once, provided that its log still has the entries that the member is missing. */
+/**
+ * Checks that the leader notifies each member that it has just removed. A member is exempt if it is missing
+ * entries that the leader has already compacted into a snapshot.
+ */
 function checkRemovals(
   { node, before, after, outgoing, report }: Turn,
   { matchIndexes }: LeaderChecker,

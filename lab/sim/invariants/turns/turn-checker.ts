@@ -1,7 +1,8 @@
 /**
- * Checks each turn of a node against the messages that it has received. Some violations show in a node's messages and
- * writes long before they affect the state of the cluster, if they ever do. These checks are based on the literature and
- * are independent of the Raft core that they check.
+ * Checks that a node reacts correctly to its inputs, one turn at a time. A turn is a batch of inputs together
+ * with the resulting messages and disk writes. Some bugs show up there long before they corrupt the state of
+ * the cluster, if they ever do. The checks follow the Raft literature, and are written independently of the
+ * Raft core that they check.
  */
 import type { Configuration } from '@raft-lab/node/core/configuration.ts';
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
@@ -21,18 +22,21 @@ import { changesConfiguration, type Arrival, type TurnEnd, type Turn } from './t
 interface TurnCheckerOptions {
   readonly node: NodeId;
   readonly timing: Timing;
-  /** The caller applies the effects of a turn to this log before it calls `onEffects`. */
+  /**
+   * A copy of the node's log. The caller must apply the node's latest writes to it before calling
+   * `onEffects`.
+   */
   readonly log: ShadowLog;
   /** The status of the node at startup. */
   readonly status: RaftStatus;
-  /** The indexes of the configuration entries in its log at startup. */
+  /** The indexes of the configuration entries in the node's log at startup. */
   readonly configurations: readonly LogIndex[];
   /** Returns the committed configuration at an index. */
   readonly configurationAt: (index: LogIndex) => Configuration;
   readonly report: ReportViolation;
 }
 
-/** Checks one incarnation of one node. */
+/** Checks the behaviour of one node between a start and the next exit. */
 export class TurnChecker {
   readonly #options: TurnCheckerOptions;
   readonly #elections: ElectionChecker;
@@ -40,7 +44,7 @@ export class TurnChecker {
   readonly #membership: MembershipChecker;
   #leader: LeaderChecker | null = null;
   #before: TurnEnd;
-  /** The inputs since the last turn. */
+  /** The inputs that the node has received since the last call to `onEffects`. */
   #inputs: Input[] = [];
   #arrival: Arrival | null = null;
 
@@ -53,15 +57,16 @@ export class TurnChecker {
     this.#before = { status, term: status.term };
   }
 
-  /** Call this before the core processes the input. */
+  /** Records an input. Call this before the node's Raft core processes the input. */
   onInput(input: Input): void {
     this.#inputs.push(input);
     if (input.kind === 'message') this.#arrival = this.#arrivalOf(input.from, input.message);
   }
 
   /**
-   * Checks the effects of all inputs since the last turn.
-   * @param snapshotIndex the last index of the node's latest snapshot, which may be before the start of the log
+   * Checks the messages and disk writes that the node has produced for all inputs since the previous call.
+   * @param snapshotIndex the last index that the node's latest snapshot covers. It may be before the start of
+   * the log.
    */
   onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
     const { node, log, timing, report } = this.#options;
@@ -106,7 +111,10 @@ export class TurnChecker {
   }
 }
 
-/** Returns the log position that a message refers to. */
+/**
+ * Returns the log index and term that a message refers to: the sender's last committed entry, the entry
+ * before the appended ones, or the last entry of a snapshot.
+ */
 function positionIn(message: Message): Position | null {
   if ('committed' in message) return message.committed;
   if ('previous' in message) return message.previous;

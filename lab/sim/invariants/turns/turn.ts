@@ -1,4 +1,7 @@
-/** A turn of a simulated node: the inputs that its Raft core processed, and the effects that it returned for them. */
+/**
+ * Defines a turn of a simulated node: a batch of inputs to its Raft core, and the effects (such as messages
+ * and disk writes) that the core returned for them.
+ */
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Position } from '@raft-lab/node/core/entry.ts';
 import type { NodeId, Term } from '@raft-lab/node/core/ids.ts';
@@ -7,10 +10,13 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { ReportViolation } from '../../../check/invariants/full-view/cluster-checker.ts';
 import type { ShadowLog } from '../shadow-log.ts';
 
-/** The state of a node between two turns. */
+/** The state of a node before or after it processes a batch of inputs. */
 export interface TurnEnd {
   readonly status: RaftStatus;
-  /** The term in the node's latest disk write. `status.term` changes only when that write is persisted. */
+  /**
+   * The term in the node's latest disk write. It can be ahead of `status.term`, which changes only once that
+   * write is durable.
+   */
   readonly term: Term;
 }
 
@@ -18,7 +24,7 @@ export interface TurnEnd {
 export interface Arrival {
   readonly from: NodeId;
   readonly message: Message;
-  /** The last entry of the log. */
+  /** The index and term of the last entry in the receiver's log. */
   readonly last: Position;
   /** The term of the node's entry at the index that the message refers to. Undefined if it has no such entry. */
   readonly localTerm: Term | undefined;
@@ -27,19 +33,22 @@ export interface Arrival {
 export interface Turn {
   readonly report: ReportViolation;
   readonly node: NodeId;
-  /** The log after the effects of this turn. */
+  /** The node's log, including the writes that resulted from `inputs`. */
   readonly log: ShadowLog;
   readonly before: TurnEnd;
   readonly after: TurnEnd;
   readonly inputs: readonly Input[];
-  /** A turn receives at most one message. */
+  /** The message among `inputs`, if any. There is never more than one. */
   readonly arrival: Arrival | null;
   readonly effects: Effects;
-  /** All messages that the turn produced, including those that are sent only after a disk write. */
+  /**
+   * All messages that resulted from `inputs`, including those that the node holds back until a disk write
+   * completes.
+   */
   readonly outgoing: readonly Outgoing[];
 }
 
-/** Returns whether the node is the leader of the same term before and after the turn. */
+/** Returns whether the node was the leader of the same term before and after it processed the inputs. */
 export function remainsLeader({ before, after }: Turn): boolean {
   return before.status.role === 'leader' && after.status.role === 'leader' && before.term === after.term;
 }
@@ -57,7 +66,10 @@ export function termOf(message: Message): Term | undefined {
   }
 }
 
-/** Returns whether a message carries its sender's last committed entry, which is valid in any term. */
+/**
+ * Returns whether a message carries the index and term of its sender's last committed entry. The receiver may
+ * use this information whatever the term of the message.
+ */
 export function carriesCommittedEntry({ kind }: Message): boolean {
   return kind === 'vote' || kind === 'vote-request';
 }

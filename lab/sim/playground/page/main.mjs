@@ -1,4 +1,7 @@
-/** The entry point of the playground. It connects the player to the page. */
+/**
+ * The entry point of the playground page. It connects the page's controls to the `Player`, which controls
+ * playback.
+ */
 import { render } from 'lit-html';
 import { defaultSetup } from '../open-scenario.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
@@ -67,7 +70,7 @@ const handlers = {
   }),
 };
 
-/** Returns the link target for the current view. */
+/** Returns what a shareable link must contain to reproduce the current view. */
 function linked() {
   const { experiment, scenario, atNs } = player;
   const atMs = atNs / 1e6;
@@ -87,7 +90,7 @@ async function open(to) {
   if ('seed' in to) await player.openGenerated(to.seed, to.mutant);
   else if ('scenario' in to) await player.openScenario(to.scenario, to.atMs);
   else await player.openExperiment(to);
-  // A scenario opens paused, so that the user can read its first sentence.
+  // A scenario opens paused, so that the user can read the first sentence of its narration.
   player.isPlaying = 'seed' in to;
 }
 
@@ -110,7 +113,7 @@ async function frame(nowMs) {
   }
 }
 
-// Open an experiment first, because the key handlers need one.
+// Load a scenario or run before installing the keyboard handlers, which would fail without one.
 await follow();
 addEventListener('hashchange', follow);
 addEventListener('keydown', (event) => {

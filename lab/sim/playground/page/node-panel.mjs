@@ -41,8 +41,8 @@ export function nodePanel({ player, chosen, translate, act, choose, nodes }) {
 }
 
 /**
- * Renders the buttons for one link. A link that is cut because its node is isolated has none; reconnecting
- * the node heals it.
+ * Renders the buttons that cut, slow down or heal one network link. If the link is cut only because a node is
+ * isolated, it gets no buttons: the user heals it by reconnecting that node.
  */
 function linkButtons({ player, translate, act, link, isCut }) {
   const name = link.toSorted().join('~');

@@ -1,6 +1,6 @@
 /**
- * Controls playback: the cursor's position and speed. The experiment is simulated further whenever the cursor
- * reaches its end.
+ * Controls playback: the cursor (the virtual time that the page shows) and its speed. Whenever the cursor
+ * reaches the end of what has been simulated so far, the simulation continues.
  */
 import { generatedRun } from '../generated-run.ts';
 import { Experiment, inNs } from '../experiment.ts';
@@ -9,19 +9,19 @@ import { scenarios } from '../scenarios/scenarios.ts';
 
 const nsPerMs = 1e6;
 /**
- * Playback speeds in virtual milliseconds per second: slow during elections and non-heartbeat messages, and
- * quick otherwise.
+ * Playback speeds, in virtual milliseconds per real second. Playback is slow during an election or while a
+ * message other than a heartbeat is in flight, and quick otherwise.
  */
 const slow = 30;
 const quick = 350;
 /**
- * Limits how much real time one frame can account for, so that the cursor does not jump after the page has
- * stalled.
+ * An animation frame counts as at most this much real time, so that playback does not jump ahead after the
+ * page has stalled.
  */
 const frameMsMax = 100;
 /** Limits the length of an experiment, because all its events are kept in memory. */
 const longestMs = 300_000;
-/** A generated run with a violation opens this long before the violation. */
+/** If a generated run violates an invariant, playback starts this long before the violation. */
 const leadInMs = 120;
 
 export class Player {
@@ -42,7 +42,7 @@ export class Player {
     return this.experiment.nowNs;
   }
 
-  /** The index of the narration step at the cursor. */
+  /** The index of the narration step for the current playback time. */
   get stepAt() {
     return Math.max(
       0,
@@ -78,7 +78,10 @@ export class Player {
     this.atNs = inNs(atMs);
   }
 
-  /** Performs actions at the cursor. If the cursor is in the past, the experiment is forked there. */
+  /**
+   * Performs user actions at the current playback time. If the user has rewound, everything after that time
+   * is discarded.
+   */
   async act(...acts) {
     if (this.isGenerated) return;
     await this.#serialized(async () => {
@@ -94,7 +97,10 @@ export class Player {
     this.atNs = Math.min(this.endNs, Math.max(0, atNs));
   }
 
-  /** Starts playing towards the next step, or jumps to that step if playback is already running. */
+  /**
+   * Starts playing towards the next narration step, or jumps straight to that step if playback is already
+   * running.
+   */
   advance() {
     const next = this.steps[this.stepAt + 1];
     if (this.isPlaying && next !== undefined) this.seek(next.atNs);
@@ -113,7 +119,10 @@ export class Player {
     this.seek(this.experiment.moments.next(this.atNs) ?? aheadNs);
   }
 
-  /** Advances the cursor by the time since the last frame. Returns whether the page must be re-rendered. */
+  /**
+   * Advances playback by one animation frame, which took `tookMs` of real time. Returns whether the page must
+   * be re-rendered.
+   */
   async frame(tookMs) {
     if (!this.isPlaying) return false;
     const pace = this.#isWorthSeeing() ? slow : quick;

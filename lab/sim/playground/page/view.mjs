@@ -13,7 +13,7 @@ import { nodePanel } from './node-panel.mjs';
 import { rulePanel } from './rule-panel.mjs';
 import { languages, translatorFor } from './texts.mjs';
 
-/** The time span of the space-time diagram. */
+/** How much virtual time the space-time diagram shows at once. */
 const windowNs = 400e6;
 const rates = [0, 10, 50];
 

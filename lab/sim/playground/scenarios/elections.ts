@@ -18,7 +18,8 @@ export const elections: readonly PlaygroundScenario[] = [
     },
     section: 'Raft §5.2',
     lab: 1,
-    // The page opens with this scenario, so use a seed that works on the first attempt.
+    // The playground opens with this scenario. Use a seed that is known to work, so that loading is not
+    // delayed by retries.
     setup: { seed: 3 },
     script: async (driver) => {
       await driver.until(({ nodes }) => nodes.every(({ state }) => state === 'up'));

@@ -235,8 +235,8 @@ export const replication: readonly PlaygroundScenario[] = [
 ];
 
 /**
- * Runs steps (a) to (d) of figure 8 in the Raft paper. The first leader is S1 in the figure, and the second
- * is S5.
+ * Runs steps (a) to (d) of figure 8 in the Raft paper. The node `first` is S1 in the figure, and `second` is
+ * S5.
  */
 async function runFigure8(driver: ScenarioDriver): Promise<void> {
   const isolate = (...nodes: readonly NodeId[]): void =>

@@ -32,7 +32,8 @@ test.each(scenarios)('$name', async (scenario) => {
   const run = await openScenario(scenario);
   expectAccurateNarration(run);
   const { experiment } = run;
-  // The timed actions alone must reproduce the run.
+  // Replaying the recorded actions at their recorded times, without the scenario's script, must reproduce the
+  // run.
   const { nowNs, acts, digest, setup } = experiment;
   expect(setup.seed).toBeLessThan(seedsMax / 2);
   const replayed = new Experiment(setup, acts);
@@ -44,8 +45,8 @@ test.each(scenarios)('$name', async (scenario) => {
 });
 
 /**
- * Checks that the steps have distinct times, and that every node narrated as leader is the leader at that
- * time.
+ * Checks that the narration steps have distinct times. Whenever a sentence says that a node leads a term,
+ * also checks that the node really is the leader of that term at that time.
  */
 function expectAccurateNarration({ experiment, steps }: ScenarioRun): void {
   const times = steps.map(({ atNs }) => atNs);

@@ -1,6 +1,6 @@
 /**
- * Mutants that reproduce publicly reported bugs of other Raft implementations. One conformance test case
- * detects each.
+ * Mutants that reproduce publicly reported bugs of other Raft implementations. Each mutant is detected by a
+ * conformance test case.
  */
 import { responses } from './responses.ts';
 import { handovers } from './transfers.ts';

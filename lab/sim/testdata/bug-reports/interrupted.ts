@@ -18,9 +18,14 @@ const isFromLeader = ({ kind }: Message): boolean =>
 
 const sent = ({ send, append }: Effects): readonly Outgoing[] => [...send, ...(append?.then ?? [])];
 
-/** Clears its vote, in memory and on disk, whenever it learns the leader of the term. */
+/**
+ * A faulty node that clears its vote, in memory and on disk, whenever it learns who leads the current term.
+ */
 class ForgetsVoteOnceLed extends Raft {
-  /** The term of the latest vote request, and the term whose vote was cleared. */
+  /**
+   * `requested` is the term of the latest vote request. `cleared` is the term in which this node cleared its
+   * vote.
+   */
   readonly #terms: { requested: Term; cleared: Term };
 
   constructor(options: RaftOptions) {
@@ -32,7 +37,7 @@ class ForgetsVoteOnceLed extends Raft {
         ...options.rules,
         mayVote: (votedFor, candidate) => {
           const may = mayVote(terms.requested === terms.cleared ? null : votedFor, candidate);
-          // The new vote is valid until the next message from a leader.
+          // Remember the new vote until the next message from a leader clears it again.
           if (may) terms.cleared = 0;
           return may;
         },
@@ -63,7 +68,8 @@ class ForgetsVoteOnceLed extends Raft {
 }
 
 /**
- * Votes and campaigns with the highest last index that its log ever had, even after the log was truncated.
+ * A faulty node that uses the highest last log index that it ever had when it requests or grants votes, even
+ * after its log was truncated.
  */
 class KeepsLastIndex extends Raft {
   readonly #kept: { last: LogIndex };
@@ -102,7 +108,7 @@ class KeepsLastIndex extends Raft {
   }
 }
 
-/** Retransmits lost entries only when it has new entries to send. */
+/** A faulty leader that retransmits lost entries only when it also has new entries to send. */
 class RetriesWithNewEntriesOnly extends Raft {
   /** The leader's last log index at the time when each peer first reported missing entries. */
   readonly #missedAt = new Map<NodeId, LogIndex>();
@@ -122,7 +128,10 @@ class RetriesWithNewEntriesOnly extends Raft {
   }
 }
 
-/** Tracks durability by index alone, so entries that replace truncated ones count as already on disk. */
+/**
+ * A faulty follower that tracks durability by log index alone. When new entries replace truncated ones, it
+ * treats them as already on disk.
+ */
 class TakesCutEntriesForWritten extends Raft {
   /** The last log index of each pending write, by sequence number. */
   readonly #writes = new Map<number, LogIndex>();
@@ -165,7 +174,10 @@ class TakesCutEntriesForWritten extends Raft {
   }
 }
 
-/** Advances a peer's match index only on append responses, and not on heartbeat responses. */
+/**
+ * A faulty leader that advances a peer's match index only on append responses, and not on heartbeat
+ * responses.
+ */
 class CommitsByAppendAcksOnly extends Raft {
   /** Peers that have acknowledged entries in this term since their last restart. */
   readonly #known = new Set<NodeId>();
@@ -184,9 +196,12 @@ class CommitsByAppendAcksOnly extends Raft {
   }
 }
 
-/** After sending a snapshot chunk, sends the peer only heartbeats until the chunk is acknowledged. */
+/**
+ * A faulty leader that never retransmits a snapshot chunk. Until the chunk is acknowledged, it sends the peer
+ * only heartbeats.
+ */
 class WaitsForSnapshotForEver extends Raft {
-  /** The last chunk sent to each peer that has not installed the snapshot yet. */
+  /** The last chunk that was sent to each peer. A peer is removed once it has installed the snapshot. */
   readonly #parts = new Map<NodeId, { readonly index: LogIndex; isAcknowledged: boolean }>();
 
   override step(input: Input, nowMs?: number): void {
@@ -217,7 +232,10 @@ class WaitsForSnapshotForEver extends Raft {
   }
 }
 
-/** After receiving part of a snapshot, ignores chunks of any other snapshot or from any other leader. */
+/**
+ * A faulty follower that, once it has received part of a snapshot, ignores chunks of any other snapshot or
+ * from any other leader.
+ */
 class SticksToFirstSnapshot extends Raft {
   #begun: { readonly leader: NodeId; readonly index: LogIndex } | null = null;
 
@@ -227,7 +245,7 @@ class SticksToFirstSnapshot extends Raft {
       const { index } = message.base;
       const begun = this.#begun;
       if (begun !== null && (begun.leader !== leader || begun.index !== index)) return;
-      // Chunks from a leader of an earlier term do not count.
+      // A chunk from a leader of an earlier term is rejected, so it does not start a snapshot transfer.
       if (message.term >= this.status.term) this.#begun = { leader, index };
     }
     super.step(input, nowMs);
@@ -268,7 +286,10 @@ abstract class Refuser extends Raft {
   }
 }
 
-/** Treats a transfer as still in progress if it lost leadership before sending TimeoutNow to the target. */
+/**
+ * A faulty leader that never clears a leadership transfer if it is deposed before sending TimeoutNow to the
+ * target. Once re-elected, it rejects all commands.
+ */
 class RemembersBrokenOffTransfer extends Refuser {
   readonly #id: NodeId;
   readonly #transferTicks: number;
@@ -309,7 +330,10 @@ class RemembersBrokenOffTransfer extends Refuser {
   }
 }
 
-/** Remembers the idempotency keys of requests that it rejected as leader, and rejects their retries. */
+/**
+ * A faulty leader that remembers the idempotency keys of the requests that it rejected, and rejects their
+ * retries too.
+ */
 class RemembersRefusals extends Refuser {
   readonly #refusals = new Set<string>();
   #isFull = false;
@@ -343,14 +367,15 @@ export const interrupted: Mutations = {
    */
   'forgets-vote-once-led': { parts: withCore(ForgetsVoteOnceLed) },
   /**
-   * A node whose log was truncated by a new leader still votes and campaigns with its old last index
-   * (microsoft/CCF#519). It can be elected with fewer entries of a term than other nodes have, and committed
-   * entries are lost.
+   * A node whose log was truncated by a new leader still uses its old last index when it requests or grants
+   * votes (microsoft/CCF#519). It can thus win an election although its log is behind, and committed entries
+   * are lost.
    */
   'campaigns-with-cut-entries': { parts: withCore(KeepsLastIndex) },
   /**
-   * A leader retransmits lost entries only when it has new ones (etcd-io/etcd#13951). If the last entries
-   * before an idle period are lost, a follower, or the write itself, has to wait for the next write.
+   * A leader retransmits lost entries only when it has new entries to send (etcd-io/etcd#13951). If the last
+   * entries before an idle period are lost, the follower stays behind until the next write, and those entries
+   * may stay uncommitted until then.
    */
   'retries-with-new-entries-only': { parts: withCore(RetriesWithNewEntriesOnly) },
   /**
@@ -372,9 +397,9 @@ export const interrupted: Mutations = {
     })),
   },
   /**
-   * A follower reports replacement entries as durable because the entries that they replaced were
-   * (rabbitmq/ra#637). With a slow disk and a power cut after a conflict, a committed entry is on too few
-   * disks.
+   * When a follower replaces conflicting entries, it reports the new entries as durable because the old ones
+   * at the same indexes were (rabbitmq/ra#637). If its disk is slow and it then loses power, a committed
+   * entry is no longer on a majority of the disks.
    */
   'takes-cut-entries-for-written': { parts: withCore(TakesCutEntriesForWritten) },
   /**
@@ -389,9 +414,9 @@ export const interrupted: Mutations = {
    */
   'sticks-to-first-snapshot': { parts: withCore(SticksToFirstSnapshot) },
   /**
-   * In a joint configuration, a candidate that is only among the old voters does not count its own vote
-   * (scylladb/scylladb#10618). If that vote is needed and no other node has the whole log, no leader is ever
-   * elected.
+   * In a joint configuration, a candidate that belongs only to the old voters does not count its own vote
+   * (scylladb/scylladb#10618). If it needs that vote, and no other node's log is up to date enough to win, no
+   * leader is ever elected.
    */
   'denies-itself-its-vote': {
     parts: overrideRules(({ id, rules }) => ({
@@ -417,8 +442,9 @@ export const interrupted: Mutations = {
    */
   'remembers-broken-off-transfer': { parts: withCore(RemembersBrokenOffTransfer) },
   /**
-   * A leader caches the rejection of a request, and rejects every retry (apache/ratis#1339). If a write with
-   * an idempotency key arrives during a transfer that then fails, retrying it never succeeds.
+   * A leader caches its rejection of a request, and rejects every retry of it (apache/ratis#1339). For
+   * example, a write with an idempotency key is rejected during a leadership transfer. If the transfer then
+   * fails, retrying the write never succeeds.
    */
   'remembers-refusals': { parts: withCore(RemembersRefusals) },
 };

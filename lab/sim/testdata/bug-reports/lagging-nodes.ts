@@ -33,8 +33,8 @@ class TakesOldConfigurationForRemoval extends OpenRaft {
 
 class JamsItsPipeline extends OpenRaft {
   /**
-   * The previous log index of the latest non-empty append to each peer. Keyed by `Progress`, so it resets
-   * with each leadership.
+   * For each peer, the `prevLogIndex` of the latest non-empty append that was sent to it. The key is the
+   * peer's `Progress` object, which is replaced at each election, so values from earlier terms are dropped.
    */
   readonly #latest = new WeakMap<Progress, LogIndex>();
   readonly #jammed = new WeakSet<Progress>();
@@ -86,26 +86,29 @@ export const latecomers: Mutations = {
    */
   'stays-candidate-in-a-snapshot': { parts: withCore(StaysCandidateInSnapshot) },
   /**
-   * A node does not adopt the higher term of a pre-vote rejection (databendlabs/openraft#1796). Triggered
-   * when there is no leader.
+   * A node does not adopt the higher term of a pre-vote rejection (databendlabs/openraft#1796). The bug shows
+   * when there is no leader from which the node could learn that term.
    */
   'learns-no-term-from-refused-pre-votes': {
     parts: rewriteIncoming((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
   },
   /**
-   * A node crashes on a chunk from the middle of a snapshot (logcabin/logcabin#174). Triggered by a restart
-   * during the transfer.
+   * A node crashes if the first snapshot chunk that it receives is from the middle of the snapshot
+   * (logcabin/logcabin#174). This happens when the node restarts during the snapshot transfer.
    */
   'dies-of-a-resumed-snapshot': { parts: withCore(DiesOfMiddleChunks) },
   /**
-   * A voter ignores a snapshot in which it is a learner (etcd-io/etcd#10864). Triggered when it missed its
-   * demotion.
+   * A voter ignores a snapshot whose configuration lists it as a learner (etcd-io/etcd#10864). The bug shows
+   * when the node has missed the log entry that demoted it.
    */
   'refuses-snapshots-that-demote-it': {
     parts: rewriteIncoming((message, { status }) =>
       message.kind === 'snapshot-chunk' && !isVoter(message.configuration, status.id) ? null : message,
     ),
   },
-  /** A new node treats a configuration from before it joined as its removal (eBay/NuRaft#78). */
+  /**
+   * A new node applies an old configuration entry that does not list it yet, and concludes that it was
+   * removed (eBay/NuRaft#78).
+   */
   'takes-an-old-configuration-for-its-removal': { parts: withCore(TakesOldConfigurationForRemoval) },
 };

@@ -28,7 +28,10 @@ class Cutting extends OpenRaft {
   }
 }
 
-/** Overrides rules of the core with ones that can read its internal state. */
+/**
+ * Replaces some rules of the Raft core. Unlike ordinary rules, the replacements can read the core's internal
+ * state.
+ */
 const withStatefulRules =
   (rulesOf: (state: () => State) => Partial<Rules>): ChangeParts =>
   () => ({
@@ -81,7 +84,7 @@ class CutsAtSnapshot extends Cutting {
   }
 }
 
-/** Placeholder for the cached result of a request that is older than the client's latest one. */
+/** A dummy result. The mutant caches it for an outdated request, whose real result is no longer known. */
 const unknownResult = '\0unknown';
 
 class SetsNumberBack extends Registers {
@@ -140,8 +143,9 @@ export const logs: Mutations = {
     ),
   },
   /**
-   * On a conflict, a follower truncates its log back to its commit index instead of the conflicting entry
-   * (vesoft-inc/nebula#2483). It loses earlier entries that are committed without its knowledge.
+   * On a conflict, a follower truncates its log back to its commit index instead of to the conflicting entry
+   * (vesoft-inc/nebula#2483). It thus loses entries that are already committed, although it has not learned
+   * that yet.
    */
   'cuts-more-than-the-conflict': { parts: withCore(CutsToCommit) },
   /**
@@ -153,8 +157,9 @@ export const logs: Mutations = {
     parts: withCore(CutsAtSnapshot),
   },
   /**
-   * A delayed request lowers the sequence number of its client's session (atomix/atomix#1044). If an old
-   * request arrives after a newer one, a retry of the newer one is applied twice.
+   * A delayed request lowers the sequence number in its client's session (atomix/atomix#1044). If an old
+   * request arrives after a newer one, a retry of the newer request is no longer recognized and is applied a
+   * second time.
    */
   'sets-request-numbers-back': { parts: () => ({ createRegisters: () => new SetsNumberBack() }) },
 };

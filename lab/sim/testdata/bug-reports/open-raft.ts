@@ -1,4 +1,7 @@
-/** The reference core with its internal state exposed, so that mutants can modify it. */
+/**
+ * The reference node's Raft core with its internal state exposed, so that mutants can modify that state.
+ * Unrelated to the openraft library.
+ */
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions, State } from '@raft-lab/node/core/state.ts';
 
@@ -10,8 +13,8 @@ export class OpenRaft extends Raft {
     const { random } = options;
     super({
       ...options,
-      // The core calls `random` as a method of its state, first in its constructor, so `this` reveals the
-      // state.
+      // The core's state is private. However, the core calls `random` as a method of the state object, for
+      // the first time in its constructor, so the state can be captured from `this`.
       random: function (this: State): number {
         seen.state ??= this;
         return random();

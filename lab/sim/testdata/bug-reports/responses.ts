@@ -7,7 +7,7 @@ import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { keyOf } from './key-of.ts';
 
-/** Carries its vote over into later terms, until a leader is elected. */
+/** A faulty node that stays bound by its vote in later terms too, until a leader is elected. */
 class KeepsItsVote extends Raft {
   readonly #id: NodeId;
   readonly #vote: { given: NodeId | null };
@@ -37,7 +37,10 @@ class KeepsItsVote extends Raft {
   }
 }
 
-/** While one read index request is pending, gives all later ones the index of that first request. */
+/**
+ * A faulty leader: while one ReadIndex request is pending, it gives all later requests the same read index as
+ * that one.
+ */
 class SharesReadIndex extends Raft {
   #batch: { readonly first: string; readonly index: LogIndex } | null = null;
   readonly #indexes = new Map<string, LogIndex>();
@@ -73,8 +76,8 @@ class SharesReadIndex extends Raft {
 }
 
 /**
- * Defers a retried request if the original, appended by an earlier leader, is not applied yet, and never
- * resumes it.
+ * A faulty leader that sets a retried request aside if the original, which an earlier leader appended, is not
+ * applied yet. It never resumes the retry.
  */
 class DefersRetries extends Raft {
   /** Unapplied entries that have an idempotency key. */
@@ -119,13 +122,14 @@ class DefersRetries extends Raft {
 
 export const responses: Mutations = {
   /**
-   * A candidate ignores pre-votes from nodes whose term is not higher than its own (rabbitmq/ra#439). If the
-   * leader crashes under load and the node with the shorter log campaigns first, no leader is ever elected.
+   * A candidate ignores pre-vote requests from nodes whose term is not higher than its own (rabbitmq/ra#439).
+   * If the leader crashes under load and the node with the shorter log campaigns first, no leader is ever
+   * elected.
    */
   'ignores-pre-votes-as-candidate': {
     parts: rewriteIncoming((message, { status }) => {
       if (message.kind !== 'vote-request' || !message.pre || status.role !== 'candidate') return message;
-      // A pre-vote carries the sender's term plus one.
+      // A pre-vote request carries the sender's current term plus one.
       return message.term - 1 > status.term ? message : null;
     }),
   },
@@ -135,13 +139,13 @@ export const responses: Mutations = {
    */
   'keeps-its-vote-until-somebody-leads': { parts: withCore(KeepsItsVote) },
   /**
-   * While one read index request is pending, the leader gives all later ones the index of the first
-   * (tikv/tikv#7995). With concurrent writes and follower reads, a read misses an acknowledged write.
+   * While one ReadIndex request is pending, the leader gives all later requests the same read index as that
+   * one (tikv/tikv#7995). With concurrent writes, a read on a follower can miss an acknowledged write.
    */
   'gives-later-reads-the-index-of-the-first': { parts: withCore(SharesReadIndex) },
   /**
-   * Followers with a live leader reject the target of a leadership transfer, so only the old leader votes for
-   * it (baidu/braft#262). With five voters, the target is not elected.
+   * Followers apply leader stickiness even to the target of a leadership transfer, so only the old leader
+   * votes for the target (baidu/braft#262). With five voters, that is not enough to elect it.
    */
   'refuses-the-chosen-successor-as-follower': {
     parts: rewriteIncoming((message, { status }) =>

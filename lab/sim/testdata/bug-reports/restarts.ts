@@ -62,7 +62,10 @@ function addsVoter({ entries, configuration }: RecoveredState): boolean {
 }
 
 class WaitsForWriteToReplay extends Raft {
-  /** The last recovered log index, or 0 once the node has stopped delaying the replay. */
+  /**
+   * The last log index that was recovered from disk. Set to 0 once the node stops holding back the recovered
+   * entries.
+   */
   #recovered: LogIndex;
   #waiting: readonly Entry[] = [];
 
@@ -98,8 +101,8 @@ class ResumesLeadership extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(this.#withinLog(input), nowMs);
     const { state } = this;
-    // A candidate that lost records the winner as its vote, so that it does not resume leadership after a
-    // restart.
+    // A candidate that lost overwrites its own vote with the winner's name. Otherwise this mutant would take
+    // that vote as proof that it had been the leader, and would lead after a restart.
     if (state.role.kind === 'follower' && state.leader !== null && state.votedFor === state.id) {
       state.votedFor = state.leader;
     }
@@ -125,13 +128,13 @@ export const restarts: Mutations = {
    */
   'campaigns-without-saving': { parts: withCore(CampaignsWithoutSaving) },
   /**
-   * A node that finds an added voter in its log assumes that it is the only voter until a leader contacts it
-   * (nats-io/nats-server#7850). If it restarts while partitioned, it elects itself.
+   * If a restarting node finds a log entry that adds a voter, it assumes that it is the only voter until a
+   * leader contacts it (nats-io/nats-server#7850). If it restarts while partitioned, it elects itself.
    */
   'begins-alone': { parts: withCore(BeginsAlone) },
   /**
-   * A single voter does not replay its log until the next write (databendlabs/openraft#1246). Triggered when
-   * the first request after a restart is a read.
+   * After a restart, the only voter of a cluster does not apply its log until the next write
+   * (databendlabs/openraft#1246). The bug shows when the first request after the restart is a read.
    */
   'waits-for-a-write-to-replay': { parts: withCore(WaitsForWriteToReplay) },
   /** A restarted leader resumes leadership without an election (databendlabs/openraft#1771). */

@@ -12,8 +12,8 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { OpenRaft } from './open-raft.ts';
 
 /**
- * Serves followers' reads with its last persisted commit index, as long as that index is from an earlier
- * term.
+ * A faulty leader that responds to ReadIndex requests with the commit index that it last persisted, for as
+ * long as that index belongs to an earlier term.
  */
 class ReadsSavedCommit extends Raft {
   #saved: LogIndex;
@@ -40,7 +40,8 @@ class ReadsSavedCommit extends Raft {
 }
 
 /**
- * Reuses the configuration of its first snapshot in later snapshots, and updates only their index and term.
+ * A faulty node that reuses the configuration of its first snapshot in all later snapshots, instead of the
+ * current configuration.
  */
 class KeepsFirstConfiguration extends Raft {
   #noted: Configuration | null;
@@ -63,7 +64,8 @@ class KeepsFirstConfiguration extends Raft {
 }
 
 /**
- * Starts with the last configuration in its log, even if uncommitted, and never reverts to an earlier one.
+ * A faulty node that starts with the last configuration in its log, even an uncommitted one, and never
+ * reverts to an earlier configuration.
  */
 class BeginsWithLastConfiguration extends Raft {
   constructor(options: RaftOptions) {
@@ -84,7 +86,10 @@ function configurationIn({ index, payload }: Entry): Configuration[] {
   return payload.kind === 'configuration' ? [{ ...payload.configuration, index }] : [];
 }
 
-/** Keeps using an uncommitted configuration after a snapshot has replaced the log that contained it. */
+/**
+ * A faulty node that keeps using an uncommitted configuration after a snapshot has replaced the log that
+ * contained it.
+ */
 class KeepsReplacedConfiguration extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { log, configuration: before } = this.state;
@@ -96,8 +101,8 @@ class KeepsReplacedConfiguration extends OpenRaft {
 }
 
 /**
- * Starts a pre-vote instead of an election on TimeoutNow, so a message from the old leader can still cancel
- * the transfer.
+ * A faulty node that reacts to TimeoutNow with a pre-vote instead of an election. Its term does not increase,
+ * so a message from the old leader can still cancel the leadership transfer.
  */
 class PreVotesOnTransfer extends Raft {
   readonly #electionTicksMax: number;
@@ -148,7 +153,10 @@ class PreVotesOnTransfer extends Raft {
   }
 }
 
-/** Installing a received snapshot advances the applied index, but leaves the registers unchanged. */
+/**
+ * A faulty state machine: installing a received snapshot advances its applied index, but leaves its registers
+ * unchanged.
+ */
 class InstallsIndexAlone extends Registers {
   override restore(bytes: Uint8Array): void {
     if (this.appliedIndex === 0) {
@@ -163,8 +171,9 @@ class InstallsIndexAlone extends Registers {
 }
 
 export const state: Mutations = {
-  // A new leader checks the term of its current commit index, but serves followers' reads with the older,
-  // persisted one (tikv#9208). This mutant does so until it persists a commit index of its own term.
+  // A new leader correctly waits until it has committed an entry of its own term, but then serves followers'
+  // reads with the older commit index that it last persisted (tikv#9208). This mutant does so until it
+  // persists a commit index of its own term.
   'reads-with-the-saved-commit': {
     parts: withCore(ReadsSavedCommit),
   },

@@ -11,7 +11,7 @@ import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { overrideRules, rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
 import { OpenRaft } from './open-raft.ts';
 
-/** Steps down on any append from another leader, even one with a stale term. */
+/** A faulty leader that steps down on any append from another leader, even one with a stale term. */
 class YieldsToOldLeaders extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
@@ -22,7 +22,7 @@ class YieldsToOldLeaders extends OpenRaft {
   }
 }
 
-/** As a candidate, reverts to follower in the old term when its previous leader contacts it. */
+/** A faulty candidate that goes back to its old term, as a follower, when its previous leader contacts it. */
 class ReturnsToOldLeaders extends OpenRaft {
   #ledTerm: Term = 0;
 
@@ -36,7 +36,10 @@ class ReturnsToOldLeaders extends OpenRaft {
   }
 }
 
-/** Adopts the higher term of another leader's heartbeat at once, but steps down only after the next write. */
+/**
+ * A faulty leader that adopts the higher term of another leader's heartbeat without stepping down. It steps
+ * down only after the next write.
+ */
 class LeadsUntilNextWrite extends OpenRaft {
   override step(input: Input, nowMs?: number): void {
     const { state } = this;
@@ -55,7 +58,10 @@ class TakesTermOfSnapshot extends OpenRaft {
   }
 }
 
-/** Stops replicating to learners that do not respond within an election timeout after it is elected. */
+/**
+ * A faulty leader that stops replicating to a learner if the learner does not respond within one election
+ * timeout after the election.
+ */
 class MissesAbsentLearners extends OpenRaft {
   #term: Term = 0;
   #learners: readonly NodeId[] = [];
@@ -80,7 +86,10 @@ class MissesAbsentLearners extends OpenRaft {
   }
 }
 
-/** Reports a retried compare-and-set as successful although the original failed. */
+/**
+ * A faulty state machine that reports a retried compare-and-set as successful although the original attempt
+ * failed.
+ */
 class RepeatsAsSuccess extends Registers {
   #known = new Sessions();
 
@@ -107,13 +116,13 @@ class RepeatsAsSuccess extends Registers {
 
 export const terms: Mutations = {
   /**
-   * A leader steps down on an append with a stale term (nats-io/nats-server#5314). A deposed leader that was
-   * paused or partitioned and keeps sending can so depose the new leader.
+   * A leader steps down on an append with a stale term (nats-io/nats-server#5314). An old leader that was
+   * paused or partitioned, and is still sending appends, can thus depose the new leader.
    */
   'yields-to-old-leaders': { parts: withCore(YieldsToOldLeaders) },
   /**
-   * A candidate reverts to the term of the leader that it last followed (vesoft-inc/nebula#685). If that
-   * leader is only slow, two terms are active at the same time.
+   * A candidate goes back to its old term when its previous leader contacts it (vesoft-inc/nebula#685). If
+   * that leader was only slow, it keeps leading while the candidate's new term is already in use.
    */
   'returns-to-old-leaders': { parts: withCore(ReturnsToOldLeaders) },
   /**
@@ -123,9 +132,9 @@ export const terms: Mutations = {
    */
   'leads-until-next-write': { parts: withCore(LeadsUntilNextWrite) },
   /**
-   * A follower that installs a snapshot sets its current term to the snapshot's last term
-   * (jgroups-extras/jgroups-raft#23). If no entry follows, its term is lower than one that it has already
-   * sent to other nodes.
+   * A follower that installs a snapshot sets its current term to the term of the snapshot's last entry
+   * (jgroups-extras/jgroups-raft#23). Unless new entries follow, its term stays below a term that it has
+   * already used in messages to other nodes.
    */
   'takes-the-term-of-a-snapshot': { parts: withCore(TakesTermOfSnapshot) },
   /**
@@ -146,7 +155,8 @@ export const terms: Mutations = {
     }),
   },
   /**
-   * A single voter that restarts from persisted state stays a candidate forever (async-raft/async-raft#29).
+   * After a restart from persisted state, the only voter of a cluster stays a candidate forever
+   * (async-raft/async-raft#29).
    */
   'stays-candidate-alone': {
     parts: overrideRules(({ recovered, rules }) => ({

@@ -37,8 +37,8 @@ export const handovers: Mutations = {
    */
   'shares-an-open-round-while-handing-over': { parts: withCore(JoinsOpenRound) },
   /**
-   * The leader keeps appending writes during a transfer (hashicorp/raft#487). If a client writes then, the
-   * target's log is too old to win the election.
+   * The leader keeps appending writes during a leadership transfer (hashicorp/raft#487). If a client writes
+   * at that moment, the target's log falls behind, and the target loses the election.
    */
   'writes-while-handing-over': { parts: withCore(WritesWhileHandingOver) },
   /**
