@@ -12,7 +12,7 @@ const { forbidden } = createRequire(import.meta.url)(config) as {
   forbidden: { name: string; to: { path?: string } }[];
 };
 
-/** For each rule, a file and an import that violates it. */
+/** For each dependency-cruiser rule, a sample file with an import that violates the rule. */
 const planted: Record<string, { file: string; imports: string }> = {
   ...Object.fromEntries(
     forbidden.flatMap(({ name, to }) => {
@@ -102,7 +102,8 @@ test('the repository violates no import rule', async () => {
 });
 
 /**
- * Returns a file's imports as paths from the repository root. A workspace package is returned as its folder.
+ * Returns the modules that a file imports, as paths from the repository root. For an import of a workspace
+ * package, the path is the package's folder.
  */
 async function importsOf(file: string): Promise<string[]> {
   const source = await readFile(join(root, file), 'utf8');

@@ -11,7 +11,10 @@ const partsOf = (page: string): string[] =>
     .split('\n')
     .flatMap((line) => /^(?:#+|-|\||<details>)/.exec(line)?.[0] ?? []);
 
-/** Returns a page's links relative to `home`, without the link to the same page in the other language. */
+/**
+ * Returns the targets of a page's links, as paths relative to the folder `home`. Omits the link to the same
+ * page in the other language.
+ */
 function linksFrom(page: string, home: string): string[] {
   return linksIn(page)
     .map((link) => (/^[a-z]+:/.test(link) ? link : relative(home, join(dirname(page), link))))

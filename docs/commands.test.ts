@@ -22,7 +22,8 @@ const lines = pages
 const unique = (items: readonly string[]): string[] => [...new Set(items)].toSorted();
 
 test('commands call raft-lab by its path', () => {
-  // raft-lab is not on the PATH unless the reader has followed the hint that `make install` prints.
+  // A bare `raft-lab` would fail for most readers: it is on the PATH only if they followed the hint that
+  // `make install` prints.
   expect(lines.filter((line) => /^(?:\$ )?raft-lab /.test(line))).toEqual([]);
 });
 

@@ -12,14 +12,20 @@ import { matches, parseCurl, printed, stepsIn } from './testing/console.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const nodeAtPort: Readonly<Record<string, string>> = { 8081: 'n1', 8082: 'n2', 8083: 'n3' };
-/** Time to wait until every node has applied the previous command's change. */
+/**
+ * How long to wait before each command, so that every node has applied the change made by the previous
+ * command.
+ */
 const settledMs = 1_000;
 
 const consoles = fencesIn('contract.md').filter(({ language }) => language === 'console');
 const steps = consoles
   .filter(({ marks }) => marks.includes('run'))
   .flatMap(({ line, text }) => stepsIn(text).map((step) => ({ line, ...step })));
-/** Commands that measure timing, so their output differs on every run. */
+/**
+ * The documented commands that measure latency. Their output differs on every run, so only its format is
+ * checked.
+ */
 const measurements = consoles
   .filter(({ marks }) => !marks.includes('run'))
   .flatMap(({ text }) => stepsIn(text).map(({ command }) => command));

@@ -1,4 +1,7 @@
-/** Checks that the drill's output for each example bug matches the transcript in the course. */
+/**
+ * Each lab assignment of the course shows the output of `raft-lab drill` for an example bug. Checks that the
+ * command really prints that output.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Verifies the page of mutants: each listed mutant is caught, and each rule that the simulator checks catches a mutant. */
+/**
+ * Verifies docs/mutants.md: the simulator still catches each listed mutant, and each Raft rule that the
+ * simulator checks catches at least one mutant.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed } from '../lab/support/mutants.ts';
 import type { InvariantName } from '../lab/check/invariants/violation.ts';
@@ -8,7 +11,10 @@ import { simulate } from '../lab/sim/sim-run.ts';
 import { findable, finderOf, rows, seedsMax } from './testing/mutants-page.ts';
 
 const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
-/** Rules that are not required to catch a mutant. `sim-invariants.test.ts` shows that their violations are reported. */
+/**
+ * Rules that need not catch a mutant, because `sim-invariants.test.ts` already shows that the simulator
+ * reports their violations.
+ */
 const exempt: readonly InvariantName[] = ['log-matching', 'committed-never-changes', 'equal-applied-hash'];
 const checkedRules = deciders()
   .filter(
@@ -16,7 +22,10 @@ const checkedRules = deciders()
   )
   .map(({ rule }) => rule);
 
-/** Rules that the page lists for no mutant, because another violation comes first. Each has a mutant that violates it. */
+/**
+ * Rules that docs/mutants.md never lists as catching a mutant, because the mutant violates another rule
+ * first. Each is mapped to a mutant that violates it later in the run.
+ */
 const later: Partial<Record<InvariantName, string>> = {
   'earlier-terms-ignored': 'obeys-old-leaders',
   'agrees-before-appending': 'appends-anything',
@@ -26,7 +35,10 @@ const later: Partial<Record<InvariantName, string>> = {
 
 const limitMs = 600_000;
 
-/** Returns whether a mutant violates this rule in a run that continues after other violations. */
+/**
+ * Returns whether the mutant violates `rule` with any seed up to `seedsMax`. The runs do not stop at
+ * violations of other rules.
+ */
 async function isViolated(rule: InvariantName, mutant: string): Promise<boolean> {
   const violated = new Set<InvariantName>();
   for (let seed = 1; seed <= seedsMax && !violated.has(rule); seed += 1) {

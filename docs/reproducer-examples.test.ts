@@ -1,4 +1,7 @@
-/** Each reproducer on the page fails against a mutant with its bug, and passes against the other nodes. */
+/**
+ * Checks the reproducers in reproducer-examples.md. Each must fail against the mutant that has its bug, and
+ * pass against the other mutants and the reference node.
+ */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

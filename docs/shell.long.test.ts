@@ -30,7 +30,8 @@ const interruptedExitCode = 124;
 const verdicts = [0, 1, 2, 3];
 
 /**
- * Commands that this test skips, keyed by the test file that covers them. Some need more than this machine.
+ * Patterns of the commands that this test skips, keyed by the test file that runs them instead. Some of these
+ * commands need extra infrastructure, such as Slurm or a container engine.
  */
 const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.long.test.ts': /^make released /,
@@ -53,7 +54,10 @@ const fences = [...pages.flatMap(fencesIn), ...commandCellsIn('../README.md')]
     commands: commandsIn(fence).filter((command) => !isRunElsewhere(command)),
   }))
   .filter(({ commands }) => commands.length > 0);
-/** Removes duplicates: the README and the course show the same commands in English and in Chinese. */
+/**
+ * The code blocks without duplicates. The README and the course show the same commands in English and in
+ * Chinese.
+ */
 const distinct = [
   ...new Map(fences.toReversed().map((fence) => [fence.commands.join('\n'), fence])).values(),
 ].toReversed();
@@ -76,7 +80,10 @@ const reproducer = {
 };
 
 let checkout: string;
-/** The reader's working folder, with their node and their students' submissions. */
+/**
+ * The folder in which a reader of the docs works. It contains the reader's own node, and student
+ * submissions to grade.
+ */
 let readerFolder: string;
 
 beforeAll(async () => {
@@ -103,7 +110,8 @@ beforeAll(async () => {
   // A fake for the desktop's file opener, which only checks that the file exists.
   writeScript(join(readerFolder, 'xdg-open'), 'test -e "$1"');
 });
-// Recreates the script `my-node` before each test, because one page creates a folder with that name.
+// Recreate the script `my-node` before each test, because the commands on one page replace it with a folder
+// of the same name.
 beforeEach(() => {
   for (const myNode of [join(checkout, 'my-node'), join(readerFolder, 'my-node')]) {
     rmSync(myNode, { recursive: true, force: true });

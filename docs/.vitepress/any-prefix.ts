@@ -1,6 +1,7 @@
 /**
  * Makes the site work under any URL prefix. VitePress supports only one fixed base path, so the site is built
- * with a placeholder base, which each page replaces with a base computed from its own URL.
+ * with a placeholder as its base path. Each page replaces the placeholder with a path that it computes from
+ * its own URL.
  */
 import { dirname, relative } from 'node:path';
 import type { SiteConfig, UserConfig } from 'vitepress';
@@ -13,7 +14,8 @@ const scriptPlugins: NonNullable<UserConfig['vite']>['plugins'] = [
     enforce: 'pre',
     transform(code, id, options) {
       if (options?.ssr === true) return null;
-      // The search index is a single string that contains the URLs of all pages.
+      // The search index is a single string that contains the URLs of all pages. Replace the placeholder base
+      // path in it at run time.
       if (id.startsWith('/@localSearchIndex') && code.includes(base))
         return `${code}.replaceAll("${base}",siteBase)`;
       return code.replaceAll('import.meta.env.BASE_URL', 'siteBase');
@@ -32,8 +34,9 @@ export const anyPrefix: NonNullable<UserConfig['vite']> = {
 };
 
 /**
- * Rewrites the page's URLs to be relative. An inline script makes the links absolute on load, because they
- * stay in the DOM when client-side navigation changes the current URL.
+ * Makes the URLs in a page relative, and adds an inline script that makes its links absolute again on load.
+ * Relative links would break, because they stay in the DOM when client-side navigation changes the current
+ * URL.
  */
 export function withRuntimeBase(html: string, file: string, { outDir }: SiteConfig): string {
   const up = `${relative(dirname(file), outDir) || '.'}/`;

@@ -25,8 +25,9 @@ const wordsOf = (text: string): string[] =>
     .map(({ segment }) => segment);
 
 /**
- * Raises the contrast of the language labels on code blocks. Hides the keyboard shortcut on the search
- * button, because the shortcut is not part of the button's accessible name.
+ * Two accessibility fixes: raise the contrast of the language labels on code blocks, and hide the keyboard
+ * shortcut on the search button, because it is visible text that is missing from the button's accessible
+ * name.
  */
 const css =
   'html:root{--vp-code-lang-color:var(--vp-c-text-2)}.DocSearch-Button-Keys{display:none!important}';
@@ -64,7 +65,7 @@ const config = defineConfig({
         miniSearch: { options: { tokenize: wordsOf } },
       },
     },
-    // Not every page is translated.
+    // Switching the language opens that language's home page, because not every page is translated.
     i18nRouting: false,
     nav: [
       { text: 'Students', link: '/docs/course/' },

@@ -1,6 +1,7 @@
 /**
- * Translates the repository's Markdown links for the site. A link to a folder opens its README, and a link to
- * a file that is not Markdown opens a page with that file's text. A broken link fails the build.
+ * Rewrites the links in the repository's Markdown files so that they work on the site. A link to a folder
+ * opens the folder's README. A link to a non-Markdown file opens a generated page with the file's text. A
+ * broken link fails the build.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -44,7 +45,8 @@ function linkOnSite(href: string, page: string): Link {
   if (path === '' || /^[a-z]+:/.test(href)) return { href };
   const hash = anchor === undefined ? '' : `#${anchor}`;
   const target = join(dirname(page), path).replace(/\/$/, '');
-  // playground.md is also built to playground.html, so the playground itself is served from a subfolder.
+  // VitePress builds playground.md into playground.html, so that name is taken. The interactive playground is
+  // served from playground/index.html instead.
   if (target === 'docs/playground.html')
     return { href: `${path.replace(/\.html$/, '/index.html')}${hash}`, target: '_self' };
   if (existsSync(join(root, target, 'README.md')))

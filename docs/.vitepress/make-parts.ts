@@ -1,6 +1,6 @@
 /**
- * Builds the generated parts of the site: the playground, the reports on known bugs, and the list of these
- * reports.
+ * Builds the generated content of the site: the playground, example failure reports for well-known bugs, and
+ * the list of these reports.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -18,7 +18,10 @@ import { buildStory } from '../../lab/results/story/build-story.ts';
 const knownBugs = ['stale-reads', 'never-truncates', 'forgets-term', 'votes-twice'];
 const seedsMax = 20;
 
-/** The site's configuration reads this folder. Its subfolder `files` is copied into the site unchanged. */
+/**
+ * The output folder, which the site's configuration reads. Its subfolder `files` is copied into the site
+ * unchanged.
+ */
 const folder = join(import.meta.dirname, '../../.cache/site');
 
 async function write(name: string, text: string): Promise<void> {
@@ -28,8 +31,8 @@ async function write(name: string, text: string): Promise<void> {
 }
 
 /**
- * Writes the report of the first run that fails and identifies a violated Raft rule. Returns the report's
- * Markdown list item.
+ * Simulates the mutant with one seed after another, until a run fails and the lab identifies the violated
+ * Raft rule. Writes that run's HTML report, and returns a Markdown list item that links to it.
  */
 async function writeReport(name: string): Promise<string> {
   const mutant = mutantNamed(name);

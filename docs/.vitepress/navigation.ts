@@ -1,6 +1,6 @@
 /**
- * The sidebar, grouped by audience. Each title is the page's heading. The Chinese sidebar lists only
- * translated pages.
+ * The site's sidebar, grouped by audience. Each page is listed under the text of its main heading. The
+ * Chinese sidebar lists only translated pages.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

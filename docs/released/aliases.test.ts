@@ -1,6 +1,7 @@
 /**
- * The deprecated names of the library and the Jest API behave like their replacements. They are accessed by string,
- * because the linter rejects direct uses. `lab/cli/aliases.test.ts` covers flags and make targets.
+ * Checks that the deprecated names in the library and the Jest API behave like their replacements. The tests
+ * look them up by string, because the linter rejects direct uses. Deprecated flags and make targets are
+ * tested in `lab/cli/aliases.test.ts`.
  */
 import { expect, jest, test } from '@jest/globals';
 import * as lab from '../../lab/index.ts';
@@ -23,7 +24,8 @@ test.each([
   ['toAnswerEveryRule', 'toPassConformanceTests'],
   ['toPassSmallTest', 'toPassReproducer'],
 ])('the matcher %s behaves like %s', (oldName, name) => {
-  // A suite without results is inconclusive for one matcher, and the wrong kind of value for the other.
+  // Both matchers reject this value: one because an empty suite is inconclusive, the other because it expects
+  // a different type. The error names the matcher that really ran.
   const matchers = expect(new ConformanceResults([], 3, ''));
   expect(member(matchers, name)).toThrow(name);
   expect(member(matchers, oldName)).toThrow(name);

@@ -6,9 +6,12 @@ test('every released name still exists, and every current public name is listed'
   const released = releasedNames();
   const current = await currentNames();
   const differences = {
-    /** Restore these names, or keep them as aliases (lab/support/former-names.ts, lab/cli/flag-alias.ts). */
+    /**
+     * If this list is not empty, restore the names or keep them as aliases (see lab/support/former-names.ts
+     * and lab/cli/flag-alias.ts).
+     */
     removed: released.filter((line) => !current.includes(line)),
-    /** `make offered` adds these names to the list. */
+    /** If this list is not empty, run `make offered` to add the names to offered.txt. */
     unlisted: current.filter((line) => !released.includes(line)),
   };
   expect(differences).toEqual({ removed: [], unlisted: [] });

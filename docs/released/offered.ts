@@ -93,8 +93,8 @@ export async function currentNames(): Promise<readonly string[]> {
 }
 
 /**
- * Returns the test cases that a rule name selects. A rule that is only checked during other test cases
- * selects none.
+ * Returns the names of the test cases that `--only <rule>` selects. The list is empty for a rule that has no
+ * test case of its own and is only checked while other test cases run.
  */
 function casesOf(rule: string): string[] {
   const isSelectable = allCases.some((testCase) => testCase.rule === rule || testCase.name === rule);
@@ -102,8 +102,8 @@ function casesOf(rule: string): string[] {
 }
 
 /**
- * Returns the fields of a reproducer file, including those of each kind of step, such as `step append:
- * peers`.
+ * Returns the field names of a reproducer file. The fields of a step are prefixed with the kind of step, as
+ * in `step append: peers`.
  */
 function reproducerFields(): string[] {
   const steps = stepSchema.options.flatMap((step) =>
@@ -155,8 +155,8 @@ const internalTargets =
   /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|offered|test-long)$/;
 
 /**
- * Returns the public targets and their variables. A former name, whose help text is only a comment, is always
- * public.
+ * Returns the public make targets and their variables. A deprecated alias of a target always counts as
+ * public. It is recognized by its help text, which starts with `# `.
  */
 function makeTargets(): string[] {
   const described = read('Makefile').matchAll(/^([a-z-]+):.*?## (.*)$/gm);
@@ -183,7 +183,10 @@ function contractRoutes(): string[] {
   );
 }
 
-/** Schemas that are listed once under their own name, instead of at every use. */
+/**
+ * Schemas that are nested in other schemas. Their fields are listed once under the schema's own name, and not
+ * again wherever the schema is nested.
+ */
 const shared = z.registry<{ id: string }>();
 shared.add(planSchema, { id: 'plan' });
 shared.add(faultSchema, { id: 'fault' });
@@ -214,7 +217,10 @@ function fieldsOf(schema: z.ZodType): string[] {
   return walk((id === undefined ? document : document.$defs?.[id]) as Schema, '');
 }
 
-/** Returns the results of a failed run, because only those contain the evidence fields. */
+/**
+ * Returns the contents of results.json for a failed run. A passing run would not do, because its results have
+ * no evidence fields.
+ */
 async function failedResults(): Promise<Results> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-offered-'));
   await cp(join(import.meta.dirname, 'testdata/d14cd4e/runs/sim-stale-read'), folder.path, {
@@ -224,7 +230,8 @@ async function failedResults(): Promise<Results> {
 }
 
 /**
- * Fields whose keys depend on the run, such as kinds of operations or faults, and are not part of the format.
+ * Fields of results.json whose keys vary from run to run, such as the kinds of operations or faults. Those
+ * keys are not part of the file format, so they are not listed.
  */
 const byKind = ['examined', 'latencyMs', 'faults'];
 

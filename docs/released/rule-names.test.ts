@@ -1,10 +1,14 @@
-/** A rule's name in `--only` or in a rubric keeps selecting the test cases that it selected in a release. */
+/**
+ * Users select test cases by rule name, with `--only` or in a grading rubric. Checks that each rule name
+ * still selects the test cases that it selected in earlier releases.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
 
-// 6d462f2c is the first release with test cases. offered.txt pins the selections of the later ones.
+// Commit 6d462f2c is the first release that had conformance test cases. For later releases, offered.txt
+// records which test cases each rule selects.
 const casesByRule = JSON.parse(
   readFileSync(join(import.meta.dirname, 'testdata/6d462f2c/cases-by-rule.json'), 'utf8'),
 ) as Record<string, string[]>;

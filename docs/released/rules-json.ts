@@ -1,4 +1,7 @@
-/** A `rules.json` with every field that the lab may write. */
+/**
+ * A sample `rules.json` (the results file of the conformance suite) that contains every field that the lab
+ * can write.
+ */
 import { withoutDiskFaults } from '../../lab/support/check-outcome.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import type { TranscriptEntry } from '../../lab/conformance/harness/transcript.ts';

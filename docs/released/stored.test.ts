@@ -1,4 +1,4 @@
-/** Files that released versions stored can still be read, and give the same verdicts. */
+/** Checks that files written by earlier releases can still be read, and give the same verdicts. */
 import { cp, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,7 @@ test.each(entriesOf(join(first, 'plans'), join(second, 'plans')))('the plan %s',
   expect(readPlan(readFileSync(file, 'utf8'), file, base).schedule).not.toEqual([]);
 });
 
-/** Each file is named MODEL.VERDICT.edn. */
+/** Each history file is named after its model and its expected verdict: MODEL.VERDICT.edn. */
 test.each(entriesOf(join(first, 'histories')))('the history %s', async (_, file) => {
   const [model = '', verdict = ''] = basename(file).split('.');
   const printed: string[] = [];
@@ -104,7 +104,8 @@ test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
         submissions: await findSubmissions(join(stored, 'class'), copy),
         rubric: await readRubric(join(stored, 'class-rubric.yaml')),
         ...{ out: copy, workers: 1, queue: undefined, cluster: 'process', signal: stopping.signal },
-        // Calibration precedes any job, so it shows that the grader wants to redo finished work.
+        // The grader calibrates the machine before it runs any grading job. This log line thus means that it
+        // is about to redo finished work.
         logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),
       });
     } finally {

@@ -18,7 +18,10 @@ const documentId = 'https://raft-lab.invalid/openapi.yaml';
 const ajv = new Ajv2020({ strict: false, allErrors: true });
 ajv.addSchema({ $id: documentId, ...apiDocument });
 
-/** Compiles a schema of the document, whose references are relative to the document. */
+/**
+ * Compiles a JSON schema from openapi.yaml into a validator. Its `$ref` pointers are resolved against
+ * openapi.yaml.
+ */
 export function compileSchema(schema: unknown): ValidateFunction {
   const absolute = JSON.parse(
     JSON.stringify(schema).replaceAll('"$ref":"#/', `"$ref":"${documentId}#/`),
@@ -26,7 +29,7 @@ export function compileSchema(schema: unknown): ValidateFunction {
   return ajv.compile(absolute);
 }
 
-/** Every `$ref` below `value`. */
+/** Returns the value of every `$ref` that is nested in `value`, at any depth. */
 export function pointersOf(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, member]: [string, unknown]) =>
@@ -34,7 +37,7 @@ export function pointersOf(value: unknown): string[] {
   );
 }
 
-/** The value at `#/a/b` in the document, or undefined. */
+/** Returns the value in openapi.yaml at a JSON pointer such as `#/a/b`, or undefined if there is none. */
 export function resolvePointer(pointer: string): unknown {
   return pointer
     .replace(/^#\//, '')

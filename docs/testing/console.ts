@@ -1,11 +1,11 @@
 /**
- * Helpers for the `console run` fences in the docs. Such a fence has lines that start with `$ curl`, each
- * followed by its expected output.
+ * Helpers for the code blocks in the docs that are marked `console run`. Such a block has lines that start
+ * with `$ curl`, each followed by its expected output.
  */
 import { STATUS_CODES } from 'node:http';
 import type { EndpointResponse, EndpointRequest } from '../../lab/cluster/adapters/endpoint.ts';
 
-/** One command of a fence and the output below it. */
+/** One command in a console code block, and the output that is shown below it. */
 export interface Step {
   readonly command: string;
   readonly output: string;

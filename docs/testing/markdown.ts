@@ -1,8 +1,11 @@
-/** A minimal Markdown parser for the docs tests: fences, headings and links. */
+/** A minimal Markdown parser for the docs tests. It finds fenced code blocks, headings and links. */
 import { readFileSync } from 'node:fs';
 import { anchorOf } from '../.vitepress/anchor.ts';
 
-/** A fenced block: its language, the words after it (`run`, `schema=Status`), and its text. */
+/**
+ * A fenced code block. `marks` are the words that follow the language on its opening line, such as `run` or
+ * `schema=Status`.
+ */
 export interface Fence {
   readonly file: string;
   readonly line: number;
@@ -31,7 +34,7 @@ export function fencesIn(file: string): Fence[] {
   return fences;
 }
 
-/** Returns the commands in a page's table cells, each as a separate fence. */
+/** Returns the commands in a page's table cells, each wrapped as if it were a separate `sh` code block. */
 export function commandCellsIn(file: string): Fence[] {
   return readPage(file)
     .split('\n')
@@ -42,7 +45,7 @@ export function commandCellsIn(file: string): Fence[] {
     );
 }
 
-/** Returns the commands of a shell fence, with continuation lines joined and comments removed. */
+/** Returns the commands in a shell code block, with continuation lines joined and comments removed. */
 export function commandsIn({ text }: Fence): string[] {
   const lines = text.replaceAll('\\\n', ' ').split('\n');
   return lines.map((line) => line.replace(/\s+#.*/, '').trim());

@@ -24,18 +24,22 @@ export const rows = [
 }));
 export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
 
-/** The mutants that the tests must detect again. Excludes those that only a few runs in a thousand detect. */
+/**
+ * The mutants that the tests must catch again. Mutants that the simulator catches in only a few runs per
+ * thousand are excluded.
+ */
 export const findable = rows.filter(({ mutant }) => outOfReach[mutant] === undefined);
 
 /**
- * How many seeds to try, starting with the seed on the page. One seed is not enough, because any added use of
- * the random number generator changes the simulation for every seed.
+ * How many seeds to try, starting with the seed that docs/mutants.md lists. That seed alone is not enough,
+ * because any new use of the random number generator changes the run that each seed produces.
  */
 export const seedsMax = 200;
 
 /**
- * Returns the first property that detects the mutant, or undefined if no seed detects it. In that case, run
- * `make sim-mutants`, which tries more seeds and regenerates the page.
+ * Returns the name of the check that catches the mutant, or undefined if none of the tried seeds catches it.
+ * If a mutant is no longer caught, run `make sim-mutants`, which tries more seeds and regenerates
+ * docs/mutants.md.
  */
 export async function finderOf({ mutant, seed }: Catch): Promise<string | undefined> {
   for (let next = seed; next < seed + seedsMax; next += 1) {

@@ -1,2 +1,5 @@
-/** The default theme with system fonts, which the lab's reports also use. */
+/**
+ * The default VitePress theme without its web fonts. The site thus uses system fonts, like the lab's HTML
+ * reports.
+ */
 export { default } from 'vitepress/theme-without-fonts';
