@@ -29,15 +29,21 @@ const noNodeMs = 50;
  * would flood the history with writes of unknown outcome.
  */
 const afterLossMs = 200;
-/** The share of operations that may be retried. The others model clients that give up after one attempt. */
+/**
+ * The fraction of operations that are allowed to retry. The remaining operations model clients that give up
+ * after one attempt.
+ */
 const retryShare = 0.6;
 /**
- * The timeout of impatient clients. It frees them soon after a leader is isolated, so that they reach the
- * next leader early in its term, when bugs are most likely to show.
+ * The request timeout of clients that give up early. A short timeout keeps them from waiting on an isolated
+ * leader, so that they reach the next leader early in its term, when bugs are most likely to show.
  */
 const impatientMs = 500;
 
-/** The probability that a loyal client stays with the same node after a lost response. */
+/**
+ * The probability that a sticky client (`isLoyal`) sends its next request to the same node after a lost
+ * response.
+ */
 const loyaltyAfterLoss = 2 / 3;
 
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
@@ -45,10 +51,16 @@ export class Clients implements ClientControl {
   readonly #stage: Stage;
   readonly #client: RegisterClient;
   readonly #burstOperations: Promise<unknown>[] = [];
-  /** Nodes that the workload must not use. A node is listed once for each active step that excludes it. */
+  /**
+   * Nodes that the workload must not send requests to. Several plan steps can exclude the same node at once,
+   * so a node is listed once for each of them.
+   */
   readonly #avoided: NodeId[] = [];
   #workload: Plan['workload'];
-  /** Set once the workload starts. It is informed of every value that a client observes. */
+  /**
+   * Generates the requests, and is informed of every value that a client observes. Undefined until the
+   * workload starts.
+   */
   #generator: Generator | undefined;
   #processes = 0;
 
@@ -99,8 +111,8 @@ export class Clients implements ClientControl {
   }
 
   /**
-   * Returns a client for operations outside the workload, such as the final reads. It has its own process
-   * number.
+   * Returns a client for operations outside the workload, such as the reads at the end of a run. The client
+   * has its own process number in the history.
    */
   visitor(): (request: RegisterRequest, node: NodeId) => Promise<OperationResult> {
     let process = this.#newProcess();
@@ -127,8 +139,8 @@ export class Clients implements ClientControl {
     const everyNs = (concurrency / rate) * 1e9;
     const { route } = role;
     const random = seededRandom(forkSeed(plan.seed, `route-${client}`));
-    // Client start times are spread over one interval. A delayed client does not catch up, so the rate is an
-    // upper bound.
+    // The clients' first requests are spread evenly over one request interval. A delayed client does not send
+    // extra requests to catch up, so `rate` is an upper bound.
     let dueNs = clock.nowNs() + (everyNs * client) / concurrency;
     let process = this.#newProcess();
     let lastNode: NodeId | undefined;
@@ -214,7 +226,8 @@ export class Clients implements ClientControl {
 }
 
 /**
- * Returns whether a loyal client keeps its node: always after a success, and sometimes after a lost response.
+ * Returns whether a sticky client (`isLoyal`) sends its next request to the same node. It always does after a
+ * success, and sometimes after a lost response.
  */
 function staysWith(outcome: OperationResult['outcome']['type'], random: Random): boolean {
   return outcome === 'ok' || (outcome === 'info' && random.chance(loyaltyAfterLoss));

@@ -10,15 +10,18 @@ import type { Stage } from './stage.ts';
 const cutName = 'final-cut';
 const retryEveryMs = 50;
 /**
- * Limits how many nodes that installed a snapshot get an extra round of reads. Each round costs an election.
+ * The maximum number of extra rounds of reads, each of which checks one node that installed a snapshot. The
+ * number is limited because every round needs an election.
  */
 const installersMax = 3;
 
 /**
- * Reads all keys at the end of a run. Each voter is isolated in turn while the others serve the reads, so
- * that every node's data is needed by some quorum. With one or two voters no node can be isolated, and the
- * keys are read once. Then each node that installed a snapshot is made leader while the largest minority is
- * isolated, so that clients read the data from its snapshot.
+ * Reads all keys at the end of a run, to detect lost data. The keys are read once per voter, with that voter
+ * isolated, so that the quorums depend on every node's data. With one or two voters no node can be isolated,
+ * and the keys are read only once.
+ *
+ * Extra rounds then check the nodes that installed a snapshot. Each such node is made leader while the
+ * largest possible minority is isolated, so that clients read the data from its snapshot.
  */
 export async function finalReads(stage: Stage, operator: Operator, clients: Clients): Promise<void> {
   const { keeper, observer, configurations, signal } = stage;
@@ -72,7 +75,8 @@ function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
 }
 
 /**
- * Retries a read of every key, round-robin over `nodes`, until it succeeds or the recovery limit has passed.
+ * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the plan's time
+ * limit for recovery has passed.
  */
 async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients): Promise<void> {
   const { plan, signal } = stage;

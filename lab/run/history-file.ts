@@ -5,7 +5,7 @@ import type { HistorySink } from './recorder.ts';
 
 /**
  * Returns a sink that writes the history to a file, one JSON object per line.
- * @param onFailure is called once if a write fails. The earlier lines stay in the file
+ * @param onFailure is called once if a write fails. The lines written before the failure stay in the file
  */
 export function historyFile(path: string, onFailure: (error: LabError) => void): HistorySink {
   const stream = createWriteStream(path, { flags: 'wx' });

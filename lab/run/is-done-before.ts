@@ -1,6 +1,6 @@
 /**
- * Resolves with true when `work` is done, or with false if the signal aborts first. A later failure is then
- * ignored.
+ * Resolves with true when `work` is done, or with false if the signal aborts first. If `work` rejects after
+ * the abort, its error is ignored.
  */
 export async function isDoneBefore(signal: AbortSignal, work: Promise<unknown>): Promise<boolean> {
   const aborted = Promise.withResolvers<boolean>();

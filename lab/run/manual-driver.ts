@@ -1,5 +1,6 @@
 /**
- * Drives a run manually: a test or a user injects and heals the faults. These actions become the run's plan.
+ * Lets a test or a user inject and heal faults while a run is in progress. The faults are recorded as the
+ * run's plan, so that the run can be replayed.
  */
 import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
@@ -19,7 +20,10 @@ import type { RunDriver } from './phases.ts';
 import type { Stage } from './stage.ts';
 import { RunOver } from './run-over.ts';
 
-/** A manual step lasts until it is healed, so its nominal duration is the maximum of one day. */
+/**
+ * The nominal duration of a manually injected fault: one day, the maximum for a plan step. In practice, the
+ * fault lasts until the user heals it.
+ */
 const forMsMax = 86_400_000;
 
 interface ManualStep {
@@ -41,11 +45,13 @@ export class ManualDriver implements RunDriver {
   readonly #working = Promise.withResolvers<undefined>();
   readonly #finished = Promise.withResolvers<undefined>();
   readonly #driven: ManualStep[] = [];
-  /** Every step that was started, including those that are still waiting for a target. */
+  /**
+   * Every fault injection that was started, including injections that are still waiting for a target node.
+   */
   readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
   #nemesis: NemesisRunner | undefined;
   #chosen: Plan['workload'];
-  /** Once the run accepts no more manual actions, the reason. */
+  /** The reason why the run accepts no more manual actions. Undefined while it still accepts them. */
   #ended: string | undefined;
   #injections = 0;
   #phaseNs: { readonly from: number; to?: number } | undefined;
@@ -87,7 +93,7 @@ export class ManualDriver implements RunDriver {
     await this.#working.promise;
   }
 
-  /** Ends the workload. Also called if the run ends by itself. */
+  /** Ends the workload. This method is also called if the run ends without the user requesting it. */
   finish(): void {
     this.#ended ??= 'its workload has ended';
     this.#finished.resolve(undefined);
@@ -113,9 +119,10 @@ export class ManualDriver implements RunDriver {
   }
 
   /**
-   * Injects a fault, and resolves when it is active. Rejects with a `LabError` `usage` if the fault is
-   * invalid, with a `LabError` `environment` if the cluster cannot inject it, and with a plain error if it
-   * has no target.
+   * Injects a fault, and resolves when the fault is active.
+   * @throws LabError `usage` if the fault is invalid
+   * @throws LabError `environment` if the cluster does not support the fault
+   * @throws Error if no node matches the fault's target
    */
   async injectFault(wanted: Fault): Promise<ActiveFault> {
     const { clock, recorder, signal } = this.stage;
@@ -139,7 +146,8 @@ export class ManualDriver implements RunDriver {
     const beganNs = clock.nowNs();
     const over = this.#requireNemesis().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
     this.#steps.push({ ending, over });
-    // If the step ends before the fault became active, the run has ended.
+    // Rejecting has no effect once the fault is active. The step finishes before that only if the whole run
+    // has ended.
     over.then(
       () => injected.reject(new RunOver(signal.reason)),
       (error: unknown) => injected.reject(error),
@@ -170,7 +178,10 @@ export class ManualDriver implements RunDriver {
     await Promise.all(this.activeFaults.filter(which).map(({ lift }) => lift()));
   }
 
-  /** Returns a plan of the actions so far. Running it repeats them without the test. */
+  /**
+   * Returns a plan that schedules the faults injected so far. Running that plan repeats the faults without
+   * the test that injected them.
+   */
   executedPlan(): Plan {
     const workload = this.#chosen;
     const { from, to } = this.#phaseNs ?? { from: 0 };

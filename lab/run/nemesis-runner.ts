@@ -13,30 +13,38 @@ import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
 
 const pollIntervalMs = 20;
-/** Tolerance for clock rounding: a step that is due within a microsecond starts now. */
+/** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
 const dueWithinMs = 0.001;
 /**
- * How long a step waits for a missing target, such as a leader. It equals the time that a node may take to
- * start, because on a busy machine a fully killed cluster may still be down when the next step is due.
+ * How long a plan step waits for its target, such as a leader, to exist. This is as long as a node is allowed
+ * to take to start, because on a busy machine all nodes may still be restarting after a kill when the next
+ * step is due.
  */
 const targetWithinMs = 10_000;
 /**
- * Administrative requests wait longer for a leader, up to the end of the run, since waiting blocks no other
- * fault.
+ * The longest time that an administrative request, such as a membership change, waits for a leader. This wait
+ * can be longer than `targetWithinMs` because it blocks no other fault.
  */
 const leaderWithinMs = 12_000;
 /**
- * A fault should start while an operation is in flight. It waits this long for one, and then starts anyway.
+ * How long a fault waits for a client operation to be in flight, so that the fault can affect that operation.
+ * After this time, the fault is injected anyway.
  */
 const openWithinMs = 500;
 const openEveryMs = 1;
-/** The time after the schedule within which steps may be retried to complete the coverage. */
+/**
+ * How long after the end of the schedule plan steps can still be retried, if their faults are required for
+ * coverage.
+ */
 const retryWithinMs = 15_000;
-/** The polling interval for faults that can end early once they have had their effect. */
+/**
+ * How often to check whether a fault has had its intended effect. Some faults are healed early once it has.
+ */
 const doneEveryMs = 20;
 
 /**
- * Executes a plan's schedule. Steps run concurrently, and their resolved targets are recorded in the history.
+ * Executes a plan's schedule of faults. The steps run concurrently, and the nodes that each step affects are
+ * recorded in the history.
  */
 export class NemesisRunner {
   readonly stage: Stage;
@@ -44,10 +52,10 @@ export class NemesisRunner {
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
   readonly #targets = new Map<string, readonly NodeId[]>();
-  /** Undefined if the run is driven manually. */
+  /** The clock that determines when plan steps are due. Undefined if faults are injected manually. */
   #time: ScheduleTime | undefined;
 
-  /** @param pins for a replay, the targets that each step had in the recorded run */
+  /** @param pins for a replay, the nodes that each plan step targeted in the original run */
   constructor(stage: Stage, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
     this.stage = stage;
     this.#actors = actors;
@@ -55,8 +63,9 @@ export class NemesisRunner {
   }
 
   /**
-   * Resolves when every step is over. Once the signal aborts, no more steps start, and active faults are
-   * healed at once. Rejects with a `LabError` if a fault could not be injected or healed.
+   * Runs all plan steps, and resolves when they have finished. Once the signal aborts, no more steps start,
+   * and active faults are healed immediately. Rejects with a `LabError` if a fault could not be injected or
+   * healed.
    */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
@@ -68,8 +77,8 @@ export class NemesisRunner {
   }
 
   /**
-   * After the schedule, retries the steps that can still satisfy a coverage requirement, one at a time. Such
-   * steps had no target or were rejected the first time.
+   * Retries plan steps, one at a time, whose faults the plan's coverage requirements still need after the
+   * schedule has ended. This happens if a step found no target node, or the cluster rejected its request.
    * @param lacking returns the names of the coverage requirements that are not yet met
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
@@ -85,9 +94,9 @@ export class NemesisRunner {
   }
 
   /**
-   * Executes one step, whose `afterMs` is relative to `beganNs` on the cluster's clock. Resolves when the
-   * step is over, which is at once if the signal aborts. Rejects with a `LabError` if the fault could not be
-   * injected or healed.
+   * Executes one plan step, starting `step.afterMs` after the time `beganNs` on the cluster's clock. Resolves
+   * when the step has finished; aborting the signal finishes it immediately. Rejects with a `LabError` if the
+   * fault could not be injected or healed.
    */
   async runStep(step: Step, beganNs: number, signal: AbortSignal): Promise<void> {
     const { cluster, plan } = this.stage;
@@ -103,7 +112,8 @@ export class NemesisRunner {
       return;
     }
     const found: ResolvedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
-    // Later steps may refer to these nodes even if this step is skipped.
+    // Store the targets even if this step is skipped below, because later steps can reuse them
+    // (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
     if (cluster.steadyPower === undefined || !affectsDisks(fault))
@@ -121,7 +131,7 @@ export class NemesisRunner {
     );
   }
 
-  /** Injects a fault whose targets are resolved, and heals it when its step is over. */
+  /** Injects a fault whose target nodes have been chosen, and heals the fault at the end of its plan step. */
   async #inject(
     step: Step,
     found: ResolvedFault,
@@ -146,7 +156,7 @@ export class NemesisRunner {
     this.#targets.set(step.id, resolved.nodes);
     if (begun?.givenUp !== undefined) {
       this.#record('skipped', resolved, begun.givenUp);
-      // The request may still take effect, so it is reverted anyway.
+      // The abandoned request, such as a membership change, may still take effect, so revert it anyway.
       await this.#orFail(resolved, nemesis.end(resolved, context));
       return;
     }
@@ -180,8 +190,8 @@ export class NemesisRunner {
   }
 
   /**
-   * Chooses new sides for a partition every `everyMs`. The time that it takes to change the links is not
-   * counted.
+   * Moves a partition by choosing new sides every `everyMs`. The time spent changing the links does not count
+   * towards that interval, or towards the step's duration.
    */
   async #whileShifting(
     { id, fault, forMs }: Step,
@@ -204,7 +214,10 @@ export class NemesisRunner {
     }
   }
 
-  /** Waits until the step's time is up, or until the fault has had its effect. */
+  /**
+   * Waits until the plan step's duration has passed, or until `isDone` reports that the fault has had its
+   * effect.
+   */
   async #whileActive({ forMs }: Step, signal: AbortSignal, isDone: () => boolean): Promise<void> {
     const { clock } = this.stage;
     const untilNs = clock.nowNs() + forMs * 1e6;
@@ -234,7 +247,8 @@ export class NemesisRunner {
   }
 
   /**
-   * Resolves the target of a step or of one of its turns. A replay uses the recorded target, if there is one.
+   * Chooses the target nodes for a plan step, or for one round of a moving partition. A replay reuses the
+   * nodes that the original run recorded under `name`, if there are any.
    */
   #targetOf(name: string, fault: Fault, random: Random): Resolution {
     const pin = this.#pins.get(name);
@@ -245,10 +259,12 @@ export class NemesisRunner {
   }
 
   /**
-   * Awaits the injection or healing of a fault. An error is recorded and rethrown as a failure of the lab.
+   * Awaits the injection or healing of a fault. If that fails, records the error in the history and rethrows
+   * it as a `LabError`, so that the nodes are not blamed.
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
-    // A message fault waits for the nodes to send the message, which must not delay the schedule.
+    // A slow change of the links postpones later plan steps. `message` faults are exempt, because they are
+    // slow only while they wait for a node to send the matching message.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
       return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);
@@ -279,7 +295,8 @@ export class NemesisRunner {
         stage,
         fault,
         nodes: [...nodes],
-        // The link rules are the same at every stage, so the history stores them only once.
+        // To keep the history small, the link rules are stored only in the event in which the fault becomes
+        // active.
         rules: stage === 'in-force' ? [...rules] : [],
         ...(reason === undefined ? {} : { reason }),
       },

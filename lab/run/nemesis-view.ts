@@ -4,8 +4,8 @@ import type { View } from './nemesis/nemesis.ts';
 import type { Stage } from './stage.ts';
 
 /**
- * Returns the current state of the cluster, from which a fault chooses its targets.
- * @param targets the nodes of each step that has started, by step id
+ * Returns the current state of the cluster, from which a fault chooses its target nodes.
+ * @param targets the target nodes of each plan step that has started, by step id
  */
 export function viewOf(
   { plan, keeper, observer, configurations }: Stage,
@@ -14,7 +14,8 @@ export function viewOf(
   const { possible } = configurations;
   const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
   const { started, running } = keeper;
-  // A removed initial voter is not a spare: the step that removed it will add it back.
+  // Spare nodes never include an initial voter. If one was removed, the plan step that removed it will add it
+  // back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
   const spares = outsiders.filter((node) => !members.includes(node));
   return {

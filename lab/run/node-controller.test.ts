@@ -15,7 +15,8 @@ test('a run that stops because one node failed does not wait for another that is
   const over = new AbortController();
   const keeper = new NodeController(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
   await Promise.all(keeper.nodes.map((node) => keeper.start(node)));
-  // n1 is killed when the cluster is removed, which must not be recorded as its failure.
+  // Tearing down the cluster kills n1 while it is still starting. This must not be recorded as a failure of
+  // n1.
   hanging.reject(lost('n1'));
   await hanging.promise.catch(() => undefined);
   expect(recorded).toEqual(['n2']);

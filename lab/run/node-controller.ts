@@ -6,8 +6,8 @@ import type { Recorder } from './recorder.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 
 /**
- * `down`: the lab killed the node or has not started it. `lost`: the node crashed or failed to start, and is
- * not restarted.
+ * The state of a node's process. `down` means that the lab killed the node or has not started it. `lost`
+ * means that the node crashed or failed to start; such a node is never restarted.
  */
 type State = 'down' | 'starting' | 'up' | 'paused' | 'lost';
 
@@ -88,10 +88,11 @@ export class NodeController implements NodeControl {
     entry.life += 1;
     const { life } = entry;
     try {
-      // Two steps may kill the same node, and the shorter step may restart it before the kill has finished.
+      // Wait until the old process has exited. If two plan steps kill the same node, the shorter step can
+      // request a restart before the kill has finished.
       await entry.ending;
       if (!(await isDoneBefore(this.#signal, this.#cluster.start(node)))) {
-        // The node is killed when the cluster is removed.
+        // The run is stopping. The half-started node will be killed when the cluster is torn down.
         entry.state = 'down';
         return;
       }

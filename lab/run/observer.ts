@@ -20,19 +20,19 @@ interface StatusPoll {
 }
 
 /**
- * Polls the status of every running node ten times a second, through an endpoint that bypasses all faults.
- * Records every response, the nodes' network and disk usage, and the machine's CPU waits.
+ * Polls the status of every running node ten times a second, through an endpoint that injected faults do not
+ * affect. Records every response, the nodes' network and disk usage, and how long processes waited for a CPU.
  */
 export class Observer {
   readonly #cluster: Cluster;
   readonly #keeper: NodeController;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, StatusPoll>();
-  /** The features in each node's latest status, even if the node is down now. */
+  /** The features that each node listed in its latest status. They are kept while the node is down. */
   readonly #features = new Map<NodeId, readonly string[]>();
   /**
-   * The number of snapshots that each node reports to have installed. The node that installed one most
-   * recently is last.
+   * The number of snapshots that each node reports having installed. The map is ordered by the time of each
+   * node's latest installation, oldest first.
    */
   readonly #installs = new Map<NodeId, number>();
 
@@ -58,14 +58,16 @@ export class Observer {
     return this.#keeper.isThere(node) ? this.#latest.get(node)?.status : undefined;
   }
 
-  /** Like `status`, but only if the poll was sent at or after `sinceNs` on the recorder's clock. */
+  /**
+   * Returns the node's latest status, but only if it was requested at or after the history time `sinceNs`.
+   */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
     return (this.#latest.get(node)?.sentNs ?? -1) >= sinceNs ? this.status(node) : undefined;
   }
 
   /**
-   * Returns whether every started node lists the feature in its latest status. A node without a status does
-   * not.
+   * Returns whether every started node lists the feature in its latest status. Returns false if any of them
+   * has not reported a status yet.
    */
   everyNodeLists(feature: Feature): boolean {
     return this.#keeper.started.every((node) => this.#features.get(node)?.includes(feature) === true);
@@ -91,8 +93,8 @@ export class Observer {
   }
 
   async #poll(node: NodeId): Promise<void> {
-    // Nodes that are down are not polled. Paused nodes are, because their first response after resuming is of
-    // interest.
+    // Nodes that are down are not polled. Paused nodes are still polled, to capture the first status that
+    // they report after resuming.
     if (!this.#keeper.isThere(node)) {
       this.#latest.delete(node);
       return;
@@ -164,7 +166,7 @@ export class Observer {
   #countInstalls(node: NodeId, installs: number): void {
     const before = this.#installs.get(node);
     if (installs > (before ?? 0)) this.#installs.delete(node);
-    // The node's counter restarts from 0 with each incarnation.
+    // Store a lower count too, because a node's counter is reset to 0 when the node restarts.
     if (installs > 0 || before !== undefined) this.#installs.set(node, installs);
   }
 }

@@ -24,8 +24,8 @@ const json = (status: number, body: object): EndpointResponse => ({
 const refusal = (status: number, type: string) => json(status, { type });
 
 /**
- * Sets up a fake cluster that returns the scripted responses in order, and accepts all later requests. It
- * runs in virtual time.
+ * Sets up a fake cluster that runs in virtual time. It returns the given `responses` in order, and accepts
+ * every request after that.
  */
 function operating(responses: readonly (EndpointResponse | EndpointError)[], leader: string | null = 'n1') {
   const left = [...responses];

@@ -14,27 +14,28 @@ import type { Stage } from './stage.ts';
 /** How long a membership change is retried while faults are active. */
 const changeTimeoutMs = 12_000;
 /**
- * How long the final membership change is retried, with no faults active. A new node has 30 s to catch up.
+ * How long the final membership change of a run is retried, after all faults are healed. It covers the 30 s
+ * that a new node is allowed to take to catch up.
  */
 const settleTimeoutMs = 33_000;
 const transferTimeoutMs = 3_000;
 const retryIntervalMs = 100;
 /** After this time without a response, the outcome of a request is unknown. */
 const requestTimeoutMs = 5_000;
-/** The step id under which the final membership change is recorded, after all steps are over. */
+/** The step id under which the history records the final membership change, which follows all plan steps. */
 export const settling = 'settle';
 
 /** An administrative request, and the node that it is sent to. */
 type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
 
 /**
- * Sends administrative requests to the cluster through an endpoint that bypasses all faults, and records them
- * in the history.
+ * Sends administrative requests to the cluster, and records them in the history. The requests use an endpoint
+ * that injected faults do not affect.
  */
 export class Operator implements ClusterOperator {
   readonly #stage: Stage;
   readonly #client: ClusterClient;
-  /** The configuration that would be active if every request had been accepted. */
+  /** The configuration that would be in effect if every requested membership change had been accepted. */
   #wanted: Membership;
   #changes: Promise<unknown> = Promise.resolve();
   #goals = 0;
@@ -50,7 +51,10 @@ export class Operator implements ClusterOperator {
     return this.#inTurn(() => this.#changeWithRetries(step, changeTimeoutMs, choose));
   }
 
-  /** After all steps are over, requests the intended final configuration, unless it is known to be active. */
+  /**
+   * Requests the configuration that the cluster should have after all plan steps. Does nothing if that
+   * configuration is already known to be in effect.
+   */
   async settle(): Promise<void> {
     await this.#changes;
     const { certain } = this.#stage.configurations;
@@ -80,8 +84,8 @@ export class Operator implements ClusterOperator {
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
         this.#client.transfer(endpoint, to),
       );
-      // An unknown outcome means that the leader attempted the transfer. That is enough: polling will show
-      // the next leader.
+      // Treat an unknown outcome as success, because the leader has at least attempted the transfer. Status
+      // polls will show which node leads next.
       return outcome.type === 'info' ? { type: 'ok' } : outcome;
     });
   }
@@ -101,8 +105,8 @@ export class Operator implements ClusterOperator {
         const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
-        // An earlier request of unknown outcome may have taken effect by now. If so, do not choose a
-        // different change.
+        // An earlier attempt with an unknown outcome may have taken effect by now. If the configuration
+        // already includes that change, do not choose a different one.
         if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
         const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
         if (outcome.type === 'info') isFree = false;
@@ -131,8 +135,8 @@ export class Operator implements ClusterOperator {
   }
 
   /**
-   * Retries `attempt` at the current leader until it succeeds, or until `forMs` has passed and `hasTimeLeft`
-   * is false.
+   * Calls `attempt` with the current leader until it succeeds. Gives up after `forMs`, unless `hasTimeLeft`
+   * extends that limit.
    */
   async #retryAtLeader(
     forMs: number,

@@ -14,17 +14,20 @@ import type { Stage } from './stage.ts';
 import { stalledNodes } from './stalled-nodes.ts';
 
 /**
- * If the cluster has no leader within this time, the fault phase is skipped and the missing leader is
- * reported.
+ * How long to wait for the first leader. If none is elected in time, no faults are injected and the missing
+ * leader is reported.
  */
 const firstLeaderWithinMs = 10_000;
-/** After this long without a successful operation, the lab first checks whether the cluster is stuck. */
+/** How long no client operation must have succeeded before the lab checks whether the cluster is stuck. */
 const silentMsMin = 6_000;
 const pollIntervalMs = 500;
-/** How long the workload continues without faults if a node outside the configuration is running. */
+/**
+ * How long the workload continues after healing, to see whether a running node outside the configuration
+ * disrupts the cluster.
+ */
 const watchMs = 2_500;
 
-/** Chooses the workload and the faults while the run is in progress, instead of a plan. */
+/** Chooses the workload and the faults while the run is in progress, instead of taking them from a plan. */
 export interface RunDriver {
   /**
    * Called once every node is up. Resolves with the workload to start. It must resolve at once if the run's
@@ -32,21 +35,23 @@ export interface RunDriver {
    */
   begin(nemesis: NemesisRunner): Promise<Plan['workload']>;
   /**
-   * Called while the clients are running. Resolves once all of its faults are healed; the run then continues
-   * with recovery.
+   * Called while the clients are running, to inject faults. Resolves once all these faults are healed. The
+   * run then waits for the cluster to recover.
    */
   drive(): Promise<void>;
 }
 
 /** The run settings that affect its phases. */
 export interface PhaseSettings {
-  /** For a replay, the targets that each step had in the recorded run. */
+  /** For a replay, the nodes that each plan step targeted in the original run. */
   readonly pins?: Pins;
-  /** For a manually driven run. It replaces the plan's schedule and workload. */
+  /**
+   * Set if a test or a user injects the faults manually. The plan's schedule and workload are then ignored.
+   */
   readonly conductor?: RunDriver;
   /**
-   * Returns the names of the coverage requirements that the history does not meet yet. Their steps are
-   * retried.
+   * Returns the names of the plan's coverage requirements that the history does not meet yet. Plan steps that
+   * can meet these requirements are retried.
    */
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
   /**
@@ -86,7 +91,8 @@ export async function runPhases(
       if (hasLeader) {
         recorder.enter('faults');
         await (driver?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
-        // If the recorder has evicted old events, the run was long enough to meet all coverage requirements.
+        // Coverage can be computed only if the whole history is still in memory. A run that has outgrown
+        // memory is long enough to have met all coverage requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
       }
@@ -119,13 +125,14 @@ export async function runPhases(
 }
 
 /**
- * Sends SIGQUIT to stalled nodes to get their stack dumps. From here on, an exit no longer counts against a
- * node.
+ * Sends SIGQUIT to nodes that have stopped responding, to get their stack dumps. The resulting exits are not
+ * counted as crashes.
  */
 async function dumpStalledNodes({ cluster, keeper, recorder }: Stage): Promise<void> {
   if (cluster.quit === undefined) return;
   const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
-  // Errors are ignored: a node that survives is killed with the cluster, which reports any failure.
+  // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
+  // is reported then.
   await Promise.allSettled(stalled.map(async (node) => cluster.quit?.(node)));
 }
 
@@ -147,8 +154,9 @@ async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
 }
 
 /**
- * Waits, under load, until there is a leader and a write invoked after the last heal has succeeded. Stops the
- * run if no operation succeeds within the recovery limit, since the later phases would add nothing.
+ * Waits, while the clients keep running, until there is a leader and a write that was invoked after healing
+ * has succeeded. If no operation at all succeeds within the time limit for recovery, stops the run, since the
+ * later phases would reveal nothing more.
  */
 async function awaitRecovery(stage: Stage): Promise<void> {
   const { plan, recorder, observer } = stage;
@@ -167,8 +175,8 @@ async function awaitRecovery(stage: Stage): Promise<void> {
 }
 
 /**
- * Stops the run once the cluster is permanently stuck. Otherwise steps that send it requests would wait for
- * minutes.
+ * Stops the run once the cluster is permanently stuck. Otherwise, plan steps that send requests to the
+ * cluster would keep waiting for minutes.
  */
 async function stopWhenStuck(
   stage: Stage,
@@ -177,8 +185,8 @@ async function stopWhenStuck(
 ): Promise<void> {
   const { recorder, clock } = stage;
   let servedNs = clock.nowNs();
-  // Checking the history stalls the lab and distorts the measurement, so the interval doubles after each
-  // check.
+  // Calling `isStuck` blocks the lab's event loop, which distorts the recorded timings. The wait before the
+  // next call therefore doubles each time.
   let silentMs = silentMsMin;
   recorder.onEvent((event) => {
     if (!isClientEvent(event) || event.type !== 'ok') return;
@@ -196,8 +204,9 @@ async function stopWhenStuck(
 }
 
 /**
- * After the workload has stopped, waits up to the recovery limit until every voter reports that it has
- * applied the highest commit index of any voter. These statuses are later used to compare the voters' states.
+ * Waits until every voter reports that it has applied all entries that any voter has committed, or until the
+ * time limit for recovery has passed. These final statuses are later used to compare the voters' state
+ * machines.
  */
 async function awaitQuiet(stage: Stage): Promise<void> {
   const { plan, configurations, keeper, observer } = stage;
@@ -207,7 +216,7 @@ async function awaitQuiet(stage: Stage): Promise<void> {
       .filter((voter) => keeper.isThere(voter))
       .map((voter) => observer.statusSince(voter, restNs));
     const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? 0));
-    // There is nothing to wait for if a node reports no applied index.
+    // A node that does not report `appliedIndex` counts as caught up.
     return statuses.every((status) => status !== undefined && (status.appliedIndex ?? highest) >= highest);
   }, plan.recoverWithinMs);
 }

@@ -18,21 +18,23 @@ const rateWindowNs = 2e9;
 export class Progress {
   phase: Phase = 'start';
   phaseBeganNs = 0;
-  /** The user has interrupted the run. */
+  /** Whether the user has interrupted the run. */
   isInterrupted = false;
-  /** The run continues until the user stops it. */
+  /** Whether the run continues until the user stops it. */
   isOpenEnded = false;
   readonly counts = { ok: 0, fail: 0, info: 0 };
   leader: string | undefined;
   term = 0;
   /** Descriptions of the active faults, by step id. */
   readonly faults = new Map<string, string>();
-  /** The stage and the fault description of each step that has started. */
+  /** For each plan step that has started: how far it has progressed, and a description of its fault. */
   readonly steps = new Map<
     string,
     { readonly stage: NemesisEvent['value']['stage']; readonly what: string }
   >();
-  /** Events that will certainly fail the run. They are shown as soon as they happen. */
+  /**
+   * Messages about events that are certain to fail the run, such as a node crash. They are shown immediately.
+   */
   readonly alarms: string[] = [];
   readonly #okTimesNs: number[] = [];
 

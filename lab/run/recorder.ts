@@ -1,5 +1,6 @@
 /**
- * The only writer of a run's history. It assigns each event an index, and a time from one monotonic clock.
+ * The only writer of a run's history. It gives each event a sequential index and a timestamp. All timestamps
+ * come from the same monotonic clock.
  */
 import type { StoredHistory } from '../formats/history/read-history.ts';
 import type { HistoryEvent, Phase } from '../formats/history/history.ts';
@@ -20,8 +21,8 @@ export interface HistorySink {
 }
 
 /**
- * Limits the events in memory to a few minutes' worth. A run may last a day, with thousands of events per
- * second.
+ * The maximum number of events to keep in memory, which is a few minutes' worth. A run can last a day, with
+ * thousands of events per second.
  */
 const keptMax = 200_000;
 
@@ -42,7 +43,8 @@ export class Recorder {
   }
 
   /**
-   * All events. In a long run, only the recent ones, preceded by pending invocations and older state changes.
+   * The events that are in memory. In a short run, these are all events. In a long run, old events are
+   * evicted, except for pending invocations and changes to the cluster's state.
    */
   get events(): readonly HistoryEvent[] {
     return this.#events;
@@ -88,7 +90,10 @@ export class Recorder {
   }
 }
 
-/** Returns the last `count` events, preceded by older pending invocations and state changes. */
+/**
+ * Returns the last `count` events. Older events are kept too if they are pending invocations or changes to
+ * the cluster's state.
+ */
 function withoutOld(events: readonly HistoryEvent[], count: number): HistoryEvent[] {
   const old = events.slice(0, -count);
   const open = new Map<number, HistoryEvent>();

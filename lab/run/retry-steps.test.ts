@@ -6,7 +6,9 @@ import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.ts';
 
-/** Runs a plan on a cluster that has no leader for 15 seconds, and returns how each step ended. */
+/**
+ * Runs a plan on a cluster that has no leader for the first 15 seconds, and returns how each plan step ended.
+ */
 async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]> {
   let nowMs = 0;
   const clock = { nowNs: () => nowMs * 1e6, sleep: (ms: number) => Promise.resolve(void (nowMs += ms)) };

@@ -1,8 +1,8 @@
 import { LabError } from '../support/lab-error.ts';
 
 /**
- * Thrown if a test uses a cluster after its run has ended, because of a violation, a crash or the end of the
- * workload.
+ * Thrown if a test uses a cluster whose run has already ended. A run ends at a violation, after node crashes,
+ * or when its workload is complete.
  */
 export class RunOver extends LabError {
   constructor(reason: unknown) {

@@ -33,25 +33,28 @@ export interface RunSettings extends PhaseSettings {
     | 'powerCuts'
     | 'strikesMessages'
   >;
-  /** @param onFailure stops the run early. The lines written so far are kept */
+  /**
+   * Opens the sink for the history. If a write fails, the sink calls `onFailure`, which stops the run. The
+   * lines written so far are kept.
+   */
   readonly openHistory: (onFailure: (error: LabError) => void) => HistorySink;
-  /** Aborts on Ctrl-C. The run then heals and stops, and its history so far is checked. */
+  /** Aborts on Ctrl-C. The run then heals its faults and stops, and the partial history is checked. */
   readonly signal: AbortSignal;
   /**
-   * Whether to continue after a linearizability violation. By default the run heals and stops at the first
-   * one.
+   * Whether to continue after a linearizability violation. By default, the run heals its faults and stops at
+   * the first violation.
    */
   readonly keepGoing?: boolean;
   /**
-   * Whether the run may pass if the cluster cannot inject the plan's disk faults. By default it is then
-   * inconclusive.
+   * Whether the run can still pass if the cluster does not support the plan's disk faults. By default, such a
+   * run is inconclusive.
    */
   readonly diskFaultsOptional?: boolean;
   /** Called for every event as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /**
-   * The clock of a simulated cluster. It timestamps the history, and turns off stall detection, since stalls
-   * do not affect virtual time.
+   * The clock of a simulated cluster, which timestamps the history. If it is set, stalls of the lab's event
+   * loop are not measured, since they do not affect virtual time.
    */
   readonly virtualClock?: Clock;
 }
@@ -59,19 +62,28 @@ export interface RunSettings extends PhaseSettings {
 /** The result of a run. */
 export interface RunOutcome {
   readonly history: readonly HistoryEvent[];
-  /** Set if the tail of the history did not fit in memory. */
+  /**
+   * The part of the history after the events in `history`. Set only if the whole history did not fit in
+   * memory.
+   */
   readonly rest?: HistoryTail | undefined;
-  /** `start` is the time until every node was up, and `run` the time from then until the last operation. */
+  /**
+   * `start` is how long it took until every node was up. `run` is the time from then until the last
+   * operation.
+   */
   readonly durationsMs: { readonly start: number; readonly run: number };
   /**
-   * Set if the lab or its environment failed. The failure is also recorded in the history, if that was still
-   * writable.
+   * Set if the lab or its environment failed. The failure is also recorded in the history, unless the history
+   * file could no longer be written.
    */
   readonly failure: LabError | undefined;
   readonly interrupted: boolean;
   /** The linearizability violation that stopped the run. */
   readonly stoppedBy: LiveViolation | undefined;
-  /** Any other reason for stopping early, as a clause: too many nodes crashed, or the cluster is stuck. */
+  /**
+   * Why the run stopped early, if the cause was not a violation or a lab failure. For example, too many nodes
+   * crashed or the cluster is stuck.
+   */
   readonly endedSince: string | undefined;
   /** Resolves when the cluster has been removed completely. */
   readonly removed: Promise<void>;
@@ -112,7 +124,8 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       heartbeatMs: plan.heartbeatMs,
       electionMs: plan.electionMs,
       snapshotEntries: plan.snapshotEntries,
-      // A manual driver may inject any fault.
+      // Prepare the disks for power cuts if the plan has a disk fault, or if a user could inject one
+      // manually.
       powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => affectsDisks(fault)),
       strikesMessages: plan.schedule.some(({ fault }) => fault.kind === 'message'),
     });
@@ -134,8 +147,8 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     stopWith(error);
   } finally {
     stalls?.[Symbol.dispose]();
-    // The cluster is removed while the caller checks the history. The caller awaits `removed` and handles its
-    // errors.
+    // Do not await the teardown, so that the caller can check the history in the meantime. The caller awaits
+    // `removed` later and handles its errors.
     if (stage !== undefined) removed = Promise.resolve(stage.cluster[Symbol.asyncDispose]());
     removed.catch(() => undefined);
   }
@@ -159,7 +172,10 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
   };
 }
 
-/** Does not use `process` if there is a virtual clock, since the simulator also runs in a browser. */
+/**
+ * Creates the recorder. With a virtual clock, this avoids Node's `process` global, because the simulator also
+ * runs in a browser.
+ */
 function startRecorder(
   sink: HistorySink,
   virtualClock: Clock | undefined,
@@ -186,8 +202,8 @@ function recordSetup(
 }
 
 /**
- * Calls `onViolation` at the first event that makes the history non-linearizable. This only stops the run:
- * the verdict still comes from checking the stored history.
+ * Calls `onViolation` at the first event that makes the history non-linearizable. This live check is used
+ * only to stop the run early. The verdict still comes from checking the stored history.
  */
 function watchForViolation(recorder: Recorder, onViolation: (violation: LiveViolation) => void): void {
   const monitor = registersMonitor();

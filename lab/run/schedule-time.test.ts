@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ScheduleTime } from './schedule-time.ts';
 
-/** Returns the schedule time of a 10 s plan, on a clock that the test advances. */
+/** Returns a `ScheduleTime` for a plan of 10 s, on a clock that the test advances. */
 function timed() {
   let nowMs = 5_000;
   const clock = { nowNs: () => nowMs * 1e6, sleep: () => Promise.resolve() };

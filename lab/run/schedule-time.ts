@@ -1,22 +1,28 @@
 import type { Clock } from '../cluster/cluster.ts';
 
-/** If injecting or healing a fault takes longer than this, the excess delays the schedule. */
+/**
+ * How long injecting or healing a fault can take without effect on the schedule. Any additional time
+ * postpones the remaining plan steps.
+ */
 const promptMs = 300;
-/** The maximum total delay, as a share of the schedule's duration. */
+/** The maximum total time by which plan steps are postponed, as a fraction of the schedule's duration. */
 const delayShareMax = 0.5;
 
 /**
- * The clock that determines when steps start. It pauses while a fault is slow to be injected or healed, so
- * that on a busy machine the following steps start later instead of all at once.
+ * The clock that determines when plan steps start. It pauses while the injection or healing of a fault is
+ * taking too long. On a busy machine, the following steps then start later, instead of all becoming due at
+ * once.
  */
 export class ScheduleTime {
   readonly #clock: Clock;
   readonly #beganNs: number;
   readonly #delayMaxNs: number;
-  /** For each link change in progress, the time from which it delays the schedule. */
+  /**
+   * For each change to the network links that is in progress, the time at which it starts to count as slow.
+   */
   readonly #slowFromNs = new Set<{ readonly ns: number }>();
   #delayNs = 0;
-  /** The clock reading up to which `#delayNs` is up to date. */
+  /** The time at which `#delayNs` was last updated. */
   #countedNs = 0;
 
   /** @param beganNs the clock reading at the start of the schedule */
@@ -26,13 +32,18 @@ export class ScheduleTime {
     this.#delayMaxNs = delayShareMax * durationMs * 1e6;
   }
 
-  /** Returns the milliseconds since the start of the schedule, excluding delays. */
+  /**
+   * Returns the milliseconds since the start of the schedule, minus the time for which this clock was paused.
+   */
   nowMs(): number {
     this.#count();
     return (this.#clock.nowNs() - this.#beganNs - Math.min(this.#delayNs, this.#delayMaxNs)) / 1e6;
   }
 
-  /** Awaits the injection or healing of a fault, and delays the schedule if that is slow. */
+  /**
+   * Awaits the injection or healing of a fault. If that takes longer than `promptMs`, this clock pauses until
+   * it is done.
+   */
   async during<T>(change: Promise<T>): Promise<T> {
     const slow = { ns: this.#clock.nowNs() + promptMs * 1e6 };
     this.#slowFromNs.add(slow);

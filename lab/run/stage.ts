@@ -1,6 +1,6 @@
 /**
- * The state that all parts of a run share: the plan, the cluster, the recorder and what is known about the
- * nodes.
+ * The state that the clients, the nemesis and the observer of a run share: the plan, the cluster, the history
+ * recorder and the latest known state of the nodes.
  */
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
@@ -38,7 +38,7 @@ export class Stage implements Parts {
   readonly stopWith: Parts['stopWith'];
   readonly keeper: NodeController;
   readonly observer: Observer;
-  /** The configurations that may be active, according to the history. */
+  /** The cluster configurations that could currently be in effect, according to the history. */
   readonly configurations: Configurations;
   readonly #delays = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
   #isUp = false;
@@ -80,13 +80,15 @@ export class Stage implements Parts {
   }
 
   /**
-   * Starts a time limit of `limitMs`, and returns a function that reports whether there is time left. Stalls
-   * and CPU waits extend the limit, up to `atMostMs`.
+   * Starts a timer of `limitMs`, and returns a function that reports whether there is time left. So that the
+   * nodes are not blamed for a busy machine, CPU waits extend the timer, and a stall of the lab restarts it.
+   * The timer always expires after `atMostMs`.
    */
   fairTime(limitMs: number, atMostMs: number): () => boolean {
     const { recorder, cluster } = this;
     const fromNs = recorder.timeNs();
-    // The CPU waits of the last second have not been recorded yet.
+    // CPU waits are recorded only once a second. Leave out the last second, since its waits are not known
+    // yet.
     const unrecordedNs = cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
     return () => {
       const nowNs = recorder.timeNs();
@@ -96,8 +98,8 @@ export class Stage implements Parts {
   }
 
   /**
-   * A lost node already fails the run, but the run continues while a majority remains, to find further
-   * violations.
+   * Handles a node that crashed or failed to start. The run will fail in any case, but it continues while a
+   * majority remains, to find further violations.
    */
   #onNodeLost(node: string): void {
     const isLeft = (voter: string): boolean => this.keeper.state(voter) !== 'lost';

@@ -3,7 +3,7 @@ import { RunBuilder } from '../check/testdata/run-builder.ts';
 import { stalledNodes } from './stalled-nodes.ts';
 
 const pause = { kind: 'pause', target: 'leader' } as const;
-/** All nodes respond at 1 s. Only n2 and n3 respond again, at 9.9 s. */
+/** Builds a run in which all nodes report a status at 1 s, and only n2 and n3 report again at 9.9 s. */
 const run = (): RunBuilder =>
   ['n1', 'n2', 'n3'].reduce(
     (built, node) => built.status(1_000, node, {}).status(node === 'n1' ? 1_000 : 9_900, node, {}),

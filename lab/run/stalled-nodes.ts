@@ -3,7 +3,10 @@ import { exceededLimit, delaysOf } from '../formats/history/delays.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import { blocksNode } from '../formats/plan/plan.ts';
 
-/** A node is stalled after this long without a response, in which it was polled about thirty times. */
+/**
+ * A node counts as stalled after this long without a response. A healthy node responds to about thirty status
+ * polls in that time.
+ */
 const silenceMsMin = 3_000;
 
 /** Returns the running nodes that have stopped responding although no fault was blocking them. */
@@ -20,8 +23,8 @@ export function stalledNodes(
 }
 
 /**
- * Matches a successful client operation at the node, and any observer event about it, including starts and
- * kills.
+ * Returns whether the event is a successful client operation at the node, or an observer event about the
+ * node, such as a status response, a start or a kill.
  */
 function isActivityOf(node: NodeId, event: HistoryEvent): boolean {
   if (!('node' in event) || event.node !== node) return false;

@@ -10,7 +10,7 @@ import { checkRegisters, registersMonitor } from '@raft-lab/workloads';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 
-/** The tests run concurrently, each with its own store. */
+/** The tests run concurrently, each with its own output folder. */
 const test = inTurn.concurrent;
 
 const main = join(import.meta.dirname, '../cli/main.ts');
@@ -34,7 +34,7 @@ function raftLab(...args: string[]): Promise<{ readonly exitCode: number | null;
   });
 }
 
-/** Tests a node that returns null for every read after its first fifty writes. */
+/** Runs `raft-lab test` on a faulty node, which returns null for every read after its first fifty writes. */
 const stale = (store: string, seconds: number, ...more: string[]) =>
   raftLab(
     ...['test', '--cmd', `${process.execPath} ${singleNode}`, '--env', 'SINGLE_NODE_BUG=reads-are-stale'],

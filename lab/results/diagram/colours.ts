@@ -1,7 +1,10 @@
 import { paletteCss } from './palette.ts';
 import type { Topic } from './moment.ts';
 
-/** Consecutive terms get clearly different hues. Reds are skipped, because red marks a violation. */
+/**
+ * Each term's hue is one golden angle after the previous term's, so that consecutive terms look clearly
+ * different. Red hues are skipped, because red marks a violation.
+ */
 const firstHue = 205;
 const goldenAngle = 137.508;
 const reds = 40;
@@ -50,8 +53,8 @@ export const diagramCss = [
   '.diagram .lane.pre-candidate{stroke-dasharray:1 4}',
   '.diagram .lane.down{stroke:var(--line);stroke-width:1.5;stroke-dasharray:1 5}',
   '.diagram .lane.paused{opacity:.35}',
-  // The node names at the right end of the lanes appear only on narrow screens, where the left end is
-  // scrolled away.
+  // A second set of node names, at the right edge of the space-time diagram. It is shown only on narrow
+  // screens, where the left edge is scrolled out of view.
   '.diagram .end-label{display:none}',
   '.diagram .lost{stroke-dasharray:2 3}',
   '.diagram .now{stroke:var(--text);stroke-width:1}',

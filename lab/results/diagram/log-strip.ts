@@ -7,8 +7,7 @@ const entryWidth = 21;
 const entryHeight = 24;
 
 /**
- * Renders the log indexes as a header for logs that start at `fromIndex`. Indexes in `marked` are
- * highlighted.
+ * Renders a header row of `count` log indexes, starting at `fromIndex`. Indexes in `marked` are highlighted.
  */
 export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
   const size = Math.min(9, 32 / String(fromIndex + count).length);
@@ -20,7 +19,10 @@ export function renderIndexes(fromIndex: number, count: number, marked: readonly
   return `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers.join('')}</svg>`;
 }
 
-/** Committed entries are solid and uncommitted entries are pale. Unflushed entries have a dashed border. */
+/**
+ * Renders a node's log as SVG. Committed entries are solid, uncommitted entries are pale, and unflushed
+ * entries have a dashed border.
+ */
 export function renderLog(node: NodeMoment, fromIndex: number, count: number): string {
   const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;

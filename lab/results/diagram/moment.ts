@@ -1,6 +1,6 @@
 /**
- * The data that the diagrams render. The simulator provides every field; for real nodes only the status is
- * available.
+ * The data that the diagrams render. The simulator provides every field. For real nodes, the fields are
+ * limited to what the nodes report.
  */
 
 export type NodeState = 'down' | 'starting' | 'up' | 'paused';
@@ -28,7 +28,10 @@ export interface NodeMoment {
   readonly term: number;
   readonly votedFor: string | null;
   readonly leader: string | null;
-  /** The last index that the snapshot covers. `entries` contains the later entries, if they are known. */
+  /**
+   * The last log index that the node's snapshot covers. `entries` holds the log after that index, if it is
+   * known.
+   */
   readonly snapshotIndex: number;
   readonly entries: readonly LoggedEntry[];
   readonly lastIndex: number;
@@ -37,9 +40,9 @@ export interface NodeMoment {
   readonly commitIndex: number;
   readonly registers: ReadonlyMap<string, string>;
   readonly voters: readonly string[];
-  /** The old voters of a joint configuration. */
+  /** During joint consensus, the voters of the old configuration. */
   readonly outgoing: readonly string[];
-  /** The nodes that voted for this node. Cleared once it commits an entry as leader. */
+  /** The nodes that voted for this node. The list is cleared once this node commits an entry as leader. */
   readonly votes?: readonly string[];
   readonly timer?: Timer;
 }
@@ -53,7 +56,7 @@ export function initialNode(id: string): NodeMoment {
   };
 }
 
-/** Returns the role of a running node, and otherwise its process state, such as `down`. */
+/** Returns a node's Raft role if the node is running, and otherwise its process state, such as `down`. */
 export function describeRole({ state, role }: Pick<NodeMoment, 'state' | 'role'>): string {
   if (state !== 'up') return state;
   return role === 'pre-candidate' ? 'pre-vote' : role;
@@ -100,7 +103,10 @@ export interface RoleSpan {
   readonly term: number;
 }
 
-/** A violation to mark in the diagram: of a Raft rule, or of linearizability (`client`). */
+/**
+ * A violation to mark in the diagram. `kind` is `rule` if a Raft rule was violated, and `client` if
+ * linearizability was.
+ */
 export interface Mark {
   readonly node: string;
   readonly atNs: number;

@@ -44,7 +44,10 @@ function variables(theme: 0 | 1): string {
   return [`color-scheme:${theme === 0 ? 'light' : 'dark'}`, ...lines].join(';');
 }
 
-/** The theme follows the system setting unless `data-theme` overrides it. */
+/**
+ * Defines the colours as CSS variables. The theme follows the system setting unless `data-theme` overrides
+ * it.
+ */
 export const paletteCss = [
   `:root{${variables(0)}}`,
   `@media (prefers-color-scheme:dark){:root:not([data-theme=light]){${variables(1)}}}`,

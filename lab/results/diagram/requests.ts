@@ -21,7 +21,7 @@ const words = {
 type Translate = (name: keyof typeof words) => string;
 
 export class LatestRequests {
-  /** Newest first. */
+  /** The most recent requests, newest first. */
   #all: readonly Request[] = [];
 
   see(event: ClientEvent): void {

@@ -8,7 +8,10 @@ const height = 470;
 const centre = { x: width / 2, y: height / 2 + 4 };
 const radius = 172;
 const nodeRadius = 34;
-/** Messages travel on the right-hand side of their link, so that the two directions do not overlap. */
+/**
+ * How many pixels to the right of its link a message is shown, so that messages in opposite directions do not
+ * overlap.
+ */
 const laneOffset = 7;
 const ballotWidth = 9;
 const rolesWithElectionTimer: ReadonlySet<NodeRole> = new Set(['follower', 'pre-candidate', 'candidate']);
@@ -18,7 +21,10 @@ interface Point {
   readonly y: number;
 }
 
-/** Returns an SVG. Nodes have a `data-node` and links a `data-link` attribute, for click handlers. */
+/**
+ * Renders the ring as SVG. For click handlers, each node has a `data-node` attribute and each link has a
+ * `data-link` attribute.
+ */
 export function renderRing(moment: Moment): string {
   const { nodes, transmissions, atNs } = moment;
   const positions = new Map(nodes.map(({ id }, at) => [id, positionOf(at, nodes.length)]));
@@ -61,7 +67,7 @@ function dot(
   if (begin === undefined || end === undefined) return [];
   const length = Math.hypot(end.x - begin.x, end.y - begin.y);
   const along = { x: (end.x - begin.x) / length, y: (end.y - begin.y) / length };
-  // A message that a fault holds back is shown near its sender.
+  // A message that a network fault is holding back has no arrival time yet, so it is shown near its sender.
   const share = endNs === undefined ? 0.06 : (atNs - sentNs) / Math.max(1, endNs - sentNs);
   const way = nodeRadius + share * (length - 2 * nodeRadius);
   const x = begin.x + along.x * way - along.y * laneOffset;

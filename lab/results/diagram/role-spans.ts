@@ -1,7 +1,8 @@
 import type { NodeMoment, RoleSpan } from './moment.ts';
 
 /**
- * Records the state, role and term of each node over time. A new span starts whenever one of them changes.
+ * Records each node's process state, role and term as a series of time intervals. A new interval starts
+ * whenever one of the three changes.
  */
 export class RoleSpans {
   readonly #all: RoleSpan[] = [];

@@ -1,4 +1,7 @@
-/** The one-sentence summary of a verdict, for runs that have no failure story. */
+/**
+ * The one-sentence summary of a run's verdict. A failed run shows the headline of its step-by-step
+ * explanation instead.
+ */
 import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -27,7 +30,7 @@ export function headline({ verdict, exitCode }: Pick<Judgement, 'verdict' | 'exi
   }
 }
 
-/** Returns a note if a Raft rule was violated in a run that did not fail. */
+/** Returns a warning if a node violated a Raft rule but the run did not fail. Otherwise returns undefined. */
 export function ruleViolationNote({
   verdict,
   cause,

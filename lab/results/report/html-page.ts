@@ -18,7 +18,7 @@ const baseCss = [
   'summary{cursor:pointer}',
   'a{color:var(--accent)}',
   '.soft{color:var(--soft)}',
-  // Each verdict class sets the colours for the element that has it.
+  // Each verdict has a CSS class, which sets the element's accent colour and background tint.
   '.pass{--colour:var(--pass);--tint:var(--pass-soft)}',
   '.fail{--colour:var(--failed);--tint:var(--failed-soft)}',
   '.undecided{--colour:var(--undecided);--tint:var(--undecided-soft)}',

@@ -1,4 +1,7 @@
-/** Renders `report.html`: the failure story or the verdict, the timeline, the evidence and the statistics. */
+/**
+ * Renders `report.html`. It contains the verdict or a step-by-step explanation of the failure, the timeline,
+ * the evidence and the statistics.
+ */
 import type { Story } from '../story/story.ts';
 import { buildStory } from '../story/build-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -51,7 +54,10 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
   return htmlPage(`${results.verdict}: ${info.runId}`, pageCss, body, 'scripts');
 }
 
-/** The header shows the story's headline for a failed run, and otherwise the verdict and the statistics. */
+/**
+ * Renders the page header. For a failed run, it summarizes the failure in one sentence. For any other run, it
+ * shows the verdict and the statistics.
+ */
 function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): string {
   const theme = '<button id="theme" title="switch between light and dark theme">◐</button>';
   const note = ruleViolationNote(judgement);

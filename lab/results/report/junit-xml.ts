@@ -5,7 +5,8 @@ export interface JunitCase {
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
   /**
-   * For a test case that did not pass: a one-word category, a one-sentence message, and the full evidence.
+   * These three fields describe a test case that did not pass. `type` is a one-word category, `message` is
+   * one sentence, and `text` is the full evidence.
    */
   readonly type?: string;
   readonly message?: string;

@@ -1,7 +1,8 @@
 /**
- * Renders `junit.xml`, with one test case per property. A violation is a failure. An inconclusive property or
- * a lab failure is an error, except that inconclusive properties are skipped if the run was stopped early at
- * a violation. Every skipped fault, property and sub-check is a skipped test case.
+ * Renders `junit.xml`, with one test case per checked property. A violated property is a JUnit failure. An
+ * inconclusive property or a failure of the lab is a JUnit error. If the run was stopped early at a
+ * violation, inconclusive properties are reported as skipped instead. Every skipped fault, property and
+ * sub-check is also a skipped test case.
  */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
@@ -10,7 +11,10 @@ import { junitXml, type JunitCase } from './junit-xml.ts';
 import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
 
-/** GitLab and Jenkins identify a test by class and name, so the class must be the same in every run. */
+/**
+ * The suite name, also used as each test case's `classname`. It must be the same in every run, because GitLab
+ * and Jenkins identify a test by its class name and test name.
+ */
 const suite = 'raft-lab';
 
 export function renderJunit(judgement: Judgement, results: Results): string {

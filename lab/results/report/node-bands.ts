@@ -11,13 +11,16 @@ export interface NodeBand {
   readonly toNs: number;
 }
 
-/** A longer gap between two status responses is shown as a gap in the node's band. */
+/**
+ * If two status responses of a node are further apart than this, the timeline leaves the node's role blank
+ * between them.
+ */
 const silentAfterNs = 1_500_000_000;
 const shownAfterLastResponseNs = 150_000_000;
 
 /**
- * Returns each node's bands in chronological order. A status lasts until the next status, a pause or a
- * process exit.
+ * Returns, for each node, the time intervals (bands) in which its role and term were constant, in
+ * chronological order. A reported status is assumed to hold until the node reports again, is paused or exits.
  */
 export function nodeBands({
   plan,

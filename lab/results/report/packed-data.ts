@@ -6,7 +6,8 @@ import { deflateSync } from 'node:zlib';
 import { kinds, type TimelineData } from './timeline-data.ts';
 
 /**
- * Returns deflated JSON as base64. Derivable columns are omitted, and increasing numbers are delta-encoded.
+ * Returns the timeline data as deflated JSON in base64. Fields that can be computed from other fields are
+ * omitted, and increasing sequences are delta-encoded.
  */
 export function packedData({ operations, ...others }: TimelineData): string {
   const { lane, ...columns } = operations;

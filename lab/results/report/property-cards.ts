@@ -1,6 +1,6 @@
 /**
- * Renders the properties in `report.html`: failed or inconclusive ones as cards with evidence, and the others
- * collapsed.
+ * Renders the checked properties in `report.html`. Each failed or inconclusive property gets a card with its
+ * evidence. Passed and skipped checks are grouped in collapsible sections.
  */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { escaped } from '../../support/escape.ts';
@@ -17,12 +17,18 @@ const words: Readonly<Record<PropertyResult['verdict'], string>> = {
   undecided: '? inconclusive',
 };
 
-/** Returns the HTML of the most important cards (`first`) and of the collapsed groups (`rest`). */
+/**
+ * Returns two HTML fragments: `first` has the most important results, and `rest` has the remaining results in
+ * collapsible groups.
+ */
 export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs: boolean) {
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
     properties.filter((property) => property.verdict === verdict);
   const [failed, undecided, passed] = [having('fail'), having('undecided'), having('pass')];
-  /** Only the first piece of evidence is expanded, because the others are usually similar. */
+  /**
+   * Renders one property. Only its first piece of evidence is expanded, because the others are usually
+   * similar.
+   */
   const card = ({ name, verdict, evidence }: PropertyResult, at: number): string => {
     const [first = '', ...others] = evidence.map((item, place) =>
       evidenceBlock(item, facts, at === 0 && place === 0, hasLogs),
@@ -41,7 +47,8 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
   if (failed.length > 0) {
     const why = facts.phases.has('recover') ? '' : ' because the run ended before the cluster was healed';
     const names = undecided.map(({ name }) => escaped(name)).join(', ');
-    // After a violation, inconclusive properties are collapsed, because the violation is usually their cause.
+    // If a property failed, the inconclusive properties are collapsed, because that failure is usually why
+    // they could not be checked.
     const inconclusiveLine = line(
       'undecided',
       `<b>?</b> Inconclusive${why}: ${names}`,

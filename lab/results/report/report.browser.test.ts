@@ -11,7 +11,7 @@ import { smallRun, smallRunInfo } from './testdata/small-run.ts';
 import { smallTraces } from './testdata/small-traces.ts';
 import { writeReports } from './write-reports.ts';
 
-/** How often to poll the page, 25 ms apart, before a wait times out. */
+/** The maximum number of times that a wait polls the page. The polls are 25 ms apart. */
 const triesMax = 400;
 
 describeInBrowser('the report in a browser', () => {
@@ -62,7 +62,10 @@ describeInBrowser('the report in a browser', () => {
     });
   }
 
-  /** Returns the screen position at the given fraction of the timeline's width, in the node track. */
+  /**
+   * Returns the screen coordinates of a point in the timeline's node rows, at the given fraction of its
+   * width.
+   */
   async function positionOf(share: number): Promise<[x: number, y: number]> {
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
@@ -105,7 +108,7 @@ describeInBrowser('the report in a browser', () => {
     await page.click('#linearizable [data-lines]');
     await visibleSeconds((seconds) => seconds > 0.5 && seconds < 1);
     expect(await page.locator('#forget').isVisible()).toBe(true);
-    // The stale read is near the right end, in the second lane from the top.
+    // The stale read is near the right end of the timeline, in the second row of client operations.
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     const plotPx = box.width - 92 - 12;

@@ -335,7 +335,8 @@ describe('writeReports', () => {
       for (let round = 0; round < 20; round += 1) {
         let isWriting = true;
         const writing = writeReports(judgement, { ...info, directory }).finally(() => (isWriting = false));
-        // Check the files between any two steps of the writer.
+        // Check the files on every iteration of the event loop, to catch any intermediate state of the
+        // writer.
         while (isWriting) {
           await nextTurn();
           if (!existsSync(written)) continue;

@@ -22,7 +22,10 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     exitCode: judgement.exitCode,
     seed: plan.seed,
     cluster: info.cluster,
-    /** The proxy that injected the network faults; null in the simulator, and if the run did not record it. */
+    /**
+     * The proxy that injected the network faults. Null for a simulated run, or if the history does not name a
+     * proxy.
+     */
     proxy: judgement.facts.proxy ?? null,
     /** The number of initial voters. */
     nodes: plan.voters.length,
@@ -59,7 +62,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     notes: info.notes ?? [],
     /** The command that replays the plan, or null if there is none. */
     replay: info.replay ?? null,
-    /** The single-node reproducer of the failure, or null if there is none. */
+    /** The minimal steps that reproduce the failure on a single node, or null if none were found. */
     smallTest: info.smallTest ?? null,
   };
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** Facts about a run that are neither in its plan nor in its history. */
+/** Information about a run that the reports need, but that is in neither the plan nor the history. */
 export interface RunInfo {
   /** The name of the run's directory. */
   readonly runId: string;
@@ -16,7 +16,7 @@ export interface RunInfo {
   readonly replay?: string;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
   readonly notes?: readonly string[];
-  /** The playground link of a simulated run. */
+  /** For a simulated run, the link that opens the run in the playground, the simulator's web page. */
   readonly playground?: string;
   /** The minimal steps that reproduce the failure on a single node. */
   readonly smallTest?: ReproducerInfo;
@@ -35,8 +35,8 @@ export const reproducerInfo = z.object({
 export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
 /**
- * Returns the command to run after fixing the bug. A simulated run has no user code to fix, so its command
- * opens the playground.
+ * Returns the command that the report suggests running after the bug is fixed. A simulated run has no user
+ * code to fix, so the suggested command opens that run in the playground instead.
  */
 export function nextCommand({ replay, command, directory, playground }: RunInfo): string {
   if (playground !== undefined) return `make playground  # then open ${playground}`;

@@ -1,4 +1,7 @@
-/** Every output format must show the skipped checks with reason and remedy, and name the proxy. */
+/**
+ * Tests that every output format shows each skipped check with its reason and remedy, and names the proxy
+ * that injected the network faults.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';

@@ -1,12 +1,14 @@
-/** Formats the skipped checks and the proxy for all output formats of a run. */
+/**
+ * Formats a run's skipped checks and the name of its network proxy, so that all reports use the same wording.
+ */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { RunSetup } from '../../formats/history/setup.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 
 interface SkipGroup {
-  /** For example `membership, quorum/changes`. */
+  /** The names of the skipped checks, such as `membership, quorum/changes`. */
   readonly names: string;
-  /** The reason and the remedy. */
+  /** Why the checks were skipped, and how to enable them. */
   readonly why: string;
 }
 

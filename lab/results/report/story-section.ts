@@ -1,6 +1,6 @@
 /**
- * Renders the failure story in `report.html`. The HTML contains all steps, and the page script shows one at a
- * time.
+ * Renders the story, the step-by-step explanation of a failure, in `report.html`. The HTML contains all
+ * steps, and the page script shows one at a time.
  */
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
@@ -105,7 +105,10 @@ function reproducerSection({ smallTest: test }: RunInfo): string[] {
   ];
 }
 
-/** Explains the symbols on the steps, and why a follower may appear to be ahead of its leader. */
+/**
+ * Renders the legend for the symbols on the steps. It also points out that each node is shown as it last
+ * reported, since a follower can otherwise seem to be ahead of its leader.
+ */
 function markLegend({ steps }: Story): string {
   const marks = (['violation', 'symptom'] as const).filter((mark) =>
     steps.some((step) => step.mark === mark),
@@ -134,7 +137,10 @@ function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean):
   ].join('');
 }
 
-/** Renders the node's debug output at this step, such as `DPrintf` lines in the MIT course. */
+/**
+ * Renders the debug output that a node printed at this step, such as a student's `DPrintf` lines in MIT's
+ * course.
+ */
 function printedLines({ printed }: StoryStep): string[] {
   if (printed === undefined) return [];
   return [
@@ -147,12 +153,15 @@ function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boo
   return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isCurrent ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
 }
 
-/** Renders a table with each node's log and its value of the key at this step. */
+/**
+ * Renders a table of the nodes at this step, with each node's log and its value for the key involved in the
+ * failure.
+ */
 function storyLogs(
   { steps, key, marked }: Story,
   { moment, part, mark, node: responder }: StoryStep,
 ): string {
-  // A column is shown in every step if any step has data for it.
+  // Show a column in all steps if any step has data for it, so that the table keeps its layout.
   const occurs = (of: (node: NodeMoment) => boolean): boolean =>
     steps.some((step) => step.moment.nodes.some(of));
   const hasLogs = occurs(({ entries }) => entries.length > 0);

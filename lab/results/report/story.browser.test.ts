@@ -1,4 +1,7 @@
-/** Steps through a failure story on a phone-sized screen, and compares each step with the story's data. */
+/**
+ * Pages through the explanation of a failure on a phone-sized screen, and compares each displayed step with
+ * the result of `buildStory`.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

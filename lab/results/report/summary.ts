@@ -16,7 +16,7 @@ export interface SummaryOptions {
   readonly colour: boolean;
   /** The terminal width to wrap text to. */
   readonly columns?: number;
-  /** The language of the verdict and the story. Everything else is in English. */
+  /** The language of the verdict and of the explanation of a failure. All other output is in English. */
   readonly language?: Language;
 }
 
@@ -27,7 +27,9 @@ const evidenceShownMax = 2;
 /** The maximum number of terminal lines for the details of one property. */
 const detailLinesMax = 12;
 const factWidth = 12;
-/** Aligns the wrapped lines of a story step with its text, after the step number and the time. */
+/**
+ * The indent for continuation lines in the explanation of a failure. It skips the step number and the time.
+ */
 const stepIndent = 13;
 const smallStepIndent = 7;
 
@@ -51,7 +53,7 @@ export function renderSummary(
   const word = colour ? badge.word : badge.word.trim();
   const factHead = (name: string): string => `  ${paint('dim', name.padEnd(factWidth - 3))} `;
   const fact = (name: string, text: string): string[] => wrapped(factHead(name), text, columns, factWidth);
-  /** Commands are never wrapped, so that they can be copied. */
+  /** Formats a labelled shell command. It is never wrapped, so that it can be copied. */
   const command = (name: string, line: string): string => `${factHead(name)}${line}`;
   const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
     judgement.properties.filter((property) => property.verdict === verdict);
@@ -59,7 +61,8 @@ export function renderSummary(
     properties.map(({ name }) => name).join(', ');
   const failed = having('fail');
   const inconclusive = having('undecided');
-  // If a property failed, skipped sub-checks are listed only in the report.
+  // Sub-checks have a slash in their name. If a property failed, skipped sub-checks are left to the HTML
+  // report.
   const skipped = judgement.skipped.filter(({ name }) => failed.length === 0 || !name.includes('/'));
   const story = buildStory(judgement);
   const renderStory = (failure: Story): string[] => {
@@ -70,7 +73,7 @@ export function renderSummary(
       '',
       ...reproducerLines(info.smallTest, paragraph, command),
       ...steps.flatMap((step) =>
-        // Indented lines are the node's debug output, which goes below its step.
+        // An indented line is a node's debug output. It is printed below the step that it belongs to.
         step.startsWith(' ')
           ? wrapped(' '.repeat(stepIndent), step.trimStart(), columns, stepIndent)
           : paragraph(step, stepIndent),
@@ -83,8 +86,8 @@ export function renderSummary(
       '',
     ];
   };
-  // For a run that did not fail, the notes come first, because it may have been interrupted or tested very
-  // little.
+  // If the run did not fail, these notes are printed directly below the verdict, because they may warn that
+  // the run was interrupted or tested very little.
   const notes = [...(info.notes ?? []), ruleViolationNote(judgement)?.[language] ?? ''].flatMap((note) =>
     fact('note', note),
   );
@@ -94,7 +97,8 @@ export function renderSummary(
       ? [`${paint(badge.style, word)} ${paint('bold', headline(judgement)[language])}`, ...notes, '']
       : renderStory(story)),
     ...failed.flatMap((property, at) => [
-      // If the faulty node's action is unknown, the story has already printed the first evidence summary.
+      // If the faulty node's action is unknown, `renderStory` has printed the first evidence summary in its
+      // place. The last argument prevents printing that summary twice.
       ...propertyLines(
         property,
         paint,
@@ -103,8 +107,8 @@ export function renderSummary(
       ),
       '',
     ]),
-    // If a property failed, inconclusive properties are only listed by name, since the failure often caused
-    // them.
+    // If a property failed, inconclusive properties are only listed by name, since that failure is often why
+    // they could not be checked.
     ...(failed.length > 0
       ? wrapped(`  ${paint('yellow', '?')} `, names(inconclusive), columns, 4)
       : inconclusive.flatMap((property) => [...propertyLines(property, paint, columns), ''])),
@@ -127,7 +131,10 @@ export function renderSummary(
   return lines.join('\n');
 }
 
-/** Renders the reproducer. It goes above the story, because it is shorter and replays in about a second. */
+/**
+ * Renders the minimal reproducer. It is printed above the explanation of the full run, because it is shorter
+ * and replays in about a second.
+ */
 function reproducerLines(
   smallTest: RunInfo['smallTest'],
   paragraph: (text: string, indent: number) => string[],
@@ -152,7 +159,9 @@ function propertyLines(
   { name, verdict, evidence }: PropertyResult,
   paint: (style: Style, text: string) => string,
   columns: number,
-  /** Whether the story has already printed the first evidence summary. */
+  /**
+   * Whether to omit the first evidence summary, because the explanation of the failure already includes it.
+   */
   isInStory = false,
 ): string[] {
   const mark = verdict === 'fail' ? paint('red', '✗') : paint('yellow', '?');
@@ -169,8 +178,8 @@ function propertyLines(
 }
 
 /**
- * Returns the last details that fit, and a count of the omitted ones. A node's last output is the most
- * informative.
+ * Returns as many of the details as fit in `detailLinesMax` lines, and a count of the omitted ones. It keeps
+ * the last details, because a node's most recent output is the most informative.
  */
 function detailLines(details: readonly string[], columns: number): string[] {
   const rows: string[] = [];

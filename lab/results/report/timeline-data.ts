@@ -1,6 +1,6 @@
 /**
- * Converts a run to the plain data that the timeline renders. Times are in microseconds, and operations are
- * stored by column.
+ * Converts a run to the plain data that the timeline renders. Times are in microseconds. Operations are
+ * stored as one array per field, instead of one object per operation.
  */
 import { termHue } from '../diagram/colours.ts';
 import type { Operation } from '../../formats/history/operations.ts';
@@ -28,7 +28,7 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     phases: [...phases].map(([phase, { fromNs, toNs }]) => [phase, microseconds(fromNs), microseconds(toNs)]),
     faults,
     faultRows: Math.max(0, ...faults.map(({ row }) => row + 1)),
-    /** The role bands of each node, in the order of `nodes`. */
+    /** For each node in `nodes`, the time intervals in which its role and term were constant. */
     bands: plan.nodes.map((node) =>
       (bands.get(node) ?? []).map(
         ({ state, term, fromNs, toNs }) => [state, term, microseconds(fromNs), microseconds(toNs)] as const,
@@ -38,7 +38,9 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     lags: lags.map(({ fromNs, toNs }) => [microseconds(fromNs), microseconds(toNs)]),
     lanes: Math.max(0, ...lanes.values().map((lane) => lane + 1)),
     operations: columnsOf(facts, lanes),
-    /** The index and time of each history line that appears in evidence and is not a client operation. */
+    /**
+     * The line number and time of each history event that the evidence cites, except for client operations.
+     */
     marks: marksOf(facts, properties),
     /** Each node's responses to `GET /status`. */
     statuses: plan.nodes.map((node) => (pollsByNode.get(node) ?? []).map(statusRow)),
@@ -47,7 +49,10 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
   };
 }
 
-/** Returns one row of the node table. The field names are the column headings. */
+/**
+ * Converts a status response to a row of the table below the timeline. The field names are the column
+ * headings.
+ */
 function statusRow({ answeredNs, status }: Poll) {
   const { voters = [], learners = [] } = status;
   const learning = learners.length === 0 ? '' : ` (${learners.toSorted().join(' ')})`;
@@ -59,7 +64,7 @@ function statusRow({ answeredNs, status }: Poll) {
     applied: status.appliedIndex ?? null,
     last: status.lastLogIndex ?? null,
     snapshot: status.snapshotIndex ?? null,
-    /** `n1 n2 n3`, or `n1 n2 n3 (n4)` where n4 is a learner. */
+    /** The voters, with any learners in parentheses: `n1 n2 n3` or `n1 n2 n3 (n4)`. */
     voters: voters.length === 0 ? null : `${voters.toSorted().join(' ')}${learning}`,
   };
 }
@@ -73,8 +78,8 @@ function keysOf(operations: readonly Operation[]): string[] {
 }
 
 /**
- * Assigns each interval to the first row in which it overlaps no other. The intervals must be sorted by
- * start.
+ * Assigns each interval to the first row in which it overlaps no other interval, and returns the row numbers.
+ * The intervals must be sorted by start time.
  */
 export function packRows(intervals: readonly { readonly from: number; readonly to: number }[]): number[] {
   const freeFrom: number[] = [];
@@ -87,8 +92,8 @@ export function packRows(intervals: readonly { readonly from: number; readonly t
 }
 
 /**
- * Assigns a lane to each process. A client gets a new process number after an unknown outcome, so lanes are
- * reused.
+ * Assigns a row (lane) of the timeline to each client process. A client gets a new process number after every
+ * unknown outcome, so a new process reuses the lane of a finished one.
  */
 function processLanes(operations: readonly Operation[], endNs: number): Map<number, number> {
   const spans = new Map<number, { from: number; to: number }>();
@@ -103,7 +108,10 @@ function processLanes(operations: readonly Operation[], endNs: number): Map<numb
   return new Map(processes.map(([process], at) => [process, rows[at] ?? 0]));
 }
 
-/** Returns one array per field. `f` and `outcome` are stored as indexes into `kinds` and `outcomes`. */
+/**
+ * Returns the operations as one array per field. `f` and `outcome` are stored as indexes into `kinds` and
+ * `outcomes`.
+ */
 function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number, number>) {
   const keys = keysOf(operations);
   const column = <T>(of: (operation: Operation) => T): T[] => operations.map(of);
@@ -122,7 +130,10 @@ function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number
     error: column((operation) =>
       [operation.completion?.error ?? [], attemptsOf(operation) ?? []].flat().join('; '),
     ),
-    /** The history lines of the invocation and of the completion (-1 if there is none). */
+    /**
+     * The line numbers of the invocation and the completion in the history. `endLine` is -1 if the operation
+     * never completed.
+     */
     line: column(({ invoke }) => invoke.index),
     endLine: column(({ completion }) => completion?.index ?? -1),
   };
@@ -136,7 +147,10 @@ function faultBars({ steps }: Facts) {
     /** The short label, used if the bar is too narrow for `label`. */
     name: nameFault(fault),
     label: `${describeFault(fault, nodes)}${last.value.stage === 'failed' ? ' (failed)' : ''}`,
-    /** When injection starts, when the fault is active, when removal starts, and when removal is complete. */
+    /**
+     * Four times: the start of the fault's injection, the end of injection, the start of healing, and the end
+     * of healing.
+     */
     times: [microseconds(begins), microseconds(active), microseconds(ends), microseconds(over)] as const,
     row: rows[at] ?? 0,
   }));

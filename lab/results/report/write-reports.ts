@@ -12,7 +12,7 @@ const advice = 'Free some disk space, then run "raft-lab check" to regenerate it
 
 /**
  * Writes `junit.xml`, `report.html` and `results.json` to the run's directory. `results.json` is written last
- * and atomically, because live pages link to the report as soon as it exists.
+ * and atomically, because the run's live web page links to `report.html` as soon as `results.json` exists.
  * @throws LabError `store` if a file cannot be written
  */
 export async function writeReports(judgement: Judgement, info: RunInfo): Promise<Results> {

@@ -27,7 +27,9 @@ export const nodeRecordSchema = z.strictObject({
       image: z.string().optional(),
     }),
     z.strictObject({ kind: z.literal('image'), image: z.string() }),
-    /** A Raft implementation for the MIT course. A replay rebuilds it. */
+    /**
+     * The folder of a student's Raft implementation for MIT's course. A replay builds the node from it again.
+     */
     z.strictObject({
       kind: z.literal('course'),
       folder: z.string(),
@@ -36,12 +38,12 @@ export const nodeRecordSchema = z.strictObject({
     }),
   ]),
   /**
-   * The name of a built-in adapter or the path of an adapter file. Absent if the node implements the contract
-   * itself.
+   * The adapter that translates requests to the node's own API: the name of a built-in adapter, or the path
+   * of an adapter file. Absent if the node implements the lab's HTTP API directly.
    */
   speaks: z.string().optional(),
   env: z.record(z.string(), z.string()),
-  /** The names of the secret variables, whose values are not stored. */
+  /** The names of the environment variables whose values are not stored, because they look like secrets. */
   withheld: z.array(z.string()),
 });
 export type NodeRecord = z.infer<typeof nodeRecordSchema>;
@@ -63,7 +65,7 @@ export function nodeRecord(
     version: 1,
     cluster: kind,
     node: nodeOf(choice),
-    // An adapter that a Jest test passed as an object cannot be stored.
+    // Only an adapter's name or path can be stored. An adapter object passed by a Jest test is left out.
     ...(typeof choice.adapter === 'string' && { speaks: nameOfSystem(choice.adapter) }),
     env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
     withheld: entries.map(([name]) => name).filter(isSecret),
@@ -106,7 +108,9 @@ export function testedNode({ node }: NodeRecord): string {
   }
 }
 
-/** Returns the options that start the recorded node again in the same kind of cluster. */
+/**
+ * Converts a `node.json` record to the options that start the same node again, in the same kind of cluster.
+ */
 export function choiceOf({ speaks, ...record }: NodeRecord): NodeChoice {
   return { ...nodeChoiceOf(record), ...(speaks !== undefined && { adapter: speaks }) };
 }
@@ -125,7 +129,8 @@ function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): 
 }
 
 /**
- * Reads a run's `node.json`. Returns undefined if there is none, as in runs stored by earlier versions.
+ * Reads a run's `node.json`. Returns undefined if the file is missing, as in runs stored by an earlier
+ * release.
  * @throws LabError `usage` if the file is unreadable or invalid
  */
 export async function readNodeRecord(directory: string): Promise<NodeRecord | undefined> {

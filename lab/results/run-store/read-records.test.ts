@@ -31,7 +31,7 @@ test('a run without node logs and captured messages is checked by its history al
 test.each(Object.values(records))('an unreadable %s makes the run inconclusive', async (record) => {
   expect(await judged()).toMatchObject({ verdict: 'pass' });
   await rm(join(copy, record), { force: true });
-  // Reading a directory as a file fails even for root.
+  // Make the file unreadable by replacing it with a directory. Unlike `chmod`, this also works for root.
   await mkdir(join(copy, record));
   const { verdict, properties } = await judged();
   expect(verdict).toBe('undecided');

@@ -6,7 +6,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { nodeFile, type NodeRecord } from './node-record.ts';
 
 export interface RunDirectory {
-  /** `<time>-<name>`, followed by the process id if two runs start in the same second. */
+  /** The directory name, `<time>-<name>`. The process id is appended if that name is already taken. */
   readonly runId: string;
   readonly path: string;
 }

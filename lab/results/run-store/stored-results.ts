@@ -1,4 +1,6 @@
-/** Reads the facts about a stored run that are recorded only in its `results.json`. */
+/**
+ * Reads information about a stored run that is only in its `results.json`, and not in its plan or history.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -36,8 +38,8 @@ export async function readStoredResults(directory: string): Promise<StoredResult
 const invariants = [...raftRuleNames, 'core'] as const;
 
 /**
- * Recovers the invariant violation that the simulator detected. The history records only that the node
- * exited.
+ * Reads from `results.json` which invariant a node violated in a simulated run. The history does not contain
+ * this; it records only that the node exited.
  */
 export function simulatorViolationIn(
   results: StoredResults | undefined,

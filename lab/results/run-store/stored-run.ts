@@ -36,14 +36,14 @@ export async function runInto(
   { clusterOptions, ...settings }: StoredRunSettings,
 ): Promise<RunOutcome> {
   const { plan } = settings;
-  // A replay is not validated, because its plan may come from the simulator or from a release with fewer
-  // checks.
+  // Skip validation for a replay (`pins` is set), because its plan may come from the simulator or from an
+  // earlier release with fewer checks.
   if (settings.pins === undefined) requireValidPlan(plan);
   return run({
     ...settings,
     createCluster: create,
     clusterOptions: {
-      // Two stores on one host may have runs of the same name.
+      // Append the process id, because runs in different output folders on one host can have the same name.
       runId: `${basename(directory)}-${process.pid}`,
       source,
       logDirectory: join(directory, 'nodes'),
@@ -79,7 +79,7 @@ const suffix = '.log';
 
 /**
  * Reads a run's node logs, traces and captured messages. A file that exists but cannot be read is listed in
- * `unread`, which makes the run inconclusive. Treating it as missing could hide a violation.
+ * `unread`, which makes the run inconclusive. Treating such a file as missing could hide a violation.
  */
 async function readRecords(directory: string, history: readonly HistoryEvent[]) {
   const folder = join(directory, 'nodes');
@@ -107,7 +107,8 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   let messages: readonly MessageLine[] | undefined;
   if (files.includes(messagesFile)) {
     const { passed, problem } = readMessages((await textOf(messagesFile)) ?? '');
-    // A corrupt line is treated as a gap in the capture, since the messages after it are missing.
+    // Parsing stops at a corrupt line, so the later messages are missing. Mark this as a gap in the message
+    // capture.
     const time = passed.at(-1)?.time ?? 0;
     messages = problem === undefined ? passed : [...passed, { time, unheard: 'the line is corrupt' }];
     if (problem !== undefined) unread.push(`nodes/${problem}`);

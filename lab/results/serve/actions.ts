@@ -1,6 +1,6 @@
 /**
- * The actions behind the buttons of a live page. Each action injects a fault into the real cluster or removes
- * one.
+ * The actions behind the buttons on the web page of a run in progress. Each action either injects a fault
+ * into the real cluster or heals a fault.
  */
 import * as z from 'zod';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -22,7 +22,7 @@ const injectors = {
   pause: (target) => ({ kind: 'pause', target }),
   isolate: (target) => ({ kind: 'partition', shape: 'isolate', target, cut: 'black-hole' }),
   remove: (target) => ({ kind: 'membership', change: 'remove', target }),
-  /** The cluster has exactly one spare node, so the target is implied. */
+  /** Adds the spare node to the cluster. There is exactly one spare node, so no target argument is needed. */
   add: () => ({ kind: 'membership', change: 'add', target: 'spare' }),
 } satisfies Record<string, (target: NodeId) => Fault>;
 
@@ -30,7 +30,10 @@ const ends = {
   start: ({ kind }) => kind === 'kill' || kind === 'power-cut',
   resume: ({ kind }) => kind === 'pause',
   rejoin: (fault) => fault.kind === 'partition' && fault.others === undefined,
-  /** `return` adds a removed voter back. `dismiss` removes a spare node that was added. */
+  /**
+   * The `return` action adds a removed voter back. The `dismiss` action removes the spare node after it was
+   * added.
+   */
   return: (fault) => fault.kind === 'membership' && fault.change === 'remove',
   dismiss: (fault) => fault.kind === 'membership' && fault.change === 'add',
 } satisfies Record<string, (fault: Fault) => boolean>;

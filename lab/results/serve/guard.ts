@@ -1,12 +1,15 @@
-/** Middleware that rejects requests from other websites, and actions that do not carry the token. */
+/**
+ * Middleware that rejects requests from other websites, and requests to control the cluster that have no
+ * valid token.
+ */
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { RequestHandler } from 'express';
 
 export const newToken = (): string => randomBytes(16).toString('base64url');
 
 /**
- * Accepts only same-origin requests whose Host header is a loopback name. Checking the host prevents DNS
- * rebinding, in which another site points its own name at this server.
+ * Accepts only same-origin requests whose Host header is `localhost` or a loopback address. Checking the host
+ * prevents DNS rebinding, in which another site points its own domain name at this server.
  */
 export const onlyLocalNames: RequestHandler = (request, response, next) => {
   const { host = '', origin } = request.headers;
@@ -21,7 +24,7 @@ export const onlyLocalNames: RequestHandler = (request, response, next) => {
       );
 };
 
-/** Accepts only requests that carry the token as a bearer token. */
+/** Accepts only requests with the header `Authorization: Bearer <token>`. */
 export function onlyWith(token: string): RequestHandler {
   const digest = (text: string): Buffer => hash('sha256', text, 'buffer');
   const expected = digest(`Bearer ${token}`);

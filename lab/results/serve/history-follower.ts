@@ -7,9 +7,10 @@ const lineFeed = 0x0a;
 const chunkBytes = 2 ** 20;
 
 /**
- * Tails a history file that another process may still be writing. Returns a function that reads the complete
- * lines added since its previous call, and rejects with LabError `store` if a line is not JSON. Events are
- * not validated against the schema, because that would take too much CPU time from the run.
+ * Tails a history file that another process may still be writing. Each call of the returned function reads
+ * the complete lines that were added since the previous call. The call rejects with LabError `store` if a
+ * line is not JSON. Events are not validated against their schema, because that would take too much CPU time
+ * away from the run.
  * @param see called once for each event, in order
  */
 export function followHistory(file: string, see: (event: HistoryEvent) => void): () => Promise<void> {
@@ -32,7 +33,8 @@ export function followHistory(file: string, see: (event: HistoryEvent) => void):
         const { bytesRead } = await handle.read(buffer, 0, buffer.length, readBytes);
         const end = buffer.subarray(0, bytesRead).lastIndexOf(lineFeed);
         if (end === -1 && bytesRead < buffer.length) return;
-        // A line that contains a node's output can be longer than the buffer.
+        // A full buffer without a line break needs to grow. This can happen if a line contains a node's
+        // output.
         if (end === -1) buffer = Buffer.allocUnsafe(2 * buffer.length);
         else for (const line of buffer.toString('utf8', 0, end).split('\n')) see(parsed(line));
         readBytes += end + 1;

@@ -1,4 +1,7 @@
-/** The page of a run in progress. `live-parts.ts` renders the parts that change. */
+/**
+ * The web page of a run in progress. This file renders the static layout, and `live-parts.ts` renders the
+ * content that changes.
+ */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { escaped } from '../../support/escape.ts';
@@ -41,7 +44,10 @@ function panel(node: NodeId): string {
   return `<section class="panel" aria-label="${escaped(node)}" data-of="${escaped(node)}" id="${escaped(panelOf(node))}" hidden></section>`;
 }
 
-/** Returns the container of a node's card. It is a button if the page can control the cluster. */
+/**
+ * Returns the HTML element that will show a node's status. It is a button if the page can control the
+ * cluster.
+ */
 function cardHolder(node: NodeId, isDriven: boolean): string {
   const id = escaped(cardOf(node));
   return isDriven

@@ -1,4 +1,4 @@
-/** Renders the parts of a live page that change during the run. */
+/** Renders the changing content on the web page of a run in progress. */
 import { termColour } from '../diagram/colours.ts';
 import { describeRole, type NodeMoment } from '../diagram/moment.ts';
 import { renderRing } from '../diagram/ring.ts';
@@ -12,17 +12,17 @@ import { nodeButtons } from './node-buttons.ts';
 /** Maps element ids to their inner HTML. */
 export type Parts = Readonly<Record<string, string>>;
 
-/** The time span of the space-time diagram. */
+/** The space-time diagram shows the last 20 seconds of the run. */
 const recentWindowNs = 20e9;
 /** Above this many operations per second, the request table changes too fast to read and is omitted. */
 const readableRate = 50;
 
-/** The element ids of a node's card and of its action panel. */
+/** The ids of the HTML elements that show a node's status (`cardOf`) and its action buttons (`panelOf`). */
 export const cardOf = (node: NodeId): string => `node-${node}`;
 export const panelOf = (node: NodeId): string => `acts-${node}`;
 
 /**
- * Renders the parts that are refreshed on every update.
+ * Renders the page elements that are refreshed on every update: the ring of nodes and the action buttons.
  * @param isDriven whether the page can control the cluster
  */
 export function quickParts(run: LiveRun, isDriven: boolean): Parts {
@@ -35,8 +35,8 @@ export function quickParts(run: LiveRun, isDriven: boolean): Parts {
 }
 
 /**
- * Renders the parts that change with every request. They are refreshed only once per second, to limit the
- * load on the browser.
+ * Renders the page elements that change with every client request, such as the counters. They are refreshed
+ * only once per second, to limit the load on the browser.
  */
 export function steadyParts(run: LiveRun): Parts {
   const { moment, plan } = run;
@@ -71,7 +71,8 @@ function numbers({ progress, nowNs }: LiveRun): string {
 
 function card({ id, state, role, term, commitIndex, lastIndex }: NodeMoment, { members }: LiveRun): string {
   const isMember = members.voters.includes(id) || members.learners.includes(id);
-  // A spare node reports no status until it is added.
+  // Term 0 means that there is no status to show. A spare node, for example, reports none until it joins the
+  // cluster.
   const figures = term === 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
   const rest = [...figures, ...(isMember ? [] : ['not a member'])].join(', ');
   return `<i style="--term:${termColour(term)}"></i><b>${escaped(id)}</b> ${describeRole({ state, role })} <span class="soft">${rest}</span>`;

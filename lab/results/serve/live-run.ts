@@ -20,8 +20,8 @@ export class LiveRun {
   readonly progress = new Progress();
   readonly requests = new LatestRequests();
   /**
-   * The time of the latest event. A run in progress records events often enough for this to serve as its
-   * clock.
+   * The time of the latest history event. It serves as the current time, since a run in progress records
+   * several events per second.
    */
   nowNs = 0;
   readonly #nodes: Map<NodeId, NodeMoment>;
@@ -29,7 +29,7 @@ export class LiveRun {
   readonly #configurations: Configurations;
   /** The active faults, by step id. */
   readonly #activeFaults = new Map<string, NemesisEvent['value']>();
-  /** The nodes that are currently isolated for the final reads. */
+  /** The nodes that are currently isolated while the keys are read at the end of the run. */
   #cutOff: readonly NodeId[] = [];
 
   constructor(plan: Plan) {
@@ -61,9 +61,9 @@ export class LiveRun {
   }
 
   /**
-   * Returns the last `ns` of the run. The end is rounded down to a whole second, so the diagram changes once
-   * per second. In a run shorter than `ns` the window still ends at the present, because a narrow screen
-   * shows only the end.
+   * Returns the diagram data for the last `ns` nanoseconds of the run. The end time is rounded down to a
+   * whole second, so that the diagram changes only once per second. If the run is shorter than `ns`, the
+   * range is not padded with future time, because a narrow screen shows only the end of the range.
    */
   recentWindow(ns: number): TimeWindow {
     const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;

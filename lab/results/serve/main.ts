@@ -1,6 +1,6 @@
 /**
- * The entry point of the server process that shows a live run and its store. It exits once it is no longer
- * used.
+ * The entry point of the web server process, which shows a run in progress and the other stored runs. The
+ * process exits once the run is over and no browser has been connected for a while.
  */
 import { existsSync } from 'node:fs';
 import { setPriority } from 'node:os';
@@ -9,12 +9,12 @@ import type { ButtonAction } from './actions.ts';
 import type { ServerMessage, ActionReply, ServerTask } from './server-process.ts';
 import { startServer } from './server.ts';
 
-/** The nice value. The run under test must get the CPU first. */
+/** The server's Unix nice value. It is high, so that the nodes under test get the CPU first. */
 const lowPriority = 10;
 const idleCheckEveryMs = 1_000;
 /**
- * The server stays up this long without an open connection, because the user may be reading the report and
- * navigate back.
+ * How long the server stays up without an open connection. The user may be reading the report, and may
+ * navigate back afterwards.
  */
 const quietMsMax = 300_000;
 

@@ -58,7 +58,8 @@ function actionsOn(
   return [
     ...(['write', 'read', 'kill', 'cut-power', 'pause'] as const),
     ...(['snapshot', hasFaultFor({ do: 'rejoin', node: id }) ? 'rejoin' : 'isolate', change] as const),
-    // This button comes last, so that the others do not move when the leader changes.
+    // The "make leader" button comes last, so that the other buttons do not move when it appears or
+    // disappears.
     ...(role === 'leader' ? [] : (['lead'] as const)),
   ];
 }
@@ -68,7 +69,10 @@ function linkButtons(link: [NodeId, NodeId], hasFaultFor: (action: ButtonAction)
   return `<span><b>${escaped(link[1])}</b> ${actions.map((action) => button({ do: action, link })).join(' ')}</span>`;
 }
 
-/** Each button has a stable id, so that the page can restore the focus after an update. */
+/**
+ * Renders an action's button. Its id is stable, so that the page can restore the keyboard focus after an
+ * update.
+ */
 function button(action: ButtonAction): string {
   const about = 'link' in action ? action.link : [action.node];
   const label =
@@ -76,7 +80,10 @@ function button(action: ButtonAction): string {
   return `<button id="${escaped([replacedButtons[action.do] ?? action.do, ...about].join('-'))}" data-act="${escaped(JSON.stringify(action))}"${label}>${labels[action.do]}</button>`;
 }
 
-/** A button that undoes an action has the id of the button that it replaces, and so keeps the focus. */
+/**
+ * Maps each undo action to the action that it undoes. The two buttons replace each other and share an element
+ * id, so that the keyboard focus stays in place.
+ */
 const replacedButtons: Readonly<Partial<Record<ButtonAction['do'], ButtonAction['do']>>> = {
   start: 'kill',
   resume: 'pause',

@@ -7,7 +7,9 @@ const openers: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...str
   win32: ['cmd', '/c', 'start', ''],
 };
 const otherOpener = ['xdg-open'] as const;
-/** If the opener is still running after this time, it is assumed to have started the browser. */
+/**
+ * If the program that opens the link is still running after this time, assume that the browser has started.
+ */
 const timeoutMs = 1_000;
 
 /**

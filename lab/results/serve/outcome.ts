@@ -7,7 +7,7 @@ import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 
-/** Display names of the states whose name differs on the page. */
+/** The labels of run states that the page does not show under their internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
 export function badge(state: RunState): string {
@@ -16,8 +16,8 @@ export function badge(state: RunState): string {
 }
 
 /**
- * Returns the run's most important finding, or the command that repairs its results. Empty for a run in
- * progress.
+ * Returns a run's most important result, such as its first failed property. If `results.json` is missing or
+ * damaged, returns the command that regenerates it. Returns an empty string for a run in progress.
  */
 export function finding(store: string, { id, state }: StoredRun): string {
   const judgeAgain = `${labCommand} check ${shellWord(join(store, id))}`;
@@ -50,7 +50,10 @@ export function skipsHtml(state: RunState): string {
   return `<details class="soft"><summary>skipped: ${escaped(summary)}</summary>${lines.join('')}</details>`;
 }
 
-/** Renders the outcome banner of a live page. Empty while the run is in progress. */
+/**
+ * Renders the banner with a run's outcome for its live web page. Returns an empty string while the run is in
+ * progress.
+ */
 export function outcomeOf(store: string, run: StoredRun | undefined): string {
   if (run === undefined) return 'The folder of this run was removed.';
   if (run.state.kind === 'running') return '';

@@ -92,7 +92,7 @@ describeInBrowser('the pages of a store', () => {
   );
 
   test('log no errors to the console', () => {
-    // The 404 comes from the request for a missing run above.
+    // Ignore the expected 404 from the earlier test that requests `runs/none/`.
     expect(consoleOutput.filter((line) => !line.includes('404'))).toEqual([]);
   });
 });

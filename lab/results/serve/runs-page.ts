@@ -1,6 +1,5 @@
 /**
- * The page that lists the runs of a store, with a filter and a form to compare two runs. It uses no
- * JavaScript.
+ * The page that lists all stored runs, with a filter and a form to compare two runs. It uses no JavaScript.
  */
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
@@ -72,7 +71,7 @@ function row(store: string, run: StoredRun): string {
   const { id, state } = run;
   const name = escaped(id);
   const isJudged = state.kind === 'judged';
-  // A run that passed has no finding.
+  // For a passed run, the badge is enough, so the summary sentence is omitted.
   const text =
     escaped(isJudged && state.results.verdict === 'pass' ? '' : finding(store, run)) + skipsHtml(state);
   return [

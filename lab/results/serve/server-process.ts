@@ -1,6 +1,6 @@
 /**
- * Starts the live page's server in a separate process, so that it does not slow down the run and can still
- * serve the report after the run has exited.
+ * Starts the web server for a run in a separate process. The server then does not slow down the run, and can
+ * still serve the report after the run's process has exited.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,9 @@ import { messageOf } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { ButtonAction } from './actions.ts';
 
-/** Generous, because starting a process can be slow on an overloaded machine. */
+/**
+ * How long to wait for the server process to start. Starting a process can be slow on an overloaded machine.
+ */
 const startTimeoutMs = 30_000;
 
 /** The first message to the server process, which names the run to show. */
@@ -18,7 +20,10 @@ export interface ServerTask {
   readonly isDriven: boolean;
 }
 
-/** A message from the server process: its link once it is ready, or an action that the user requested. */
+/**
+ * A message from the server process: either the page's URL once the server is ready, or an action that the
+ * user requested on the page.
+ */
 export type ServerMessage =
   { readonly link: string } | { readonly number: number; readonly action: ButtonAction };
 

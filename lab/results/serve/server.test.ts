@@ -162,7 +162,7 @@ test('the list and the comparison show the skipped checks with their remedies', 
 
 test('a run with an unreadable results.json is damaged, not running', async () => {
   await storeRun(store, '5-unreadable', smallRun({ stale: false }));
-  // Reading a directory as a file fails even for root.
+  // Make the file unreadable by creating it as a directory. Unlike `chmod`, this also works for root.
   await mkdir(join(store, '5-unreadable/results.json'));
   expect((await runOf(store, '5-unreadable'))?.state.kind).toBe('damaged');
   await rm(join(store, '5-unreadable'), { recursive: true });

@@ -1,4 +1,4 @@
-/** The HTTP server for the pages of a store. It listens only on the loopback interface. */
+/** The HTTP server for the web pages of stored runs. It listens only on the loopback interface. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -22,8 +22,8 @@ export interface PageServer extends AsyncDisposable {
   /** The bearer token that action requests must carry. */
   readonly token: string;
   /**
-   * Returns the time since the last request was closed: 0 while one is open, and `Infinity` if there was
-   * none.
+   * Returns how many milliseconds ago the last request finished. Returns 0 while a request is open, and
+   * `Infinity` before the first request.
    */
   readonly quietMs: () => number;
 }

@@ -1,4 +1,4 @@
-/** Lists the runs of a store, and derives the state of each run from the files in its folder. */
+/** Lists the runs in a store (the `--out` folder), and derives the state of each run from its files. */
 import { lstat, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -28,7 +28,7 @@ const resultsSchema = z.object({
       evidence: z.array(z.object({ summary: z.string() })),
     }),
   ),
-  /** Results that were written before `skipped` existed have only `notJudged`. */
+  /** Absent in files from earlier releases, which list skipped checks only in `notJudged`. */
   skipped: z.array(skip).optional(),
   notJudged: z.array(skip).default([]),
   okPerSecond: z.number(),
@@ -56,8 +56,8 @@ export interface StoredRun {
 }
 
 /**
- * A run appends to its history several times per second, but not while it is being checked, which can be
- * slow.
+ * A run without results counts as aborted once its history has been unchanged for this long. A run appends to
+ * its history several times per second, but not during the final check, which can be slow.
  */
 const silentMsMax = 60_000;
 

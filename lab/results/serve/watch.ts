@@ -13,18 +13,21 @@ const drawEveryMs = 200;
 
 type Viewer = (changed: Parts) => void;
 /**
- * Subscribes a viewer, which first receives all parts and then only changed parts. Returns the unsubscribe
- * function.
+ * Subscribes a browser page to updates, and returns a function that unsubscribes it. The page first receives
+ * the HTML of all elements, and after that only the HTML that changed.
  */
 export type Watch = (viewer: Viewer) => () => void;
 
-/** Follows a run's history while at least one page is open, and sends the changed parts to each viewer. */
+/**
+ * Follows a run's history file while at least one browser page is open, and sends the changed HTML to each
+ * page.
+ */
 export function watchRun(store: string, id: string, plan: Plan, isDriven: boolean): Watch {
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
   let lastParts: Parts = {};
-  /** The second of the run in which the once-per-second parts were last rendered. */
+  /** The run time, in whole seconds, at which `steadyParts` was last rendered. */
   let atSecond = -1;
   let isFollowing = false;
 
@@ -41,7 +44,8 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
     let isOver = false;
     while (viewers.size > 0 && !isOver) {
       try {
-        // Read the run's state before its history, so that the last events of a finished run are not missed.
+        // Check whether the run has finished before reading its history. In the opposite order, its last
+        // events could be missed.
         const stored = await runOf(store, id);
         isOver = stored?.state.kind !== 'running';
         await catchUp();

@@ -1,6 +1,6 @@
 /**
- * Selects the steps of a failure story: the evidence, the violation, and the elections and faults that led to
- * it.
+ * Builds a story, the step-by-step explanation of a failed run. Its steps are the evidence, the violation,
+ * and the elections and faults that led to the violation.
  */
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
@@ -25,15 +25,20 @@ import * as wording from './step-text.ts';
 import type { Printout, StoryStep, Story } from './story.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
-/** A story with more steps is too hard to follow. */
+/**
+ * The maximum number of steps in the explanation of a failure. A longer explanation is too hard to follow.
+ */
 const stepsMax = 8;
 const operationsMax = 4;
 const linesMax = 2;
 const stallsMax = 2;
-/** A violation of the election quorum is attributed to an election that was observed within this time. */
+/**
+ * If a node became leader without a quorum, that violation and an election of the node count as the same
+ * event if they are less than this far apart.
+ */
 const sameMomentNs = 5e7;
 
-/** Returns undefined if the run did not fail. */
+/** Returns the step-by-step explanation of a failed run, or undefined if the run did not fail. */
 export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
   const failed = properties.find((property) => property.verdict === 'fail');
   if (verdict !== 'fail' || failed === undefined) return undefined;
@@ -89,8 +94,8 @@ function firstSentence(text: string): string {
 }
 
 /**
- * Returns the steps that a story must have: the conflicting responses, and the violation if it is not one of
- * them.
+ * Returns the events that the explanation of a failure must include: the client responses that contradict
+ * each other, and the rule violation unless it is one of those responses.
  */
 function requiredEvents(
   { name, concern }: PropertyResult,
@@ -130,15 +135,16 @@ function requiredEvents(
   const lines = core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], violation));
   const fromOutside = [...responses, ...lines.slice(-linesMax)];
   const all = [...own, ...fromOutside];
-  // If the evidence contains no response or status, the story gets one step that repeats the headline.
+  // If the evidence contains no client response or node status, use a single step that names the failed
+  // property.
   return all.length > 0
     ? all
     : [{ atNs: endNs, describe: () => wording.symptom(wording.headline(name, undefined)), mark: 'symptom' }];
 }
 
 /**
- * Returns the step for a violation that is not a client response, preceded by the earlier vote that it
- * contradicts, if any.
+ * Returns the step that shows a rule violation, unless the violation is a response to a client. If the
+ * violation contradicts an earlier vote, a step for that vote comes first.
  */
 function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
   if (violation?.atNs === undefined || violation.operation !== undefined) return [];
@@ -146,8 +152,8 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
   const sentence = explainViolation(violation);
   const { line, vote } = deed ?? {};
   const title = deed && line && wording.traceEventTitle(deed.node, line);
-  // For a restart, describe the state that the node recovered, which is more informative than the restart
-  // itself.
+  // If the violation shows at a restart, keep the full sentence, which describes the state that the node
+  // recovered. The title alone would only mention the restart.
   const stepText =
     line?.raft === 'start' ? { title: title ?? sentence, sentence } : wording.violation(title, sentence);
   const own: StoryEvent = { atNs, describe: () => stepText, mark: 'violation' };
@@ -162,10 +168,14 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
       ];
 }
 
-/** Turns a status or exit event from the evidence into a step. */
+/**
+ * Converts a node's status response or exit to a step of the explanation. Other history events produce no
+ * step.
+ */
 function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
   if (event?.f !== 'status' && event?.f !== 'exit') return [];
-  // The simulator stops a node when it violates an invariant. That exit is not a separate step.
+  // The simulator terminates a node that violates an invariant. The violation already has a step, so omit the
+  // exit.
   if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
   const stepText =
@@ -179,8 +189,9 @@ function momentOf({ startNs, endNs }: Operation): number {
 }
 
 /**
- * Selects at most `operationsMax` operations: the last one, the one that violates the rule, the write whose
- * value the last one read, and then the most recent others.
+ * Selects at most `operationsMax` operations to show, in this order of priority: the last operation, the
+ * operation that violates the rule, the write whose value the last operation read, and the most recent
+ * remaining operations.
  */
 function selectOperations(
   core: readonly Operation[],
@@ -196,7 +207,7 @@ function selectOperations(
   return [...new Set(wanted)].slice(0, operationsMax);
 }
 
-/** Adds context steps up to `stepsMax`: the relevant elections, and the faults that caused them. */
+/** Adds the elections and faults that led to the `needed` events, up to a total of `stepsMax` steps. */
 function withContext(
   needed: readonly StoryEvent[],
   violation: LocatedViolation | undefined,
@@ -212,10 +223,12 @@ function withContext(
     return violation.rule === 'elected-by-quorum' && Math.abs(atNs - (violation.atNs ?? 0)) < sameMomentNs;
   };
   const own = elections.find(isOwn);
-  // If the election itself is the violation, merge the two into one step.
+  // If the election itself is the violation, drop the violation's step. The election's step is marked
+  // instead.
   const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
   const isRestart = violation?.deed?.line?.raft === 'start';
-  // The current leader is irrelevant to a violation at a restart.
+  // If the violation shows at a node's restart, it does not matter which node was leader then, so no election
+  // is added for it.
   const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();
@@ -230,7 +243,7 @@ function withContext(
     const reason = predecessor && reasonBetween(predecessor, election, disruptions);
     if (reason !== undefined) causes.add(reason);
   }
-  // For a liveness failure, include the last recovery from a fault.
+  // For a liveness failure, include the last time that a fault was healed.
   const healed = events.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
   const crash = isRestart ? lastCrashOf(violation.node, violation.atNs, disruptions) : undefined;
   const room = stepsMax - events.length - (own ? 1 : 0);
@@ -243,8 +256,8 @@ function withContext(
 }
 
 /**
- * Returns the last fault between two elections that affected the old leader, or otherwise the last fault on
- * any node.
+ * Returns the fault that probably caused the election `next`. This is the last fault between the two
+ * elections that affected the old leader or, if there is none, the last fault between them on any node.
  */
 function reasonBetween(
   leader: Election,
@@ -277,7 +290,10 @@ function isRepair({ change }: Disruption): boolean {
   return change === 'healed' || change === 'started' || change === 'resumed';
 }
 
-/** Returns the log indexes of the writes in the evidence and of the violation. */
+/**
+ * Returns the log indexes to highlight: the entries that hold the writes in the evidence, and the entry that
+ * the violation concerns.
+ */
 function entriesOf(
   core: readonly Operation[],
   violation: LocatedViolation | undefined,

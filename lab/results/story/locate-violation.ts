@@ -13,8 +13,8 @@ import type { Text } from './text.ts';
 type Diagnosis = NonNullable<Judgement['cause']>;
 
 /**
- * The diagnosed rule, with as much of its `Violation` as the evidence shows. `operation` is set if a response to a
- * client violated the rule.
+ * The violated Raft rule, with the node, time and action if the evidence shows them. `operation` is set if
+ * the violation was a response to a client.
  */
 export type LocatedViolation = Pick<Diagnosis, 'rule' | 'deed'> &
   Partial<Pick<Violation, 'node' | 'atNs' | 'operation'>>;
@@ -46,7 +46,10 @@ export function explainViolation({ rule, node, deed }: LocatedViolation): Text {
   return { ...describeViolationOf(rule, node), ...(deed && { en: deed.says }) };
 }
 
-/** For a rule that is violated by a response to a client, returns the operation with that response. */
+/**
+ * Returns the client operation whose response violated the rule, or undefined if the rule is not about client
+ * responses.
+ */
 function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[]): Operation | undefined {
   const { operation } = deed ?? {};
   switch (rule) {
@@ -71,12 +74,15 @@ function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[
 }
 
 /**
- * The rules for which one node's statuses identify the faulty node. If two nodes contradict each other,
- * either may be faulty.
+ * The rules whose violation shows in the statuses of a single node, which must then be the faulty one. For
+ * other rules, the statuses of two nodes contradict each other, and either node could be faulty.
  */
 const singleNodeRules: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
 
-/** Identifies the faulty node from a client response or a status in the evidence for the rule. */
+/**
+ * Finds the node that violated `rule`, from a client response or a node status in the evidence for that
+ * violation.
+ */
 function witnessOf(
   rule: RaftRuleName,
   core: readonly Operation[],

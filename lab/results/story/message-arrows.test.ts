@@ -14,7 +14,8 @@ function formatArrow({ from, sentNs, to, endNs = 0 }: Transmission): string {
 
 test('a vote points to the leader of its term, and never backwards in time', () => {
   const votes = transmissions.filter(({ topic }) => topic === 'election');
-  // The lab read n3's vote only after n1 had reported its election.
+  // n3's vote was timestamped (114 ms) after n1 had reported its election (112 ms), so that arrow has no
+  // duration.
   expect(votes.map(formatArrow)).toEqual(['n2 105 → n1 112', 'n3 114 → n1 114', 'n3 415 → n2 420']);
 });
 
@@ -28,7 +29,8 @@ test('entries point to each follower, and acknowledgements point to the leader�
     '1: n2 117 → n1 121',
     '3: n1 201 → n2 205',
     '3: n2 205 → n1 210',
-    // The leader's own append was logged last, because its disk or its trace output was slow.
+    // The leader n2 traced its append of entry 4 later than the follower n3 did, because its disk or its
+    // output was slow. The arrow therefore has no duration.
     '4: n2 418 → n3 418',
     '4: n3 419 → n2 430',
     '4: n2 421 → n1 721',

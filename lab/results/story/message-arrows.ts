@@ -1,4 +1,7 @@
-/** Reconstructs the messages that preceded each step of a story from the nodes' traces. */
+/**
+ * Reconstructs from the nodes' traces which messages were sent before each step in the explanation of a
+ * failure.
+ */
 import type { Transmission, TimeWindow } from '../diagram/moment.ts';
 import { RoleSpans } from '../diagram/role-spans.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -7,15 +10,15 @@ import type { TraceEvent, Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { watchedCluster } from './watched-cluster.ts';
 
-/** A diagram with more arrows is unreadable. */
+/** The maximum number of messages in one diagram. More arrows would be unreadable. */
 const arrowsMax = 48;
 const windowNsMax = 5e8;
-/** The padding before the first arrow and after the step. */
+/** The extra time that a diagram shows before its first message and after the event that it explains. */
 const marginNs = 2e6;
 
 /**
- * Returns a time window that ends at each of the given times. Empty if the run has neither traces nor
- * captured messages.
+ * Returns, for each of `timesNs`, the data for a space-time diagram of the messages just before that time.
+ * Returns an empty list if the run has neither node traces nor captured messages.
  */
 export function windowsBefore(timesNs: readonly number[], facts: Facts): TimeWindow[] {
   const traces = tracesIn(facts);
@@ -40,7 +43,10 @@ export function windowsBefore(timesNs: readonly number[], facts: Facts): TimeWin
   });
 }
 
-/** Returns a function that finds the most recent messages that followers traced between two times. */
+/**
+ * Returns a function that lists the last `arrowsMax` messages between two times. The messages are inferred
+ * from the followers' traces.
+ */
 export function transmissionsIn(traces: Traces): (fromNs: number, toNs: number) => Transmission[] {
   const leaders = new Map<number, NodeId>();
   /** Trace events by node, event type and term, with keys such as `n1 commit 3`. */
@@ -60,10 +66,10 @@ export function transmissionsIn(traces: Traces): (fromNs: number, toNs: number) 
       .map((event, id) => ({ id, delivery: 'arrived', ...arrowOf(event, lineGroups) }));
 }
 
-/** A trace event that shows the follower's end of a message. */
+/** A trace event that shows that a follower sent or received a message. */
 interface FollowerEvent extends Omit<TraceEvent, 'at'> {
   readonly node: NodeId;
-  /** The candidate for a vote, and the leader for any other message. */
+  /** The other end of the message: the candidate if the message is a vote, and otherwise the leader. */
   readonly peer: NodeId;
   readonly term: number;
 }
@@ -75,7 +81,8 @@ function followerEventsIn(
 ): FollowerEvent[] {
   let term = 0;
   /**
-   * At startup a node traces the entries that it recovers from disk, up to this index. They are not messages.
+   * The last log index that the node recovered from disk. At startup, the node traces these entries as
+   * appends, but they did not arrive in a message.
    */
   let lastOnDisk = 0;
   let lastAck = { term: 0, index: 0 };
@@ -97,9 +104,12 @@ function followerEventsIn(
 }
 
 /**
- * Finds the other end of a message in the peer's trace: the peer's election for a vote, its append for
- * entries, and its commit for an acknowledgement. The arrow is vertical if that event is missing, or if it
- * would point backwards in time, which can happen because the lab reads some traces later than others.
+ * Converts a follower's trace event to an arrow, by finding the matching event in the peer's trace. A vote
+ * ends at the peer's election, entries start at the peer's append, and an acknowledgement ends at the peer's
+ * commit.
+ *
+ * The arrow is vertical if the peer's event is missing, or if the arrow would point backwards in time. The
+ * latter can happen because the lab reads some traces later than others.
  */
 function arrowOf(
   { node, peer, term, line, timeNs }: FollowerEvent,
@@ -111,7 +121,8 @@ function arrowOf(
       .get(`${peer} ${raft} ${term}`)
       ?.find(({ line: peerLine }) => !('index' in peerLine) || peerLine.index >= index)?.timeNs;
   if (line.raft === 'append') {
-    // A leader starts sending entries from earlier terms when it is elected.
+    // If the entry is from an earlier term, the leader could first send it when it was elected, so the arrow
+    // starts there.
     const sentNs = Math.min(timeNs, timeOf(line.term === term ? 'append' : 'leader') ?? timeNs);
     return { from: peer, to: node, topic: 'entries', says: `entries up to ${index}`, sentNs, endNs: timeNs };
   }

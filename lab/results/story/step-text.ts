@@ -1,4 +1,4 @@
-/** The English and Chinese title and sentence for each kind of story step. */
+/** The title and sentence, in English and Chinese, for each kind of step in the explanation of a failure. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { PartitionResult } from 'porcupine-ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
@@ -48,7 +48,10 @@ export function election(
   );
 }
 
-/** Describes an election that is known only from a later status response of the leader. */
+/**
+ * Describes an election that no trace shows. It is known only because the node later reported itself as
+ * leader.
+ */
 export function leadership(node: NodeId, term: number, others: readonly NodeId[]): StepText {
   const still = stillLeading(others);
   return bilingualStep(
@@ -69,8 +72,9 @@ function stillLeading(others: readonly NodeId[]): Text {
 }
 
 /**
- * @param groups the sides of the partition; fewer than two if the cut links do not separate the nodes into
- * sides
+ * Describes a network partition, or the healing of the network if `cuts` is empty.
+ * @param groups the sides of the partition. There are fewer than two if the cut links leave the nodes
+ * connected
  */
 export function linkChange(
   groups: readonly (readonly NodeId[])[],
@@ -236,8 +240,8 @@ export function traceEventTitle(node: NodeId, line: TraceLine): Text {
 }
 
 /**
- * Describes a violation that involves no client. If it has a title, the details are shown below the steps
- * instead.
+ * Describes a violation that involves no client. If `title` is given, the step shows only that title, because
+ * the detailed `sentence` appears below the list of steps.
  */
 export function violation(title: Text | undefined, sentence: Text): StepText {
   return title === undefined
@@ -279,7 +283,9 @@ export function noProgress(sentence: Text): StepText {
   return { title: { en: 'No progress', zh: '没有进展' }, sentence };
 }
 
-/** The headline for each property, used if no violated Raft rule was identified. */
+/**
+ * A one-sentence summary of the failure of each property. It is used if no violated Raft rule was identified.
+ */
 const headlines: Readonly<Record<string, Text>> = {
   recovers: {
     en: 'The cluster did not serve requests in time, although no fault was active.',
@@ -318,7 +324,10 @@ export function headline(property: string, key: string | undefined): Text {
 
 type Anomaly = NonNullable<PartitionResult['violation']>['anomaly'];
 
-/** The Chinese text for each anomaly. The checker's English explanation starts with the anomaly's name. */
+/**
+ * The Chinese text for each kind of linearizability anomaly. The keys are the names with which the checker's
+ * English explanations start.
+ */
 const anomalies: Readonly<Record<Anomaly, string>> = {
   'stale read': '读到了旧值',
   'lost update': '丢失了更新',

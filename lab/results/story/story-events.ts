@@ -1,4 +1,4 @@
-/** The events that a story can include as context: elections, and node and network faults. */
+/** Finds the events that help to explain a failure: elections, node faults and network faults. */
 import type { Moment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Traces } from '../../formats/history/trace.ts';
@@ -9,12 +9,12 @@ import * as wording from './step-text.ts';
 import type { StepMark, Printout } from './story.ts';
 import { cutsIn } from './watched-cluster.ts';
 
-/** An event that can become a step of a story. */
+/** An event that can become a step in the explanation of a failure. */
 export interface StoryEvent {
   readonly atNs: number;
   readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
-  /** Replaces the output that the node printed at this time. */
+  /** The lines to show with this step. By default, the step shows what its node printed at this time. */
   readonly printed?: Printout;
   /** Whether this is the final step of a liveness failure, at which the lab stopped waiting for progress. */
   readonly isLast?: boolean;
@@ -26,8 +26,8 @@ export interface Election extends StoryEvent {
 }
 
 /**
- * Returns the elections in chronological order. If no trace shows an election, the leader's first status is
- * used.
+ * Returns the elections in chronological order. If an election is in no node's trace, it is dated to the
+ * first status in which the winner reports being leader.
  */
 export function electionsIn({ polls }: Facts, traces: Traces): readonly Election[] {
   const lines = [...traces].flatMap(([node, trace]) =>
@@ -70,10 +70,13 @@ export interface Disruption extends StoryEvent {
   readonly nodes: readonly NodeId[];
 }
 
-/** Several nodes that change state in the same way within this time are merged into one step. */
+/**
+ * If several nodes are killed, started, paused or resumed within this time, they are described in a single
+ * step.
+ */
 const togetherNs = 3e8;
 
-/** Returns the partitions, kills, pauses and their recoveries in chronological order. */
+/** Returns the partitions, kills and pauses, and the healing of each, in chronological order. */
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
   const found: Disruption[] = [];

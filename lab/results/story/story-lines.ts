@@ -1,4 +1,4 @@
-/** Formats a story as plain text, for the terminal and for logs. */
+/** Formats the step-by-step explanation of a failure as plain text, for the terminal and for logs. */
 import type { Story } from './story.ts';
 import { timeOf, type Language, type Text } from './text.ts';
 
@@ -11,7 +11,10 @@ const heads = {
   correctBehaviour: { en: 'What Raft does', zh: 'Raft 的做法' },
 } as const;
 
-/** Returns the violation and the correct behaviour, each with its heading. */
+/**
+ * Returns two paragraphs with headings: what the faulty node did (or the symptom, if that is unknown), and
+ * what a correct node does (if the violated rule is known).
+ */
 export function sidesOf({
   node,
   faultyBehaviour,
@@ -44,7 +47,10 @@ export function storyLines(story: Story, language: Language) {
   };
 }
 
-/** Returns the story as unwrapped English lines, without the evidence summary. */
+/**
+ * Returns the explanation of a failure as English lines that are not wrapped. The summary of the evidence is
+ * left out.
+ */
 export function storyText(story: Story): string[] {
   const { headline, steps, explanations } = storyLines(story, 'en');
   return [

@@ -10,12 +10,12 @@ import type { Text } from './text.ts';
 import type { LogPart } from './watched-cluster.ts';
 
 /**
- * Marks the step that violates a rule, or the step that shows the symptom. The symptom is often an incorrect
- * response from a correct node.
+ * Marks a step as the violation of a rule, or as its visible symptom. The two can be on different nodes: the
+ * symptom is often an incorrect response from a node that itself behaved correctly.
  */
 export type StepMark = 'violation' | 'symptom';
 
-/** The symbol for each mark, so that marks do not depend on colour. */
+/** The symbol for each kind of marked step, so that readers do not have to rely on colour. */
 export const markSigns: Readonly<Record<StepMark, string>> = { violation: '✗', symptom: '!' };
 
 export interface Printout {
@@ -30,7 +30,7 @@ export interface StoryStep extends StepText {
   readonly moment: Moment;
   /** The range of log indexes to show for all nodes. */
   readonly part: LogPart;
-  /** The debug output of the step's node at this time. */
+  /** The debug output that the node involved in this step printed at this time. */
   readonly printed: Printout | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface Story {
   readonly symptom: Text;
   /** What a correct node does, with a citation of the paper. */
   readonly correctBehaviour: Text | undefined;
-  /** The key that the evidence refers to. */
+  /** The register key on which the failure was observed, if any. */
   readonly key: string | undefined;
   /** The log indexes that are involved in the violation, if they are known. */
   readonly marked: readonly number[];

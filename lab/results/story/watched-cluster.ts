@@ -21,8 +21,8 @@ const entriesShown = 10;
 const entriesAfter = 2;
 
 /**
- * Returns a function that computes the cluster state at a given time. It must be called in chronological
- * order.
+ * Returns a function that computes the cluster state at a given time. The times passed to that function must
+ * not decrease, because it reads the traces only forwards.
  * @param marked the log indexes that appear in the evidence
  */
 export function watchedCluster(
@@ -48,7 +48,8 @@ export function watchedCluster(
     const poll = latest !== undefined && latest.answeredNs >= (incarnation?.fromNs ?? 0) ? latest : undefined;
     const { status } = poll ?? {};
     const commitIndex = Math.max(traced.commit, status?.commitIndex ?? 0);
-    // The log must contain all committed entries, even if the trace has not shown them yet.
+    // A status can report a commit index that the trace has not reached yet. The log must extend at least
+    // that far.
     const lastIndex = Math.max(traced.log.lastIndex || (status?.lastLogIndex ?? 0), commitIndex);
     return {
       id,
@@ -78,7 +79,8 @@ export function watchedCluster(
 }
 
 /**
- * Selects the range around the last marked index that any node has, or otherwise the end of the longest log.
+ * Selects the range of log indexes to display. It ends just after the highest `marked` index that any node
+ * has reached. If there is no such index, it ends where the longest log ends.
  */
 function partOf(nodes: readonly WatchedNode[], marked: readonly number[]): LogPart {
   const longest = Math.max(0, ...nodes.map(({ traced }) => traced.log.lastIndex));
@@ -87,7 +89,10 @@ function partOf(nodes: readonly WatchedNode[], marked: readonly number[]): LogPa
   return { from: Math.max(1, to - entriesShown + 1), count: entriesShown };
 }
 
-/** A spare node is shown only after it has been started for the first time. */
+/**
+ * Returns whether the diagram shows the node. A node that is not an initial voter appears only once it has
+ * been started.
+ */
 function isPresent(node: NodeId, period: Period | undefined, { plan }: Facts): boolean {
   return plan.voters.includes(node) || period?.up.has(node) === true || period?.down.has(node) === true;
 }
@@ -102,7 +107,10 @@ function stateOf(node: NodeId, period: Period | undefined): NodeState {
 function roleAndTerm(
   { traced, changedNs, isFollowing }: WatchedNode,
   poll: Poll | undefined,
-  /** The latest status, even from before a restart. Its term is shown until the node reports a new one. */
+  /**
+   * The node's latest status, even if it predates a restart. Its term is shown until the node reports a new
+   * term.
+   */
   latest: Poll | undefined,
 ): { readonly role: NodeRole; readonly term: number } {
   const { term, vote, node } = traced;

@@ -1,4 +1,4 @@
-/** Replays one node's trace to reconstruct its log, including the commands, and the value of one key. */
+/** Replays one node's trace, to reconstruct the node's log and the value of one key in its state machine. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { LoggedEntry } from '../diagram/moment.ts';
@@ -45,7 +45,8 @@ export class WatchedNode {
   #take({ line, timeNs }: TraceEvent): void {
     switch (line.raft) {
       case 'start':
-        // Traces do not show the values of a snapshot.
+        // If the node starts from a snapshot, the key's value is unknown, because traces do not show a
+        // snapshot's contents.
         this.value = line.snapshot === 0 ? null : undefined;
         this.#changes(timeNs);
         return;
@@ -76,8 +77,9 @@ export class WatchedNode {
 }
 
 /**
- * Returns the key's value after a command. In a command, the key is followed by one value for a write, or by
- * two for a compare-and-set.
+ * Returns the key's value after applying a command, or undefined if the value cannot be determined. In the
+ * command's text, the key is followed by one value for a write, or by the old and new values for a
+ * compare-and-set.
  */
 function valueAfter(
   command: string,

@@ -14,20 +14,22 @@ import { parseJson } from '../../support/parse-json.ts';
 import { outcomeOfError, outcomeOfProblem } from './outcome.ts';
 
 /**
- * `fail`: the request did not take effect and never will. `info`: it may have taken effect, or may do so
- * later.
+ * The outcome of an administrative request. `fail` means that the request did not take effect and never will.
+ * `info` means that the outcome is unknown: the request may have taken effect, or may do so later.
  */
 export type ClusterOutcome =
   | { readonly type: 'ok'; readonly answer?: MembershipResponse }
   | { readonly type: 'fail' | 'info'; readonly error: string };
 
 export interface TaggedMembership extends MembershipResponse {
-  /** The value to send in `If-Match`. */
+  /** Identifies this configuration. A request to change it sends this value in its `If-Match` header. */
   readonly etag: string;
 }
 
 export interface ClusterClient {
-  /** Returns the configuration that this node reports, or an error text. */
+  /**
+   * Returns the configuration that the node at `endpoint` reports, or an error message if it reports none.
+   */
   membership(endpoint: Endpoint): Promise<TaggedMembership | string>;
   change(endpoint: Endpoint, to: Membership, etag: string): Promise<ClusterOutcome>;
   takeSnapshot(endpoint: Endpoint): Promise<ClusterOutcome>;
@@ -36,7 +38,10 @@ export interface ClusterClient {
 
 const getTimeoutMs = 1_000;
 
-/** @param changeTimeoutMs the timeout of a request, after which its outcome is unknown */
+/**
+ * @param changeTimeoutMs how long a PUT or POST request waits for a response before its outcome counts as
+ * unknown
+ */
 export function clusterClient(token: string, changeTimeoutMs: number): ClusterClient {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const json = (method: 'PUT' | 'POST', path: string, body: object, more: object = {}): EndpointRequest => ({

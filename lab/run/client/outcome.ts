@@ -1,6 +1,6 @@
 /**
- * Implements the contract's outcome table, which maps a response or a transport error to `ok`, `fail` or
- * `info`.
+ * Maps a node's HTTP response or a transport error to the outcome `ok`, `fail` or `info` (unknown), as the
+ * outcome table in the node contract specifies.
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
@@ -14,8 +14,8 @@ export type Outcome =
   /** The operation did not take effect and never will. */
   | { readonly type: 'fail'; readonly error: string; readonly leader?: string | null }
   /**
-   * The operation may take effect at any time, or never. `broken` is set if the response violates the
-   * contract.
+   * The outcome is unknown: the operation may take effect at any time, or never. `broken` is set if the
+   * response body does not have the format that the node contract requires.
    */
   | {
       readonly type: 'info';
@@ -24,8 +24,8 @@ export type Outcome =
     };
 
 /**
- * The result of an operation, as recorded in the history. A failed compare-and-set may omit the current
- * value.
+ * The result of a successful operation, as recorded in the history. For a compare-and-set that did not swap,
+ * the register's current value is optional.
  */
 export type RegisterResult =
   | { readonly f: 'read'; readonly value: string | null }
@@ -33,8 +33,8 @@ export type RegisterResult =
   | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };
 
 /**
- * Returns whether the response guarantees that the request had no effect. That is only true of a 4xx or 503
- * status with one of the problem types that the contract lists for that status.
+ * Returns whether an error response guarantees that the request had no effect. The status must be 4xx or 503,
+ * and the error `type` in the body must be one that the node contract lists for that status.
  */
 function isRefusal(status: number, type: string): boolean {
   return isProblemType(type) && statusOfProblem[type] === status && (status < 500 || status === 503);
@@ -63,7 +63,7 @@ export function outcomeOfProblem({ status, body }: EndpointResponse): Exclude<Ou
 }
 
 export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: 'ok' }> {
-  // Without a connection nothing was sent, so nothing can have happened.
+  // `not-sent` means that no connection was made, so the request cannot have taken effect.
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };
 }
 

@@ -13,7 +13,10 @@ const ok: EndpointResponse = { status: 200, headers: {}, body: '{}' };
 const refused: EndpointResponse = { status: 503, headers: {}, body: '{"type":"not-leader","leader":"n2"}' };
 const lost = new EndpointError('timeout', 'no response');
 
-/** Returns a client whose endpoints respond with `script`, in order, and the requests that were sent. */
+/**
+ * Returns a client whose requests receive the responses in `script`, in order. Also returns the list in which
+ * the client's requests are collected.
+ */
 function scripted(...script: Scripted[]) {
   const sent: { node: string; request: EndpointRequest }[] = [];
   const endpoint = (node: string): Endpoint => ({

@@ -4,10 +4,10 @@ import { EndpointError, type Endpoint, type EndpointRequest } from '../../cluste
 import type { Attempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfResponse, outcomeOfError, type Outcome } from './outcome.ts';
 
-/** The nodes that an operation is sent to, and its timeout. */
+/** Determines which nodes the attempts of an operation are sent to, and how long each attempt may take. */
 export interface RetryPolicy {
   readonly first: NodeId;
-  /** Returns the node to retry at after a rejected or lost attempt, or undefined to give up. */
+  /** Returns the node for the next attempt after a rejection or a lost response, or undefined to give up. */
   next(previous: NodeId, leader: string | null | undefined): NodeId | undefined;
   /**
    * Sent with every attempt of a write, so that the write takes effect at most once. Undefined if the nodes
@@ -20,7 +20,7 @@ export interface RetryPolicy {
 
 export interface OperationResult {
   readonly outcome: Outcome;
-  /** The node of the last attempt. */
+  /** The node that the last attempt was sent to. */
   readonly node: NodeId;
   readonly attempts: readonly Attempt[];
 }
@@ -64,8 +64,8 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
         const outcome = await attemptOnce(request, node, key, policy.timeoutMs);
         attempts.push({ node, time, result: outcome.type === 'ok' ? 'ok' : outcome.error });
         if (outcome.type === 'ok') return { outcome, node, attempts };
-        // A lost attempt may still take effect, so the operation stays unknown even if later attempts are
-        // rejected.
+        // An attempt with an unknown outcome may still take effect. The whole operation's outcome then stays
+        // unknown, even if later attempts are rejected.
         if (outcome.type === 'info') lost = outcome;
         const next =
           key === undefined || attempts.length >= attemptsMax

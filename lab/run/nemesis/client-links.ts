@@ -13,7 +13,10 @@ const clientLinks = (flow: (node: NodeId) => Flow) =>
     effect: (fault) => ({ kind: fault.cut }),
   });
 
-/** Blocks client requests to the targets. With `hold`, they arrive long after the clients have given up. */
+/**
+ * Blocks client requests to the target nodes. With `cut: 'hold'`, the requests are delivered when the fault
+ * is healed, long after the clients have given up.
+ */
 export const lostRequests = clientLinks((node) => ({ from: 'clients', to: node }));
 
 /** The targets execute client requests, but the responses are lost. This tests exactly-once semantics. */

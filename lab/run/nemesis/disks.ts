@@ -1,23 +1,27 @@
 /**
- * Disk faults: power cuts, stalls and write errors. The runner skips them if the cluster cannot inject them.
+ * Disk faults: power cuts, stalls and write errors. `NemesisRunner` skips these faults if the cluster's disks
+ * do not support them.
  */
 import type { Fault } from '../../formats/plan/plan.ts';
 import { killedBy, kill } from './kill.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault } from './node-fault.ts';
 
-/** A kill that also discards all unflushed writes. */
+/** Kills the target nodes and discards all their unflushed disk writes. */
 export const powerCut = killedBy((node, { control }) => control.cutPower(node));
 
-/** Combined with a power cut, a stall exposes votes and acknowledgements that a node sent before flushing. */
+/**
+ * Stalls the disks of the target nodes. If a power cut follows, this exposes any vote or acknowledgement that
+ * a node sent before flushing it to disk.
+ */
 export const stalledDisk = nodeFault<Extract<Fault, { kind: 'stalled-disk' }>>(
   (node, { control }) => control.stallDisk(node),
   (node, { control }) => control.resumeDisk(node),
 );
 
 /**
- * A node must not acknowledge data that its disk rejected. When the step ends, it restarts with the flushed
- * data.
+ * Makes the disks of the target nodes reject writes, to check that a node does not acknowledge data that it
+ * failed to store. Healing the fault restarts each node, which then has only its flushed data.
  */
 export const failingDisk: Nemesis<Extract<Fault, { kind: 'failing-disk' }>> = {
   ...nodeFault((node, { control }, { fault }) => control.failDisk(node, fault.how)),
@@ -29,14 +33,14 @@ export const failingDisk: Nemesis<Extract<Fault, { kind: 'failing-disk' }>> = {
 };
 
 /**
- * Returns the substitute for a disk fault that cannot be injected: a kill, if the fault would have killed its
- * nodes.
+ * Returns the fault to inject instead of a disk fault that the cluster does not support. Disk faults that end
+ * with a restart become a plain kill. A stalled disk has no substitute.
  */
 export function fallbackFor({ kind, target }: Fault): Fault | undefined {
   return kind === 'stalled-disk' ? undefined : { kind: 'kill', target };
 }
 
-/** Returns the id under which the history records the fallback of a step. */
+/** Returns the step id under which the history records a kill that replaced an unsupported disk fault. */
 export function fallbackId(step: string): string {
   return `${step}, as kill`;
 }

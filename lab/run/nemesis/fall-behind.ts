@@ -7,8 +7,8 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
 
 /**
- * How many entries a node may retain before its snapshot for slow followers, in multiples of the snapshot
- * threshold.
+ * How many log entries a node is allowed to retain after compaction, for the sake of slow followers. The unit
+ * is the snapshot threshold (`snapshotEntries`).
  */
 const thresholdsKept = 1;
 
@@ -27,7 +27,7 @@ export const fallBehind: Nemesis<FallBehind> = {
   isDone: ({ nodes }, { view, snapshotEntries }) => hasCompacted(view(), nodes, snapshotEntries),
 };
 
-/** Returns whether every other voter has compacted past the end of the targets' logs. */
+/** Returns whether every other voter has discarded the log entries that the isolated `nodes` need next. */
 function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
   const ends = nodes.map((node) => view.status(node)?.lastLogIndex ?? Infinity);
   const needed = Math.max(...ends) + thresholdsKept * snapshotEntries;

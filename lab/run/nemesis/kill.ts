@@ -7,7 +7,10 @@ const staggerMsMax = 250;
 
 type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
 
-/** Returns a nemesis that kills all targets at once, and restarts them on their old disks in random order. */
+/**
+ * Returns a nemesis that kills all target nodes at once by calling `inject`. To heal the fault, it restarts
+ * the nodes in random order, with their existing data.
+ */
 export function killedBy(inject: NodeAction<Kill>): Nemesis<Kill> {
   return {
     ...nodeFault(inject),

@@ -5,12 +5,17 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis, Skip, View } from './nemesis.ts';
 
 interface LinkFaultRules<F extends Fault> {
-  /** Returns the affected nodes and flows, or why there are none. */
+  /**
+   * Returns the target nodes and the directed links (`flows`) to disrupt, or the reason to skip the fault.
+   */
   resolve(fault: F, view: View, random: Random): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skip;
   effect(fault: F): LinkEffect;
 }
 
-/** Returns a nemesis that only affects links. Its rules are imposed and lifted under the id of the step. */
+/**
+ * Returns a nemesis that affects only network links. It registers its link rules under the id of the plan
+ * step, and removes them by that id to heal the fault.
+ */
 export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F> {
   return {
     resolve(fault, view, random) {

@@ -92,7 +92,10 @@ describe('the targets of a membership change', () => {
   });
 });
 
-/** Returns a fake cluster that accepts a change after `refusals` rejections, and records the requests. */
+/**
+ * Returns a fake cluster that rejects a membership change `refusals` times and then accepts it. The requests
+ * are recorded.
+ */
 function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
   const requested: Membership[] = [];
   const started: string[] = [];

@@ -16,17 +16,20 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type Change = Extract<Fault, { kind: 'membership' }>;
 
 /**
- * How long a new node's start is delayed for the leader to compact its log, so that the node needs a
- * snapshot.
+ * The longest time that a new node's start is delayed until the leader has compacted its log. After
+ * compaction, the new node can catch up only from a snapshot.
  */
 const compactedWithinMs = 5_000;
 const pollIntervalMs = 20;
-/** How often a step that targets the leader is retried if leadership moved before the change was accepted. */
+/**
+ * The maximum number of retries of a change that targets the leader. It is retried if another node became
+ * leader before the change was accepted.
+ */
 const retriesMax = 2;
 
 /**
- * Changes the membership while clients and other faults are active, and reverts the change when the step
- * ends. The step's nodes are the removed or demoted ones, followed by the joining spare.
+ * Changes the membership while clients and other faults are active, and reverts the change when the plan step
+ * ends. `nodes` lists the removed or demoted nodes first, and then the spare node that joins, if any.
  */
 export const membership: Nemesis<Change> = {
   resolve(fault, view, random): Resolution {
@@ -76,7 +79,8 @@ export const membership: Nemesis<Change> = {
   async end({ step, fault, nodes }, { operator, view }) {
     if (fault.stays === true) return;
     const { leaving, joining } = splitTargets(fault, nodes);
-    // The removed leader may have been a spare, which must not return as a voter.
+    // The removed leader may have been a spare node that had joined temporarily. Such a node must not be
+    // added back as a voter.
     const { spares } = view();
     const away = leaving.filter((node) => spares.includes(node));
     const back = leaving.filter((node) => !spares.includes(node));
@@ -86,8 +90,8 @@ export const membership: Nemesis<Change> = {
 };
 
 /**
- * Hides nodes that another step has added. If this step removed one, it could add the node back as a voter
- * after the other step has removed it for good.
+ * Excludes voters that another plan step has added temporarily. Otherwise this step could remove such a node,
+ * and later add it back after the other step had removed it permanently.
  */
 function withoutTemporaryMembers(view: View): View {
   return { ...view, voters: view.voters.filter((node) => !view.temporaryMembers.includes(node)) };
@@ -115,7 +119,10 @@ function editFor({ change }: Change, leaving: readonly NodeId[], joining: readon
   return new Map([...editOf(leaving, role), ...editOf(joining, 'voter')]);
 }
 
-/** Starts a spare that has never run, once the leader has compacted the start of its log. */
+/**
+ * Starts a spare node, unless it has run before. First waits a while for the leader to compact its log, so
+ * that the node needs a snapshot.
+ */
 async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: Context): Promise<void> {
   if (view().nodes.includes(node)) return;
   const hasDropped = (): boolean => {

@@ -13,7 +13,7 @@ const viewWith = (features: string[]) => {
   return viewOf(nodes, { status });
 };
 
-/** Injects the fault. The matching message arrives after this many polls. */
+/** Injects the message fault. The fake links report a matching message after `pollsUntilMatch` polls. */
 async function beginWhere(pollsUntilMatch: number) {
   let polls = 0;
   const links = {

@@ -6,7 +6,7 @@ import { missingFeature, resolveEnds } from './targets.ts';
 
 type Message = Extract<Fault, { kind: 'message' }>;
 
-/** Long enough for an election, which may have to happen before the message is sent. */
+/** How long to wait for a matching message. This allows for an election, which may have to happen first. */
 const messageTimeoutMs = 10_000;
 const pollIntervalMs = 20;
 
@@ -22,8 +22,8 @@ const onMessage = linkFault<Message>({
 });
 
 /**
- * Drops one message, or delays or duplicates it until the step ends. The fault is active from that message
- * on.
+ * Drops, delays or duplicates one message between nodes. A delayed message or a duplicate is delivered when
+ * the plan step ends. The fault counts as active once a matching message has been sent.
  */
 export const message: Nemesis<Message> = {
   ...onMessage,

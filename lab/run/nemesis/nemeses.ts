@@ -35,7 +35,7 @@ const nemeses: { readonly [Kind in FaultKind]: Nemesis<Extract<Fault, { kind: Ki
 };
 
 export function nemesisFor(fault: Fault): Nemesis {
-  // The table guarantees that the nemesis matches the fault's kind, although the return type cannot express
-  // that.
+  // The type of `nemeses` guarantees that this nemesis handles the fault's kind, although the return type
+  // here does not show it.
   return nemeses[fault.kind];
 }

@@ -1,6 +1,6 @@
 /**
- * A nemesis implements one fault kind: it resolves the target when the step is due, injects the fault, and
- * heals it. It uses only the interfaces below, and so works with any cluster.
+ * A nemesis implements one kind of fault: it chooses the target nodes when a plan step is due, injects the
+ * fault, and heals it. A nemesis uses only the interfaces in this file, so it works with any kind of cluster.
  */
 import type { Random } from '@raft-lab/workloads';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
@@ -8,7 +8,7 @@ import type { LinkRule, Links } from '../../cluster/network/links.ts';
 import type { DiskFailure, Fault } from '../../formats/plan/plan.ts';
 import type { Edit } from './edit.ts';
 
-/** The state of the cluster when a step starts. */
+/** The state of the cluster, from which a nemesis chooses its target nodes. */
 export interface View {
   /** Every node that the lab has started, in plan order, including those that are down now. */
   readonly nodes: readonly NodeId[];
@@ -16,30 +16,37 @@ export interface View {
   readonly running: readonly NodeId[];
   /** The running node that claims leadership in the highest term, if any. */
   readonly leader: NodeId | null;
-  /** The configurations that may be active. There are several while a change is in progress. */
+  /**
+   * The configurations that could currently be in effect. There are several while a membership change is in
+   * progress.
+   */
   readonly possible: readonly Membership[];
-  /** The nodes that vote in at least one possible configuration. */
+  /** The nodes that are voters in at least one of the `possible` configurations. */
   readonly voters: readonly NodeId[];
   /**
-   * Nodes that are in neither the initial configuration nor any possible one. Never-started nodes come first.
+   * The nodes that are available to join the cluster: they were not initial voters, and are not members now.
+   * Nodes that have never been started come first.
    */
   readonly spares: readonly NodeId[];
-  /** Members that another step has added temporarily. */
+  /** Spare nodes that a plan step has added to the cluster temporarily. */
   readonly temporaryMembers: readonly NodeId[];
-  /** Returns the target nodes of a step, or undefined if the step has not started. */
+  /** Returns the target nodes of a plan step, or undefined if the step has not started. */
   targetsOfStep(step: string): readonly NodeId[] | undefined;
   /** Returns the latest status of a running node. */
   status(node: NodeId): Status | undefined;
 }
 
-/** Starts, kills and pauses nodes, and records that in the history. */
+/** Starts, kills and pauses nodes. Starts and kills are recorded in the history. */
 export interface NodeControl {
   kill(node: NodeId): Promise<void>;
   cutPower(node: NodeId): Promise<void>;
   /** Stalls the disk until `resumeDisk` is called or the node exits. */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
-  /** Makes the disk reject writes until the node restarts. The node is allowed to exit meanwhile. */
+  /**
+   * Makes the node's disk reject writes until the node restarts. If the node exits during that time, the exit
+   * does not count as a crash.
+   */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   start(node: NodeId): Promise<void>;
   pause(node: NodeId): Promise<void>;
@@ -53,9 +60,10 @@ export type RequestOutcome =
 /** Sends administrative requests to the cluster, and records them in the history. */
 export interface ClusterOperator {
   /**
-   * Requests a membership change until it is accepted or times out. Changes run one at a time.
-   * @param choose returns the change, given the current leader. It may return a different change than before
-   * only while `isFree` is true, which means that all earlier requests were definitely rejected.
+   * Retries a membership change until it is accepted or times out. Only one change runs at a time.
+   * @param choose is called before an attempt with the current leader, and returns the change to request.
+   * `isFree` is true if all earlier attempts were definitely rejected. Only then is `choose` allowed to
+   * return a different change than before.
    */
   change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
@@ -66,7 +74,7 @@ export interface ClusterOperator {
 export interface ClientControl {
   /**
    * Starts `count` extra clients that each send one request to `node`.
-   * @param name the prefix of the values that they write
+   * @param name the prefix of the values that these clients write
    */
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void;
   /** Stops the workload from sending requests to `node`, until `stopAvoiding` is called. */
@@ -103,7 +111,7 @@ export interface Skip {
   readonly kind: 'skipped';
   readonly code?: SkipCode;
   readonly reason: string;
-  /** Waiting will not help. */
+  /** Set if the reason is permanent, so that the plan step is skipped without waiting for a target. */
   readonly isFinal?: true;
 }
 
@@ -113,7 +121,7 @@ export const noLeader = skipped('no-leader', 'there is no leader');
 export const noSpare = skipped('no-spare', 'there is no spare node outside the configuration');
 export const noOtherSide = skipped('no-other-side', 'no node is left on the other side');
 
-/** The nodes and link rules that a fault's target resolved to, or why the fault is skipped. */
+/** The nodes and link rules that a fault will affect, or the reason why the fault is skipped. */
 export type Resolution =
   | { readonly kind: 'resolved'; readonly nodes: readonly NodeId[]; readonly rules: readonly LinkRule[] }
   | Skip;
@@ -126,8 +134,8 @@ export interface ResolvedFault<F extends Fault = Fault> {
 }
 
 /**
- * The result of injecting a fault that depends on the cluster's cooperation: the final target nodes and, if
- * the fault did not become active, the reason.
+ * The result of injecting a fault that the cluster can refuse, such as a membership change. `nodes` are the
+ * nodes that were actually targeted. If the fault never became active, `givenUp` is the reason.
  */
 export interface Onset {
   readonly nodes: readonly NodeId[];
@@ -137,7 +145,7 @@ export interface Onset {
 export interface Nemesis<F extends Fault = Fault> {
   resolve(fault: F, view: View, random: Random): Resolution;
   begin(resolved: ResolvedFault<F>, context: Context): Promise<Onset | undefined>;
-  /** Returns whether the fault has had its effect, so that the step can end early. */
+  /** Returns whether the fault has had its intended effect, so that it can be healed early. */
   isDone?(resolved: ResolvedFault<F>, context: Context): boolean;
   end(resolved: ResolvedFault<F>, context: Context): Promise<void>;
 }

@@ -25,14 +25,15 @@ export function nodeFault<F extends Fault>(
   return { resolve: resolveNodes, begin: toEach(inject), end: toEach(heal) };
 }
 
-/** Suspends the targets with their connections open, and resumes them when the step ends. */
+/** Suspends the target nodes without closing their connections, and resumes them when the plan step ends. */
 export const pause = nodeFault<Extract<Fault, { kind: 'pause' }>>(
   (node, { control }) => control.pause(node),
   (node, { control }) => control.resume(node),
 );
 
 /**
- * The step does not wait for the responses, since an isolated node cannot respond until it is reconnected.
+ * Sends a burst of client requests to the target nodes. The plan step does not wait for the responses, since
+ * an isolated node cannot respond until it is reconnected.
  */
 export const burst = nodeFault<Extract<Fault, { kind: 'burst' }>>((node, { clients }, { step, fault }) =>
   clients.sendBurst(node, fault.of, fault.count, step),

@@ -7,12 +7,18 @@ import { linkFault } from './link-fault.ts';
 import { largestMinority, resolveEnds } from './targets.ts';
 import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
 
-/** The number of random node orders that `shortOfQuorum` tries. */
+/**
+ * How many random orderings of the nodes `shortOfQuorum` tries in its search for the largest set that is not
+ * a quorum.
+ */
 const ordersTried = 40;
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
-/** Network partitions, in six shapes and three kinds of cut. */
+/**
+ * Partitions the network. The fault's `shape` selects the links to cut. Its `cut` selects whether their
+ * connections are closed, or their traffic is dropped or held back.
+ */
 export const partition: Nemesis<Partition> = linkFault({
   resolve(fault, view, random) {
     const { shape } = fault;
@@ -54,8 +60,8 @@ function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View,
       return bothWays(order.slice(0, side), order.slice(size - side));
     }
     case 'majorities-ring': {
-      // Each node reaches the same number of neighbours in both directions, which gives every node a
-      // different majority.
+      // The nodes form a ring, and each can reach only its `reach` nearest neighbours on either side. Every
+      // node then sees a majority, but no two nodes see the same one.
       const reach = Math.ceil(largestMinority(size + 1) / 2);
       return order.flatMap((from, i) =>
         order
@@ -67,14 +73,15 @@ function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View,
 }
 
 /**
- * Returns a largest set of nodes that includes the leader but is not a quorum of every possible
- * configuration. A faulty node treats this set as a quorum if it counts learners, or merges the two halves of
- * a joint configuration.
+ * Returns a set of nodes that includes the leader and is as large as possible without being a quorum. Here, a
+ * quorum needs a majority in every configuration that could be in effect. A faulty leader treats this set as
+ * a quorum if it counts learners, or merges the two halves of a joint configuration.
  */
 function shortOfQuorum({ nodes, leader, possible }: View, random: Random): readonly NodeId[] {
   if (leader === null || isQuorum(possible, (node) => node === leader)) return [];
   let side: readonly NodeId[] = [leader];
-  // Each random order yields a maximal set. The largest of several is good enough.
+  // Add nodes greedily in random order. One order may miss the largest set, so keep the best of several
+  // tries.
   for (let tries = 0; tries < ordersTried; tries += 1) {
     const found = new Set([leader]);
     for (const node of random.sample(nodes, nodes.length))

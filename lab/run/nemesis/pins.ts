@@ -1,18 +1,18 @@
 /**
- * Pins the targets of a recorded run for a replay: each step targets the same nodes, even if the leader
- * differs.
+ * Extracts the target nodes of each plan step from a recorded run. A replay then injects each fault into the
+ * same nodes, even if a different node is leader this time.
  */
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { affectsDisks, type Fault } from '../../formats/plan/plan.ts';
 import { fallbackId } from './disks.ts';
 import { skipped, type Resolution, type ResolvedFault, type View } from './nemesis.ts';
 
-/** The recorded target of each step, by step id. Steps that the recorded run did not reach are absent. */
+/** The targets that each plan step had in a recorded run, by step id. Steps that never started are absent. */
 export type Pins = ReadonlyMap<string, Resolution>;
 
 /**
- * Returns the pin name for one turn of a shifting partition. Turns count from 1, and the first uses the step
- * id.
+ * Returns the key in `Pins` for one round (`turn`) of a partition that changes its sides periodically. Rounds
+ * count from 1, and the key of the first round is the plain step id.
  */
 export function turnOf(step: string, turn: number): string {
   return turn === 1 ? step : `${step}, turn ${turn}`;
@@ -31,8 +31,8 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
       pins.set(turnOf(step, turn), { kind: 'resolved', nodes, rules });
     }
     if (stage !== 'skipped') continue;
-    // A disk fault that had targets was skipped only because the machine could not inject it. Later steps may
-    // refer to its nodes.
+    // If a skipped disk fault has target nodes, it was skipped only because the machine did not support it.
+    // Keep its targets, because later plan steps can reuse them.
     const hadTargets = affectsDisks(fault) && nodes.length > 0;
     if (hadTargets) fallbacks.add(fallbackId(step));
     pins.set(
@@ -50,14 +50,14 @@ export function hasReplayableFaults(pins: Pins): boolean {
   return pins.values().some(({ kind }) => kind === 'resolved');
 }
 
-/** Returns the recorded target, or why it cannot be used now. */
+/** Returns the targets from the recorded run, or the reason why the replay cannot use them now. */
 export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: View): Resolution {
   if (pin.kind === 'skipped')
     return {
       ...skipped('skipped-in-recording', `it was skipped in the recorded run too: ${pin.reason}`),
       isFinal: true,
     };
-  // A spare need not be running, because a membership change starts it.
+  // A spare node does not have to be running, because a membership change starts it.
   const available = fault.kind === 'membership' ? [...running, ...spares] : running;
   const absent = pin.nodes.filter((node) => !available.includes(node));
   if (absent.length === 0) return pin;
@@ -65,7 +65,8 @@ export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }
 }
 
 /**
- * For a membership change that targets the leader, returns the fault with the recorded leader as its target.
+ * Replaces the target `leader` in a membership change with the name of the node that was leader in the
+ * recorded run. Other faults are returned unchanged.
  */
 export function pinnedFault(fault: Fault, pin: Resolution): Fault {
   const [leader] = pin.kind === 'resolved' ? pin.nodes : [];
@@ -74,8 +75,8 @@ export function pinnedFault(fault: Fault, pin: Resolution): Fault {
 }
 
 /**
- * Returns a note for the history if a step targets the recorded leader, but the leader is now a different
- * node.
+ * Returns a remark for the history if a fault is meant for the leader, but the replay injects it into a node
+ * that was leader only in the recorded run.
  */
 export function pinnedRemark(fault: Fault, { nodes }: ResolvedFault, { leader }: View): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;

@@ -4,8 +4,8 @@ import { between } from './partition.ts';
 import { resolveEnds } from './targets.ts';
 
 /**
- * Degrades the targets' links: `latency`, `bandwidth`, `slicer` (splits traffic into small chunks) and
- * `reset`.
+ * Degrades the links of the target nodes. It adds latency, limits bandwidth, splits traffic into small chunks
+ * (`slicer`), or resets connections.
  */
 export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth' | 'slicer' | 'reset' }>>({
   resolve(fault, view, random) {
@@ -15,7 +15,8 @@ export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth
     const direction = fault.kind === 'latency' ? fault.direction : undefined;
     const outbound = direction === 'inbound' ? [] : between(nodes, others);
     const inbound = direction === 'outbound' ? [] : between(others, nodes);
-    // A flow between two targets is in both lists, and must not be slowed twice.
+    // A link between two target nodes is both outbound and inbound. Remove such duplicates, so that no link
+    // is slowed twice.
     const byEnds = new Map([...outbound, ...inbound].map((flow) => [`${flow.from} ${flow.to}`, flow]));
     return { nodes, flows: [...byEnds.values()].filter(({ from, to }) => from !== to) };
   },
@@ -24,7 +25,7 @@ export const slowLinks = linkFault<Extract<Fault, { kind: 'latency' | 'bandwidth
       const { kind, latencyMs, jitterMs } = fault;
       return { kind, latencyMs, jitterMs };
     }
-    // Apart from its target, the fault has the same fields as its link effect.
+    // The link effect consists of all fields of the fault except `target`.
     const { target: _, ...effect } = fault;
     return effect;
   },

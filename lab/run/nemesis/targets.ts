@@ -5,7 +5,8 @@ import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
 import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 
 /**
- * Resolves a target to nodes, or returns why it has none. Random targets are chosen among running nodes only.
+ * Returns the nodes that a target such as `leader` or `minority` refers to, or the reason why there are none.
+ * Random choices are made among running nodes only.
  */
 export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skip {
   const { running, leader } = view;
@@ -58,8 +59,8 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
 }
 
 /**
- * Sorts the nodes by their last reported commit index, highest first. Ties go to the leader, and are
- * otherwise broken at random.
+ * Sorts the nodes by their last reported commit index, highest first. Among nodes with the same index, the
+ * leader comes first and the others are in random order.
  */
 function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
   const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
@@ -67,12 +68,15 @@ function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): No
   return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));
 }
 
-/** Returns the largest number of nodes that can fail while a majority of `size` remains. */
+/** Returns how many nodes can fail in a cluster of `size` nodes while a majority remains. */
 export function largestMinority(size: number): number {
   return Math.floor((size - 1) / 2);
 }
 
-/** Resolves both ends of a link fault: its target, and `others`, which defaults to all nodes. */
+/**
+ * Returns the nodes at both ends of the links that a fault affects: `fault.target` at one end, and
+ * `fault.others` (by default, all nodes) at the other.
+ */
 export function resolveEnds(
   fault: { readonly target: Target; readonly others?: Target | undefined },
   view: View,
@@ -90,7 +94,10 @@ export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, rand
   return 'reason' in nodes ? nodes : { kind: 'resolved', nodes, rules: [] };
 }
 
-/** Returns why a fault that needs `feature` must be skipped, or undefined if all `nodes` list the feature. */
+/**
+ * Returns the reason to skip a fault that needs `feature`, or undefined if all `nodes` list that feature in
+ * their status.
+ */
 export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
   const withoutStatus = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);

@@ -2,13 +2,16 @@
 import { gutter, nodeHeight } from './layout.mjs';
 import { ticks, timeText } from './view.mjs';
 
-/** Labels for the bands of nodes that do not vote or are not running. */
+/** The text shown in a node's row of the timeline while the node is not running or is not a voter. */
 const bandLabels = { down: 'down', paused: 'paused', learner: 'learner', idle: 'not a member' };
 
-/** The opacity of the term colour, by role. Other roles and states have a fixed colour. */
+/**
+ * For each role, the opacity with which a node's row shows the colour of its term. Roles and states that are
+ * not listed have a fixed colour.
+ */
 const termStrengths = { leader: 1, follower: 0.28, learner: 0.16, idle: 0.06 };
 const bandPx = 18;
-/** The vertical padding of the roles that have a thinner band. */
+/** Followers and candidates get a thinner bar. This is the padding above and below that bar, in pixels. */
 const insetsPx = { follower: 7, candidate: 4 };
 
 export function clusterTracks({ painter, data, layout, view, state }) {

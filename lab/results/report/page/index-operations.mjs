@@ -1,4 +1,7 @@
-/** Finds operations by lane and time, by outcome and time, and by history line. */
+/**
+ * Indexes the client operations for fast lookup: by timeline row (lane) and time, by outcome and time, and by
+ * line number in the history file.
+ */
 
 export function indexOperations(operations, lanes) {
   const indexesByLane = Array.from({ length: lanes }, () => []);
@@ -13,7 +16,8 @@ export function indexOperations(operations, lanes) {
 
   return {
     /**
-     * Returns the lane's operations in a time range. They never overlap, so their end times are sorted too.
+     * Returns the indexes of the operations in one lane that overlap a time range. Operations in a lane never
+     * overlap each other, so both their start and end times can be found by binary search.
      */
     inLane(lane, fromUs, toUs) {
       const indexes = byLane[lane];
@@ -23,8 +27,8 @@ export function indexOperations(operations, lanes) {
       );
     },
     /**
-     * Divides a time range into equal buckets, and counts the operations with this outcome that ended in
-     * each.
+     * Divides a time range into `parts` equal buckets. Returns, for each bucket, how many operations ended in
+     * it with the given outcome.
      */
     endsIn(outcome, fromUs, toUs, parts) {
       const counts = new Float64Array(parts);
@@ -38,7 +42,10 @@ export function indexOperations(operations, lanes) {
       }
       return counts;
     },
-    /** Returns the operations whose invocation or completion is one of these history lines. */
+    /**
+     * Returns the indexes of the operations that were invoked or completed on one of these lines of the
+     * history file.
+     */
     withLines(lines) {
       return operations.line.flatMap((line, at) =>
         lines.has(line) || lines.has(operations.endLine[at]) ? [at] : [],
@@ -57,8 +64,8 @@ export function indexOperations(operations, lanes) {
 }
 
 /**
- * Returns the index of the first item that satisfies `predicate`, by binary search. All later items must
- * satisfy it too.
+ * Returns the index of the first item that satisfies `predicate`, by binary search. The items must be ordered
+ * so that all items after that one satisfy `predicate` too.
  */
 function firstIndex(items, predicate) {
   let low = 0;

@@ -1,5 +1,6 @@
 /**
- * The entry point of the report's script. It connects the timeline, its controls and the evidence buttons.
+ * The entry point of the script in `report.html`. It connects the timeline to its controls, and to the
+ * buttons that highlight a piece of evidence.
  */
 import { clusterTracks } from './cluster-tracks.mjs';
 import { indexOperations } from './index-operations.mjs';
@@ -26,7 +27,10 @@ const data = await unpackedData(find('run-data').textContent);
 const { operations } = data;
 const index = indexOperations(operations, data.lanes);
 const layout = createLayout(data);
-/** The highlighted operations, history lines, key and fault, and the time at the cursor. */
+/**
+ * What the user has highlighted (operations, lines of the history file, a register key and a fault), and the
+ * time at the cursor.
+ */
 const state = {
   highlighted: new Set(),
   lines: new Set(),
@@ -34,7 +38,10 @@ const state = {
   fault: undefined,
   cursor: data.endUs,
 };
-/** An operation is dimmed if evidence or a key is highlighted and the operation is not part of it. */
+/**
+ * Returns whether an operation is dimmed. While the user highlights a piece of evidence or a register key,
+ * all unrelated operations are dimmed.
+ */
 const isFaint = (at) =>
   !state.highlighted.has(at) &&
   (state.key === undefined ? state.highlighted.size > 0 : operations.key[at] !== state.key);
@@ -58,7 +65,9 @@ function redraw() {
   });
 }
 
-/** The cursor is an element on top of the canvas, so moving it does not repaint the operations. */
+/**
+ * Moves the time cursor. The cursor is an HTML element on top of the canvas, so moving it needs no repaint.
+ */
 function moveCursorTo(us) {
   state.cursor = us;
   const cursorUs = view.nearest(us);
@@ -127,8 +136,8 @@ function describeOperation(at) {
 }
 
 /**
- * Highlights the history lines of one piece of evidence, dims the other operations, and zooms to their time
- * range.
+ * Highlights the events on the given lines of the history file, and zooms to their time range. All other
+ * operations are dimmed.
  */
 function showEvidence(lines) {
   state.lines = new Set(lines);

@@ -2,7 +2,10 @@
 
 const columns = ['node', 'state', 'term', 'leader', 'commit', 'applied', 'last', 'snapshot', 'voters'];
 
-/** Returns a node's band at the given time, or undefined if the node was not responding. */
+/**
+ * Returns the interval (band) that holds a node's role and term at time `us`, or undefined if the node was
+ * not responding then.
+ */
 export function bandAt(bands, us) {
   return bands.findLast(([, , from, to]) => us >= from && us <= to);
 }

@@ -25,8 +25,8 @@ export function operationTracks({ painter, data, layout, index, view, state, isF
           drawOperation(colours, at, left, right, top, laneHeight);
           continue;
         }
-        // When zoomed out, many operations share a pixel. Unknown outcomes take precedence over refused, and
-        // refused over ok.
+        // When zoomed out, many operations share a pixel, and only one colour can be shown. An unknown
+        // outcome takes precedence over a refusal, and a refusal over a success.
         const pixel = Math.max(0, Math.floor((from[at] - fromUs) / pixelUs));
         const isDimmed = isFaint(at);
         const weight = isDimmed ? 0 : 1 + outcome[at];
@@ -66,7 +66,10 @@ export function operationTracks({ painter, data, layout, index, view, state, isF
     context.globalAlpha = 1;
   }
 
-  /** Marks the events in the highlighted evidence that are not client operations. */
+  /**
+   * Draws a vertical line at each highlighted event that is not a client operation, such as a status
+   * response.
+   */
   function drawMarks(colours) {
     context.strokeStyle = colours.mark;
     context.fillStyle = colours.mark;

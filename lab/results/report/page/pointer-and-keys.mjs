@@ -2,7 +2,10 @@
 
 const zoomStep = 0.6;
 
-/** Calls `onPoint` with the pointer's x position. `describe` returns the tooltip lines for a position. */
+/**
+ * Handles dragging, hovering and the mouse wheel on the timeline. `onPoint` is called with the pointer's x
+ * coordinate, and `describe` returns the tooltip text for a point.
+ */
 export function watchPointer({ canvas, tip, painter, view, describe, onPoint }) {
   let drag;
   canvas.addEventListener('pointerdown', (event) => {
@@ -36,7 +39,7 @@ export function watchPointer({ canvas, tip, painter, view, describe, onPoint }) 
   canvas.addEventListener(
     'wheel',
     (event) => {
-      // Vertical scrolling without a modifier key is left to the page.
+      // Without a modifier key, the vertical wheel is not handled here, so that it still scrolls the page.
       if (event.ctrlKey || event.metaKey) {
         event.preventDefault();
         view.zoom(painter.us(event.offsetX), Math.exp(Math.max(-80, Math.min(80, event.deltaY)) / 160));

@@ -7,15 +7,15 @@ export function createRaster(columns, rows) {
   const pixels = new Uint32Array(image.data.buffer);
 
   return {
-    /** Sets a pixel's colour. Its opacity accumulates with every call. */
+    /** Sets a pixel's colour. Painting the same pixel again makes it more opaque. */
     put(column, row, colour, alpha) {
       const position = row * columns + column;
       const before = pixels[position] >>> 24;
       pixels[position] = ((before + (255 - before) * alpha) << 24) | colour;
     },
     /**
-     * Copies the buffer to `target`, with each row `tall` pixels high and `step` pixels below the previous
-     * one.
+     * Copies the buffer to the canvas context `target`. Each row is scaled to a height of `tall` pixels, and
+     * the rows start `step` pixels apart.
      */
     drawOn(target, { left, top, wide, tall, step }) {
       context.putImageData(image, 0, 0);

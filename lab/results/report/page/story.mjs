@@ -1,4 +1,4 @@
-/** Lets the user step through the failure story with its buttons and the arrow keys. */
+/** Lets the user page through the step-by-step explanation of a failure, with buttons or the arrow keys. */
 export function watchStory() {
   const story = document.getElementById('story');
   if (story === null) return;

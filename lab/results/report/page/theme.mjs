@@ -1,6 +1,6 @@
 /**
  * Reads the canvas colours from the page's CSS variables, so that the themes are defined in one place.
- * @param hues the hue of each term
+ * @param hues the hue of each Raft term
  */
 export function currentColours(hues) {
   const style = getComputedStyle(document.documentElement);

@@ -8,7 +8,9 @@ export function unpackedData(text) {
   return new Response(json).json().then((data) => ({ ...data, operations: unpackedOperations(data) }));
 }
 
-/** Reverses the delta encoding and restores the omitted columns. */
+/**
+ * Reverses the delta encoding of the operations, and recomputes the fields that were omitted to save space.
+ */
 function unpackedOperations({ operations, kinds, keys, laneOf }) {
   const { from, length, line, endLine, process, f, key, outcome, call } = operations;
   for (let at = 1; at < from.length; at += 1) {
@@ -21,7 +23,8 @@ function unpackedOperations({ operations, kinds, keys, laneOf }) {
     endLine: endLine.map((distance, at) => line[at] + distance),
     lane: process.map((id) => laneOf[id]),
     call: call.map((rest, at) => `${kinds[f[at]]} ${keys[key[at]]}${rest}`),
-    // An index into `colours.styles`. Ok operations are coloured by kind, and the others by outcome.
+    // An index into `colours.styles`. A successful operation is coloured by its kind (read, write or
+    // compare-and-set), and any other operation by its outcome.
     style: f.map((kind, at) => (outcome[at] === 0 ? kind : 2 + outcome[at])),
   };
 }

@@ -1,5 +1,6 @@
 /**
- * The visible time range of the timeline, in microseconds. This module does not draw; it calls `onChange`.
+ * Tracks the visible time range of the timeline, in microseconds. When the range changes, it calls `onChange`
+ * so that the caller can repaint.
  */
 
 const leastSpanUs = 200;
@@ -19,7 +20,10 @@ export function createView(endUs, onChange) {
       view.to = view.from + span;
       onChange();
     },
-    /** Zooms in if `factor` is below 1. The time `at` keeps its position on the screen. */
+    /**
+     * Multiplies the visible duration by `factor`, so a factor below 1 zooms in. The time `at` stays at the
+     * same position on the screen.
+     */
     zoom(at, factor) {
       const span = possibleSpan((view.to - view.from) * factor);
       const share = (at - view.from) / (view.to - view.from);

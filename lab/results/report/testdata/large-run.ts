@@ -12,8 +12,8 @@ const downMs = 1_000;
 const pollEveryMs = 500;
 
 /**
- * Builds a run with about this many operations, at 660 per second. Some are refused, and some have an
- * unknown outcome.
+ * Builds a run with approximately the given number of operations, at 660 per second. Some operations are
+ * refused, and some have an unknown outcome.
  */
 export function largeRun(operations: number): Facts {
   const endMs = Math.round((operations * turnMs) / clients);
@@ -54,7 +54,10 @@ function addPolls(run: RunBuilder, ms: number): void {
   });
 }
 
-/** As in a real run, a client continues under a new process number after an unknown outcome. */
+/**
+ * Adds the client operations. As in a real run, a client continues under a new process number after an
+ * operation with an unknown outcome.
+ */
 function addOperations(run: RunBuilder, endMs: number): void {
   const random = seededRandom(7);
   const between = (fromMs: number, toMs: number): number => random.int(fromMs * 1_000, toMs * 1_000) / 1_000;

@@ -30,7 +30,7 @@ export function smallRun({ stale }: { readonly stale: boolean }): Facts {
       run.status(ms, node, { role, term: leads + 1 }, { life: node === 'n2' && ms > 1_205 ? 2 : 1 });
     });
   for (let ms = 120; ms < 1_700; ms += 20) {
-    // Only nodes that can reach a majority acknowledge anything.
+    // Route requests around the node that is isolated or killed, because a correct node could not serve them.
     const away = ms > 280 && ms < 720 ? 'n1' : ms > 880 && ms < 1_220 ? 'n2' : undefined;
     const turn = nodes[(ms / 20) % 3] ?? 'n1';
     const node = turn === away ? 'n3' : turn;

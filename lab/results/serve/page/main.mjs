@@ -14,7 +14,10 @@ updates.onmessage = ({ data }) => {
 updates.onerror = () =>
   showProblem('The connection to raft-lab was lost. The report is in the folder of the run.');
 
-/** Replaces an element's content, and restores the focus to the element with the same id. */
+/**
+ * Replaces an element's content. If a replaced child had the keyboard focus, the new child with the same id
+ * gets it.
+ */
 function put(element, html) {
   if (element === null) return;
   const focused = element.contains(document.activeElement) ? document.activeElement.id : '';
@@ -52,7 +55,8 @@ addEventListener('click', ({ target }) => {
   const node = target.closest('.nodes [data-node]')?.dataset.node;
   if (node !== undefined) choose(node);
 });
-// Use pointerdown instead of click, because the ring may be re-rendered between press and release.
+// Use pointerdown instead of click, because the node diagram can be re-rendered between press and release,
+// which would lose the click.
 byId('ring').addEventListener('pointerdown', ({ target }) => {
   const node = target.closest('[data-node]')?.dataset.node;
   if (node !== undefined && byId('hint') !== null) choose(node);

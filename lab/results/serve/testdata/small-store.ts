@@ -1,4 +1,4 @@
-/** Writes runs into a store for tests. */
+/** Writes sample runs into an output folder, for tests. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { smallRun, smallRunInfo } from '../../report/testdata/small-run.ts';

@@ -1,2 +1,5 @@
-/** What a node did to violate a rule, and what a correct node does, in English and Chinese. `{}` stands for the node's name. */
+/**
+ * Two sentences about a Raft rule, in English and then in Chinese: what a node did to violate the rule, and
+ * what a correct node does. `{}` is replaced with the node's name.
+ */
 export type RuleTexts = readonly [violation: string, correct: string, violationZh: string, correctZh: string];

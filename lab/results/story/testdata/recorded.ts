@@ -1,6 +1,6 @@
 /**
- * Loads excerpts of runs that were recorded with real processes. Each contains only the lines that its story
- * needs.
+ * Loads excerpts of runs that were recorded with real processes. Each excerpt contains only the history and
+ * log lines that are needed to explain its failure.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

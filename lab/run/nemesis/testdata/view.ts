@@ -1,8 +1,8 @@
 import type { View } from '../nemesis.ts';
 
 /**
- * Returns the view of a healthy cluster: all nodes are running voters, the first is the leader, and none has
- * a status.
+ * Returns the view of a healthy cluster: all nodes are running voters, and the first node is the leader. No
+ * node has reported a status yet.
  */
 export function viewOf(nodes: readonly string[], more: Partial<View> = {}): View {
   return {
