@@ -1,6 +1,6 @@
 /**
- * The test cases require only Raft, not the design of our own nodes: a correct node with different design
- * choices passes.
+ * Checks that the conformance tests require only Raft, not the design of our own nodes: a correct node with
+ * different design choices must pass them.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -13,7 +13,9 @@ import type { TestCase } from './harness/test-case.ts';
 import { renderSuiteResult } from './report/render-results.ts';
 
 const limitMs = 600_000;
-/** The remaining test cases need root, or a feature that this node does not have. */
+/**
+ * More than this many test cases must pass. The others need root, or a feature that this node does not have.
+ */
 const passedMin = 95;
 const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;
 if (!canRun)
@@ -35,7 +37,8 @@ if (!canRun)
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
     const failed = failedCases(results).map(({ testCase }) => testCase);
     if (failed.length === 0) return;
-    // On an overloaded machine a correct node may miss a timeout once. A rerun must then pass, not merely not fail.
+    // On an overloaded machine a correct node may miss a timeout, so failed test cases are rerun once. They
+    // must then pass: a skipped or inconclusive result is not enough.
     process.stderr.write(`RETRIED: other-design ${variant}: ${failed.map(({ name }) => name).join(', ')}\n`);
     const notPassed = (await run(failed)).filter(({ outcome }) => outcome !== 'passed');
     expect(notPassed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);

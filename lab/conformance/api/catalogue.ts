@@ -39,10 +39,10 @@ export const catalogue: readonly Check[] = [
   statusNeverDecreases,
 ];
 
-/** Checks of these features help with debugging, but do not affect a grade. */
+/** The checks of these optional features help with debugging, but do not affect a student's grade. */
 const ungradedFeatures: readonly (Feature | undefined)[] = ['trace', 'rpc'];
 
-/** The sections of `docs/contract.md` with checks that can earn points. */
+/** The sections of `docs/contract.md` that have at least one check that counts towards a grade. */
 export const contractSections: readonly string[] = [
   ...new Set(
     catalogue.filter(({ feature }) => !ungradedFeatures.includes(feature)).map(({ section }) => section),

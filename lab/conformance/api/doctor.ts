@@ -1,4 +1,4 @@
-/** The exports of the doctor that the CLI and grading use. */
+/** The entry point of `raft-lab doctor`, the node contract checker, for the CLI and for grading. */
 export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
 export { features } from '../../formats/history/features.ts';
 export { defaultLimits } from './limits.ts';

@@ -18,7 +18,10 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
   return findings;
 }
 
-/** The simulator has no sockets, and the reference node forwards writes instead of rejecting them. */
+/**
+ * The checks that are skipped in these tests: the simulator has no sockets, and the reference node forwards
+ * writes instead of rejecting them with the leader's name.
+ */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
 const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
 const passedIn = (findings: readonly CheckFinding[]): string[] =>
@@ -158,7 +161,7 @@ describe('an examination', () => {
     const skipped = findings.flatMap((finding) => (finding.outcome === 'not-tried' ? [finding] : []));
     expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
-      // The number of timeouts, and the duration of each.
+      // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
       reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
     });
     expect(exitCodeOf(findings)).toBe(1);

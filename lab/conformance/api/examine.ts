@@ -35,10 +35,13 @@ const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = generatePlan
 });
 /** The cluster options that are the same for every implementation. */
 export const examinedCluster = { nodes, voters, heartbeatMs, electionMs, snapshotEntries };
-/** Makes nodes that support the RPCs of `docs/rpc.md` use them. */
+/** The environment that makes a node use the RPCs of `docs/rpc.md`, if it supports them. */
 export const examinedEnvironment = { RAFT_RPC: 'on' };
 
-/** @param cleanup removes the cluster and its logs */
+/**
+ * Creates the cluster on which the checks run.
+ * @param cleanup the stack whose disposal removes the cluster and its logs
+ */
 export async function clusterToExamine(
   cleanup: AsyncDisposableStack,
   { create, source }: ChosenCluster,

@@ -1,4 +1,7 @@
-/** The cluster as the checks use it: sends requests, and stops and starts nodes. Every wait has a timeout. */
+/**
+ * The checks' interface to the cluster: it sends requests, and stops and starts nodes. Every wait has a
+ * timeout.
+ */
 import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -78,9 +81,9 @@ export class ExaminedNodes {
   }
 
   /**
-   * Sends a request to the leader, as the lab's clients do: follows `not-leader` redirects, and retries while
-   * there is no leader. Also retries after an unknown outcome, except for a compare-and-set, whose retry
-   * would fail if the first attempt took effect. Returns the last exchange.
+   * Sends a request to the leader, and returns the last exchange. Follows `not-leader` redirects, and retries
+   * while there is no leader. Also retries after an unknown outcome, except for a compare-and-set, whose
+   * retry would fail if the first attempt took effect.
    */
   async sendToLeader(
     request: ApiRequest,

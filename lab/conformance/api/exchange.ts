@@ -47,7 +47,9 @@ export function jsonObjectOf(exchange: Exchange): Readonly<Record<string, unknow
   return isObject ? (body as Readonly<Record<string, unknown>>) : undefined;
 }
 
-/** Returns the features that all these statuses list, or none if there are no statuses. */
+/**
+ * Returns the features that every one of these `/status` responses lists, or none if there are no responses.
+ */
 export function featuresIn(statuses: readonly Exchange[]): readonly Feature[] {
   const lists = statuses.map((status) => jsonObjectOf(status)?.features);
   const areListed = (feature: Feature) =>

@@ -1,6 +1,6 @@
 /**
- * A failed check in the form that reports and grading journals use: long texts are truncated, and the token
- * is redacted.
+ * A failed check in the form in which it is reported and stored for grading: long texts are truncated, and
+ * the cluster token is redacted.
  */
 import * as z from 'zod';
 import { describeOutcome, excerpt, type Exchange } from './exchange.ts';
@@ -29,7 +29,10 @@ export function failureOf({ link, expected, seen, exchanges, hint, output }: Fai
   return { link, expected, seen, calls, hint, output: output === undefined ? undefined : lastLines(output) };
 }
 
-/** @param requirement the violated requirement; omit it if the caller has already printed it */
+/**
+ * Formats a failed check as labelled lines for the terminal.
+ * @param requirement the violated requirement; omit it if the caller has already printed it
+ */
 export function failureLines(
   { link, expected, seen, calls, hint, output }: Failure,
   requirement?: string,

@@ -1,4 +1,4 @@
-/** The result of one check of the doctor. */
+/** The result of one check of `raft-lab doctor`. */
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -50,8 +50,8 @@ export interface SkippedCheck extends CheckInfo {
 export type CheckFinding = PassedCheck | FailedCheck | SkippedCheck;
 
 /**
- * Returns 1 if a check failed. Otherwise returns 4 after an error in the lab, 3 if the node prevented checks
- * from running or all were skipped, and 0 for success.
+ * Returns the exit code of `raft-lab doctor`. The first that applies: 1 if a check failed; 4 after an error
+ * in the lab; 3 if the node prevented checks from running, or all were skipped; otherwise 0.
  */
 export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 3 | 4 {
   if (findings.some(({ outcome }) => outcome === 'fail')) return 1;

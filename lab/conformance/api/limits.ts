@@ -1,18 +1,24 @@
-/** The doctor's timeouts. Every wait has one, so that a faulty node cannot hang the doctor. */
+/**
+ * The timeouts of `raft-lab doctor`. Every wait has one, so that a faulty node cannot make the command hang.
+ */
 export const defaultLimits = {
   /**
-   * Timeout for one request. It is longer than the 2 s of a run's clients, so that a slow machine does not
-   * fail a correct node.
+   * Timeout for one request. It is longer than the 2 s that clients wait in `raft-lab test`, so that a
+   * correct node does not fail on a slow machine.
    */
   callMs: 5_000,
-  /** Timeout for electing a leader. It is cut to a tenth if the first election fails. */
+  /**
+   * Timeout for electing a leader. If the nodes fail to elect their first leader, later checks wait only a
+   * tenth as long.
+   */
   leaderMs: 15_000,
   /**
    * Timeout for work that a node does after responding, such as compacting its log after `POST /snapshot`.
    */
   effectMs: 10_000,
   /**
-   * Timeout for a whole check. Each step has its own timeout, so exceeding this one is an error in the lab.
+   * Timeout for a whole check. Every wait within a check has its own timeout, so reaching this one is an
+   * error in the lab.
    */
   checkMs: 180_000,
 };

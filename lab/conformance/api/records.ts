@@ -1,4 +1,7 @@
-/** Observations collected across all checks. The last checks in the catalogue evaluate them. */
+/**
+ * Collects observations across all checks, such as content types and `/status` values. The checks that run
+ * last evaluate them.
+ */
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { jsonObjectOf, type Exchange } from './exchange.ts';
@@ -30,7 +33,7 @@ export class Records {
   /** The number of requests that timed out. */
   timeouts = 0;
   responses = 0;
-  /** The numbers of successful and of error responses whose content type was checked. */
+  /** How many successful responses, and how many error responses, had their content type checked. */
   jsonResponses = 0;
   problemResponses = 0;
   /** How many `/status` values were compared with an earlier value from the same node. */
@@ -73,7 +76,10 @@ export class Records {
     if (latest !== undefined) this.#latest.set(node, { ...latest, isOfThisIncarnation: false });
   }
 
-  /** Records any field that has decreased. Callers must add a node's statuses in request order. */
+  /**
+   * Compares a `/status` response with the node's previous one, and records any term or index that has
+   * decreased. Callers must add a node's responses in the order of the requests.
+   */
   addStatus(node: NodeId, exchange: Exchange): void {
     const status = jsonObjectOf(exchange);
     if (status === undefined) return;

@@ -10,12 +10,13 @@ import type { ExaminedNodes } from './examined-nodes.ts';
 /** How long to wait for the exit event of a node that has stopped responding. */
 const exitNoticeMs = 1_000;
 
-/** Runs a check. It also fails if a node exits or stops responding meanwhile. */
+/** Runs a check. The check also fails if a node exits or stops responding while it runs. */
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const exitsBefore = nodes.records.exits.length;
   const finding = await attemptCheck(nodes, check);
   if (finding.outcome === 'not-tried' && finding.cause === 'lab') return finding;
-  // Poll twice, because an overloaded machine can delay a response.
+  // A node counts as unresponsive only if it misses two polls, because an overloaded machine can delay a
+  // response.
   const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
   if (unresponsive !== undefined)
     await nodes.eventually(exitNoticeMs, () => Promise.resolve(nodes.records.exits.length > exitsBefore));
@@ -48,7 +49,10 @@ export function skippedFinding(check: Check, { skipCause, message }: SkipError):
   };
 }
 
-/** Maximum attempts of a check that fails with a `maybe` response, which an overloaded machine can cause. */
+/**
+ * How often a check is attempted if it fails on a `maybe` (outcome unknown) response, which a correct node
+ * can send on an overloaded machine.
+ */
 const triesMax = 3;
 
 async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Promise<CheckFinding> {
@@ -74,7 +78,10 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
   }
 }
 
-/** Runs a check with an overall timeout. This is a safety net, since each step has its own timeout. */
+/**
+ * Runs a check with an overall timeout. This is only a safety net, since every wait in a check has its own
+ * timeout.
+ */
 async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<Evidence | undefined> {
   const { checkMs } = nodes.limits;
   const finished = new AbortController();

@@ -1,4 +1,6 @@
-/** Converts what one node went through in a failed run into the steps of a scenario. */
+/**
+ * Converts the messages, faults and client requests that one node saw in a failed run into scenario steps.
+ */
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { harnessNodes } from '../harness/settings.ts';
@@ -55,8 +57,8 @@ function add(steps: Step[], step: Step): void {
     return;
   }
   if (isSame) return;
-  // A deposed leader resends until it learns of its successor, so keep only the last delayed append of each
-  // leader.
+  // A deposed leader keeps resending until it learns of its successor. Between two elections, keep only one
+  // `late` step and one `repeat` step.
   if (step.do === 'late' || step.do === 'repeat') {
     const since = steps.findLastIndex((each) => each.do === 'lead' || each.do === 'elect');
     const before = steps.findLastIndex((each) => each.do === step.do);
@@ -72,8 +74,8 @@ function add(steps: Step[], step: Step): void {
 }
 
 /**
- * Returns whether the step repeats an append up to the end of the log, which cannot make a node delete
- * entries.
+ * Returns whether the step resends entries up to the very end of the log. Such a duplicate has no entries
+ * after it that a faulty node could delete.
  */
 function reachesEnd(step: Step | undefined): boolean {
   return step?.do === 'repeat' && step.count === step.back;
@@ -85,7 +87,10 @@ function* faultSteps(
   { node, nameOf }: NodeMapping,
   others: readonly NodeId[],
 ): Iterable<StepGroup> {
-  /** The peers that each active fault makes unreachable, by the fault's step in the plan. */
+  /**
+   * For each active fault, the peers that it makes unreachable. The key is the plan step that injected the
+   * fault.
+   */
   const unreachableByFault = new Map<string, readonly NodeId[]>();
   let isPowerCut = false;
   let connected = others.map(nameOf).join();
@@ -114,7 +119,8 @@ function* faultSteps(
 }
 
 /**
- * A power cut, preceded by an append and a vote that a faulty node acknowledges before they are on its disk.
+ * The steps that stand for a power cut in the run. The disk stalls, and the node receives an append and a
+ * vote request, which a faulty node acknowledges before they are on disk. Then the power is cut.
  */
 const powerCut: readonly Step[] = [
   { do: 'stall' },
@@ -127,8 +133,8 @@ const powerCut: readonly Step[] = [
 const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
 /**
- * Returns steps for a stale read. In the run the node may have been behind only briefly; here it is
- * partitioned.
+ * Returns steps that provoke a stale read. In the run the node may have been behind only briefly, so these
+ * steps partition it, which makes the result independent of timing.
  */
 const staleRead = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'connect', to: [] },
@@ -154,8 +160,8 @@ function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isSparse: bool
 }
 
 /**
- * Returns steps that retry a write, both at once and after other writes, where applying it twice becomes
- * visible.
+ * Returns steps that retry writes: one immediately, and one after a later write. If the node applies that
+ * second retry again, the final read returns the older value.
  */
 function retriedWrite(key: 'x' | 'y'): readonly Step[] {
   return [

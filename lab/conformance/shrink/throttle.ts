@@ -1,23 +1,32 @@
 /**
- * Adapts the number of parallel replays to the machine. Starting many nodes at once can stall the lab, and a stall
- * makes every running replay whose evidence depends on message order inconclusive.
+ * Adapts the number of parallel replays to the machine. Starting many nodes at once can stall the lab's own
+ * process. The observed order of messages is then unreliable, so running replays that depend on it become
+ * inconclusive.
  */
 import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { SearchOptions } from './search.ts';
 
 type Replay = SearchOptions['replay'];
 
-/** How often a replay is attempted if a stall spoils it each time. Such an attempt saw a violation, and was short. */
+/**
+ * The maximum number of attempts for a replay that stalls of the lab keep making inconclusive. Repeating it
+ * is worthwhile, because each such attempt saw a violation and ended quickly.
+ */
 const stalledAttemptsMax = 5;
-/** The same for a precondition that timed out under load. Each of these attempts takes a whole timeout. */
+/**
+ * The maximum number of attempts for a replay whose precondition keeps timing out under load. It is low,
+ * because each attempt takes a whole timeout.
+ */
 const timedOutAttemptsMax = 2;
-/** How much the limit grows with each replay that no stall has spoiled. */
+/** How much the concurrency limit grows after each replay that was not affected by a stall. */
 const growth = 1 / 4;
 
 /**
- * Returns a `replay` that repeats attempts which overload made inconclusive. It starts with half of `concurrency`,
- * halves the limit after a stall and raises it slowly otherwise, like TCP congestion control.
- * @param busyMs how long a replay counts against the limit. A longer one is mostly waiting, and must not block others.
+ * Wraps `replay` to limit its concurrency, and to repeat attempts that overload made inconclusive. The limit
+ * starts at half of `concurrency`. As in TCP congestion control, it is halved after a stall and grows slowly
+ * otherwise.
+ * @param busyMs how long a replay counts against the limit. A replay that takes longer is mostly waiting, and
+ * must not block others.
  */
 export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): Replay {
   let limit = Math.ceil(concurrency / 2);
@@ -45,7 +54,7 @@ export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): 
     try {
       const result = await replay(scenario, cancelled, purpose);
       if (!wasSpoiledByStall(result)) limit = Math.min(concurrency, limit + (cancelled.aborted ? 0 : growth));
-      // One stall spoils all running replays, but halves the limit only once.
+      // A stall affects all running replays, so only the first of them to finish halves the limit.
       else if (halvings === halvingsBefore) [limit, halvings] = [Math.max(1, limit / 2), halvings + 1];
       return result;
     } finally {

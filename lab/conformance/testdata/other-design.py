@@ -43,7 +43,7 @@ RESPONSE_DELAY = 0.01, 0.03
 SILENCE = 1  # seconds without a response after which the node reconnects
 CATCH_UP = 30
 LINE = 16 << 20
-APPEND_ENTRIES = 20  # This many entries fit into LINE, even with two fully escaped 64 KiB values each.
+APPEND_ENTRIES = 20  # entries per request; they fit into LINE bytes even with two escaped 64 KiB values each
 CHUNK = 1 << 20
 VALUE = 64 << 10
 BODY = 2 << 20
@@ -281,7 +281,7 @@ class Node:
                 return self.follow(None)
             self.append_requests()
             members = [name for known in self.configurations[-2:] for name in known["voters"] + known["learners"]]
-            for name in {*members, self.guest} - {ME, None}:  # A removed node must learn of its removal.
+            for name in {*members, self.guest} - {ME, None}:  # Includes just-removed nodes, so they learn of it.
                 self.replicate(self.peers[name], now)
         elif now > self.deadline and self.may_lead():
             self.campaign()
@@ -299,7 +299,7 @@ class Node:
     # Elections
 
     def may_lead(self):
-        """A voter may campaign, and so may a node whose removal might be uncommitted (thesis 4.2.2)."""
+        """Returns whether this node is a voter, or its removal might still be uncommitted (thesis 4.2.2)."""
         committed = max(known["index"] for known in self.configurations if known["index"] <= self.commit)
         return any(ME in known["voters"] for known in self.configurations if known["index"] >= committed)
 
@@ -498,7 +498,7 @@ class Node:
         self.count_copies()
 
     def count_copies(self):
-        """Commits by counting replicas only for entries of the current term (Raft 5.4.2)."""
+        """Commits the highest entry that a majority has, if it is from the current term (Raft 5.4.2)."""
         index = self.reached_by_majority("match", self.last)
         if index > self.commit and self.term_at(index) == self.term:
             self.learn_commit(index)
@@ -565,7 +565,7 @@ class Node:
         return self.membership()
 
     async def catch_up(self, peer, term):
-        """Replicates to a new voter in rounds, until one is shorter than an election timeout (thesis 4.2.1)."""
+        """Replicates to a new voter in rounds, until a round is shorter than an election timeout (thesis 4.2.1)."""
         self.guest, began, took = peer.name, time.monotonic(), ELECTION_MIN
         while took >= ELECTION_MIN:
             start, goal = time.monotonic(), self.last

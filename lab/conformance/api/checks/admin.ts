@@ -17,8 +17,9 @@ const putMembership = (voters: unknown, ifMatch: string | undefined, learners: u
 });
 
 /**
- * Sends a request with the cluster token to the leader. It writes first, because a leader may reject changes
- * until it has committed an entry from its term, and it is not required to append a no-op entry.
+ * Sends a request with the cluster token to the leader, after an ordinary write. The write is needed because
+ * a leader is allowed to reject changes until it has committed an entry of its term, and need not append a
+ * no-op entry.
  */
 async function sendAdminRequest(nodes: ExaminedNodes, request: ApiRequest): Promise<Exchange> {
   await nodes.sendToLeader(write('doctor-command', 'first'));
@@ -70,8 +71,8 @@ async function requestSnapshot(nodes: ExaminedNodes, node: string): Promise<Exch
 }
 
 /**
- * An ETag that matches no configuration, so that even a node that ignores the token leaves its voters
- * unchanged.
+ * An ETag that matches no configuration. A membership change with this ETag has no effect, even on a node
+ * that fails to check the cluster token.
  */
 const staleTag = '"1000000000"';
 
@@ -208,7 +209,7 @@ export const newVotersCatchUp: Check = {
     await nodes.end([removed], 'kill');
     const leader = await nodes.leader();
     const { tag } = await configuration(nodes, leader);
-    // A correct node keeps this request pending until it times out.
+    // A correct leader keeps this request pending until it times out, because the new voter is down.
     const promotion = await nodes.sendWithToken(leader, putMembership(voters, tag));
     const after = await configuration(nodes, leader);
     if (after.voters.includes(removed)) {

@@ -19,7 +19,8 @@ interface StatusCall {
 async function getStatus(agent: Agent, url: string, limitMs: number): Promise<StatusCall> {
   const signal = AbortSignal.timeout(limitMs);
   const request = get(url, { agent, signal });
-  // The `catch` below handles errors, because a failed request also fails the response.
+  // Ignore the `error` event here. The error also rejects the wait for the response, and is handled in
+  // `catch`.
   request.on('error', () => undefined);
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];

@@ -133,7 +133,10 @@ export const errorChecks: readonly Check[] = [
   },
 ];
 
-/** These checks run at the end, and cover the responses to all earlier checks. */
+/**
+ * Checks of the `content-type` header. They run late, and examine the responses that all earlier checks
+ * received.
+ */
 export const contentTypeChecks: readonly Check[] = [
   {
     name: 'content-type-of-answers',

@@ -9,8 +9,8 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 const readRounds = 10;
 
 /**
- * Returns true if the response is 200, and false if it is an error that a follower may return. Throws
- * `Mismatch` for any other response.
+ * Returns true if the response is 200, and false if it is an error that a follower is allowed to return.
+ * Throws `Mismatch` for any other response.
  */
 function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   if (responseOf(exchange)?.status === 200) return true;
@@ -21,7 +21,10 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   throw new Mismatch('"leader": a node’s name or null', `"leader": ${JSON.stringify(name)}`, [exchange]);
 }
 
-/** Counts the responses other than `maybe`. A `maybe` guarantees nothing, so it is not evidence. */
+/**
+ * Counts the responses other than `maybe` (outcome unknown). A `maybe` is always allowed, so it does not show
+ * that the node is correct.
+ */
 function countDefinite(exchanges: readonly Exchange[]): Evidence {
   const responses = exchanges.filter((exchange) => problemTypeOf(exchange) !== 'maybe').length;
   return { counts: { responses }, skipReason: 'the followers only responded with "maybe"' };

@@ -17,7 +17,7 @@ const client = (name: string) => (n: number) => ({ 'idempotency-key': `${name}/$
 
 const isOk = ({ outcome }: Exchange): boolean => outcome.kind === 'answer' && outcome.answer.status < 300;
 
-/** Resends a request to every node, and then to the leader. Followers may reject it. */
+/** Resends a request to every node, and then to the leader. Only the leader has to accept it. */
 async function repeatEverywhere(
   nodes: ExaminedNodes,
   request: ApiRequest,
@@ -70,7 +70,8 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
       const key = nodes.freshKey();
       const mine = client(`${key}-mine`);
       const ten = await nodes.expect(write(key, 'ten', mine(10)), written);
-      // `sendToLeader` would retry after "maybe", which is a valid response here.
+      // Send the request directly, because `sendToLeader` would retry after `maybe`, which is a valid
+      // response here.
       const nine = await nodes.send(await nodes.leader(), write(key, 'nine', mine(9)));
       await nodes.expect(read(key), holds('ten'), [ten, nine]);
       if (!isOk(nine)) return;

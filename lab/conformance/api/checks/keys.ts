@@ -3,11 +3,14 @@ import { read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import { hasStatus, holds, refused, written } from '../expectations.ts';
 
-/** Invalid keys, percent-encoded: one that is a character too long, and some with forbidden characters. */
+/**
+ * Invalid keys, percent-encoded. The first is one character too long, and the others have forbidden
+ * characters.
+ */
 const badKeys = ['k'.repeat(257), 'a%20b', 'a%2Fb', 'a%00b', '%C3%A9', 'a:b', 'a~b'];
 /**
- * An invalid percent escape. Many HTTP servers reject it themselves, so only the status is checked, not the
- * body.
+ * An invalid percent escape. Many HTTP frameworks reject it with their own error page, so only the status of
+ * the response is checked, not its body.
  */
 const brokenEscape = '%zz';
 const dots = ['%2E', '%2E%2E', '%2e%2e'];

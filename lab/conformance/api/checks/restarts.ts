@@ -10,7 +10,10 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 /** How long a node may take to exit after SIGTERM. */
 const stopLimitMs = 5_000;
 
-/** Hints for an acknowledged write that is missing after a restart, by what `/status` shows about the cause. */
+/**
+ * The hints that are shown if an acknowledged write is missing after a restart, keyed by the cause that
+ * `/status` reveals.
+ */
 export const lostWriteHints = {
   unknown:
     'Write an entry to RAFT_DATA and fsync it before you acknowledge it. After a restart, apply it again before you serve reads. lastLogIndex and commitIndex in the leader’s /status show which step is missing.',
@@ -23,7 +26,7 @@ export const lostWriteHints = {
 } as const;
 
 /**
- * Returns the most specific hint for a lost write that the two statuses justify.
+ * Selects the hint for a lost write, by comparing the log indexes in `/status` before and after the restart.
  * @param before the status of the node that acknowledged the write
  * @param after the status of the leader after the restart
  */

@@ -12,7 +12,8 @@ const name = z.string().min(1);
 const distinct = <Item extends z.ZodType>(item: Item) =>
   z.array(item).refine((items) => new Set(items).size === items.length);
 /**
- * The status fields, validated more strictly than in a run: for example, a run ignores unknown feature names.
+ * The schemas of the status fields. They are stricter than those used by `raft-lab test`, which for example
+ * ignores unknown feature names.
  */
 const fields = statusSchema.required().extend({
   leader: name.nullable(),
@@ -30,8 +31,8 @@ const describeValue = (value: unknown): string =>
   value === undefined ? 'no such field' : JSON.stringify(value);
 
 /**
- * Returns the running nodes. A node that failed to start has been killed, and the check `starts` has reported
- * it.
+ * Returns the running nodes, and skips the check if there are none. Nodes that failed to start can be ignored
+ * here, because the check `starts` has already reported them.
  */
 function runningNodes({ running }: ExaminedNodes): ExaminedNodes['running'] {
   if (running.length > 0) return running;
@@ -60,7 +61,10 @@ const requires =
     }
   };
 
-/** Builds a check of optional fields. If a node omits any of them, the check is skipped and lists them. */
+/**
+ * Builds a check of optional status fields. If a node omits any of them, the check is skipped, and the reason
+ * names the missing fields.
+ */
 const optional =
   (expected: string, ...names: readonly Field[]) =>
   async (nodes: ExaminedNodes): Promise<void> => {
@@ -153,7 +157,10 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
   },
 ]);
 
-/** This check runs last, and covers the statuses that all earlier checks received. */
+/**
+ * Checks that terms and indexes never decrease. It runs last, and examines the `/status` responses that all
+ * earlier checks received.
+ */
 export const statusNeverDecreases: Check = {
   name: 'status-never-goes-back',
   says: 'term, commitIndex, appliedIndex and snapshotIndex never decrease while a process runs. term and snapshotIndex do not decrease across restarts either.',

@@ -12,11 +12,12 @@ import { Mismatch } from '../mismatch.ts';
 
 type Kind = TraceLine['raft'];
 
-/** The kinds of line that every node prints for each write. */
+/** The kinds of trace line that every node prints for each write. */
 const kindsPerWrite: readonly Kind[] = ['append', 'commit', 'apply'];
 const kindsPerNode: readonly Kind[] = ['start', 'vote'];
 /**
- * The kinds of line that at least one node prints: a leader was elected, and a follower acknowledged entries.
+ * The kinds of trace line that at least one node must print: a leader was elected, and a follower
+ * acknowledged entries.
  */
 const kindsPerCluster: readonly Kind[] = ['leader', 'ack'];
 
@@ -24,7 +25,7 @@ async function traceOf(nodes: ExaminedNodes, node: NodeId): Promise<TraceLine[]>
   return readTrace(await nodes.cluster.log(node)).map(({ line }) => line);
 }
 
-/** Throws `Mismatch` for the first line that does not match the format in `docs/trace.md`. */
+/** Throws `Mismatch` for the first trace line that does not match the format in `docs/trace.md`. */
 async function checkFormat(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const log = await nodes.cluster.log(node);
   readTrace(log, (at, problem) => {
@@ -41,8 +42,8 @@ async function checkFormat(nodes: ExaminedNodes, node: NodeId): Promise<void> {
 }
 
 /**
- * Waits for a line of each kind. Returns the kinds that are still missing after `effectMs`, or undefined if
- * there are none.
+ * Waits for a trace line of each of the `kinds`. Returns the kinds that are still missing after
+ * `limits.effectMs`, or undefined if all have appeared.
  */
 async function missing(
   nodes: ExaminedNodes,
@@ -88,8 +89,8 @@ function diskAfter(lines: readonly TraceLine[]): DiskState {
 }
 
 /**
- * The disk may be ahead of the trace, because a node can be killed after a write but before it prints the
- * line.
+ * Returns whether the state on disk includes everything that the trace reported. The disk is allowed to be
+ * ahead, because a node can be killed after a write but before it prints the trace line.
  */
 const covers = (disk: DiskState, trace: DiskState): boolean =>
   disk.last >= trace.last &&

@@ -1,4 +1,4 @@
-/** Behaviours that the contract allows. The doctor must pass a node with any of them. */
+/** Unusual behaviours that the node contract allows. A node with any of them must pass `raft-lab doctor`. */
 import { rewriteResponses, hasToken, on, problem, refusing, status } from './faults.ts';
 import type { Fault } from './faulty-cluster.ts';
 

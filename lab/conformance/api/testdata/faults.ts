@@ -530,8 +530,8 @@ function asString(value: unknown): string {
 }
 
 /**
- * After a restart of all nodes, reads return null until the next write, and `overrides` replaces fields of
- * the status.
+ * Returns a faulty node whose reads return null after a restart of all nodes, until the next write. During
+ * that time, `overrides` replaces fields of its `/status`.
  */
 function restoresLate(overrides: Body): PlantedFault {
   let isBehind = false;

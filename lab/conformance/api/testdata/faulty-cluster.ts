@@ -1,6 +1,6 @@
 /**
- * A simulated cluster of reference nodes. An interceptor between the nodes and the doctor adds a contract
- * violation.
+ * A simulated cluster of reference nodes, for testing `raft-lab doctor`. An interceptor alters the nodes'
+ * requests and responses so that they violate the node contract.
  */
 import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster/cluster.ts';
 import type { PeerEvents, PeerSimulator } from '../../../cluster/peers/peer-simulator.ts';
@@ -42,7 +42,10 @@ export interface Fault {
   readonly start?: (node: NodeId) => NodeStartError | undefined;
   /** Rewrites a trace line before it is printed. Returning undefined drops the line. */
   readonly rewriteTrace?: (line: TraceFields) => object | undefined;
-  /** Reported to the doctor as the problem with a malformed line that the node sent to a peer. */
+  /**
+   * If set, the node appears to have sent a peer a malformed message, and this text describes what is wrong
+   * with it.
+   */
   readonly badLineProblem?: string;
   /** The address of a real HTTP server, for the checks that open sockets. */
   readonly origin?: string;
