@@ -23,7 +23,10 @@ const readAt = (run: RunBuilder, node: string, from: number) =>
   run.read('v', { process: 1, node, from, to: from + 10 });
 const elected = (run: RunBuilder) =>
   run.status(500, 'n1', { role: 'leader', leader: 'n1' }).status(510, 'n2', { leader: 'n1' });
-/** The leader n1 commits from 5 to 9 during the partition, and n2 then reports `commitIndex`. */
+/**
+ * During the partition, the leader n1 advances its commit index from 5 to 9, and its follower n2 reports
+ * `commitIndex`.
+ */
 const followed = (run: RunBuilder, commitIndex: number) =>
   run
     .status(1_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 5, lastLogIndex: 6 })

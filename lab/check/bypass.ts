@@ -1,8 +1,8 @@
 /**
- * Detects nodes that bypass the lab's links, for example because they dial addresses that their peers
+ * Detects nodes that bypass the lab's proxied links, for example because they dial addresses that their peers
  * advertise. Network faults then have no effect, so the run can neither blame the nodes for ignoring a
- * partition nor claim to have tested one. The proof is always a node with information that the links cannot
- * have carried to it.
+ * partition nor claim to have tested one. A bypass is proved by a node that has information which cannot have
+ * reached it through the proxies.
  */
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
@@ -20,7 +20,7 @@ export const bypassed = {
     'Make the nodes dial only the addresses that the lab gives them (RAFT_PEERS, or the peers of an adapter), not addresses that they advertise or discover, and let them share no files.',
 };
 
-/** Properties that assume that the links carry all traffic between the nodes. */
+/** The properties that are only valid if all traffic between the nodes goes through the lab's proxies. */
 const needingLinks = [
   'quorum',
   'messages',
@@ -67,10 +67,11 @@ interface ValueFlow {
   readonly read: Operation;
 }
 
-/** Returns the reads that were served by a node to which the write was never sent. */
+/** Returns the reads in which a node returned a value that clients had only sent to other nodes. */
 function valueFlows(operations: readonly Operation[]): ValueFlow[] {
   const writes = Map.groupBy(operations, valueToWrite);
-  // A compare-and-set also reveals its expected value to the node.
+  // A compare-and-set also sends its expected value to a node, which then knows that value without
+  // replication.
   const comparisons = Map.groupBy(operations, ({ invoke }) =>
     invoke.type === 'invoke' && invoke.f === 'cas' ? invoke.value.from : undefined,
   );
@@ -92,13 +93,15 @@ function flowEvidence({ write, sources, read }: ValueFlow, although: string): Ev
   };
 }
 
-/** Finds a node that learned something from a node which never sent a byte through a link. */
+/**
+ * Finds a node that received information from a peer, although the proxies counted no bytes from that peer.
+ */
 function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | undefined {
   const sent = peerBytesSent(facts);
   if (sent === undefined) return undefined;
   const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
-  // Bytes are counted some time before their event is recorded, but after the previous count or the end of
-  // the run.
+  // The last byte count was sampled at an unknown time before its event was recorded, but after the previous
+  // `usage` event and after the stop phase began. Only events before that point are certainly covered by it.
   const countedAfter =
     facts.history.findLast(
       ({ f, value, index }) => index < sent.index && (f === 'usage' || (f === 'phase' && value === 'stop')),
@@ -156,8 +159,8 @@ function valueAcrossCut(
 }
 
 /**
- * Finds a follower whose commit index kept up with a leader that could not reach it. This works without
- * follower reads.
+ * Finds a follower whose commit index kept up with a leader that could not reach it. Unlike `valueAcrossCut`,
+ * this detects a bypass even if followers serve no reads.
  */
 function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts): Evidence | undefined {
   let at = 0;
@@ -172,9 +175,9 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
       const [first, last] = [leading[0], leading.at(-1)];
       if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
         continue;
-      // Before the partition, the leader cannot have sent more entries than it had in its first status during
-      // the partition. Its commit index would not be a valid bound, because a new leader's commit index can
-      // be behind a follower's.
+      // The leader's last log index in its first status during the partition limits the entries that it can
+      // have sent before the partition. The leader's commit index would not be a valid limit, because a new
+      // leader's commit index can be behind a follower's.
       const sentMax = first.status.lastLogIndex ?? Infinity;
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;

@@ -20,14 +20,14 @@ export function lastLineOf({ invoke, completion }: Operation): number {
   return completion?.index ?? invoke.index;
 }
 
-/** Returns every node to which the operation was sent, with the time. */
+/** Returns every node to which the operation was sent, and when it was sent there. */
 export function requestTargets({ invoke, completion }: Operation): Pick<ClientEvent, 'node' | 'time'>[] {
   return [invoke, ...(completion?.attempts ?? [])];
 }
 
 /**
- * Returns `sent 3 times: n2 timeout, n1 503 not-leader, n1 ok`, or undefined for an operation that was sent
- * once.
+ * Describes the attempts of a retried operation, for example `sent 3 times: n2 timeout, n1 503 not-leader, n1
+ * ok`. Returns undefined for an operation that was sent once.
  */
 export function attemptsOf({ completion }: Operation): string | undefined {
   const attempts = completion?.attempts ?? [];
@@ -36,8 +36,8 @@ export function attemptsOf({ completion }: Operation): string | undefined {
 }
 
 /**
- * Returns `process 3 at n2, 1.204 s to 1.210 s: write "c3-7", ok`, followed by the attempts if there were
- * several.
+ * Describes an operation in one line, for example `process 3 at n2, 1.204 s to 1.210 s: write "c3-7", ok`. If
+ * the operation was retried, its attempts are listed too.
  */
 export function describeOperation(operation: Operation, timeText: TimeText): string {
   const { process, startNs, endNs, completion, outcome } = operation;
@@ -47,7 +47,7 @@ export function describeOperation(operation: Operation, timeText: TimeText): str
   return `process ${process} at ${nodeOf(operation)}, ${timeText(startNs)} to ${until}: ${callOf(operation)}, ${ended}`;
 }
 
-/** Returns the request and its response, if there is one: `read x0 → "c3-7"`. */
+/** Formats the request and its response, if there is one, for example `read x0 → "c3-7"`. */
 export function callOf({ invoke, completion }: Operation): string {
   const response = completion?.type === 'ok' ? completion : undefined;
   switch (invoke.f) {

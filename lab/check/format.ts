@@ -10,7 +10,7 @@ export function seconds(ns: number): string {
   return `${value.toFixed(value < 1 ? 3 : value < 10 ? 2 : 1)} s`;
 }
 
-/** `n1`, `n1 and n2`, `n1, n2 and n3`. */
+/** Joins items as an English list: `n1`, `n1 and n2`, or `n1, n2 and n3`. */
 export function listed(items: readonly string[]): string {
   const last = items.at(-1);
   if (last === undefined) return 'none';
@@ -18,7 +18,7 @@ export function listed(items: readonly string[]): string {
   return rest.length === 0 ? last : `${rest.join(', ')} and ${last}`;
 }
 
-/** `3 × timeout`, `1 × closed`. */
+/** Counts equal items, and returns one string for each distinct item, such as `3 × timeout`. */
 export function counted(items: readonly string[]): string[] {
   return [...Map.groupBy(items, (item) => item)].map(([item, all]) => `${all.length} × ${item}`);
 }

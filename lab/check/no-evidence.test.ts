@@ -1,4 +1,4 @@
-/** No property and no sub-check passes on a run that gave it nothing to examine. */
+/** Tests that no property and no sub-check passes on a run that gave it nothing to examine. */
 import { describe, expect, test } from '@jest/globals';
 import { features } from '../formats/history/features.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
@@ -8,7 +8,8 @@ const plan = { coverage: [{ name: 'operations-ok', atLeast: 1 }] };
 const started = () => new RunBuilder(plan).phase(0, 'start').allUp(10).phase(100, 'faults');
 
 /**
- * A run with every phase, whose nodes respond to `GET /status`, but in which no request has a known outcome.
+ * Builds a run that reaches its end and whose nodes respond to `GET /status`, but in which no client request
+ * has a known outcome.
  */
 function starved(): RunBuilder {
   const run = started().phase(4_000, 'heal').phase(4_100, 'recover').phase(5_000, 'stop');

@@ -1,4 +1,7 @@
-/** Formats the times of the few operations that a piece of evidence compares. */
+/**
+ * Formats the start and end times of the few operations that a report compares, so that their order is
+ * visible.
+ */
 import type { Operation } from '../formats/history/operations.ts';
 
 /** Formats a time since the start of the run. */

@@ -74,7 +74,9 @@ describe('a property without findings', () => {
 });
 
 describe('overload excuses a late node only if it may have cost the node some of its time limit', () => {
-  /** A node with a time limit of 5 s, measured over the first `seconds` of a run. */
+  /**
+   * Returns the finding for a node that has a time limit of 5 s, and is still late `seconds` into the run.
+   */
   const after = (seconds: number, run: RunBuilder) =>
     late(run.build(), { fromNs: 0, toNs: seconds * second }, 5 * second, evidence('n1 was late.'));
   const busy = (ms: number) => {

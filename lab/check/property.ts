@@ -1,6 +1,6 @@
 /**
- * The types and helpers for properties. A property is one check of the facts of a run, and has its own file
- * in `properties/`.
+ * The types and helpers for properties. A property is one check of a whole run, such as linearizability, and
+ * has its own file in `properties/`.
  */
 import {
   conclude,
@@ -17,8 +17,8 @@ import type { formatDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
 
 /**
- * `undecided` means inconclusive. It never counts as a pass, and its evidence suggests a run that would be
- * conclusive.
+ * `undecided` means inconclusive. It never counts as a pass, and its evidence tells the user how to get a
+ * conclusive run.
  */
 export type Verdict = 'pass' | 'fail' | 'undecided';
 
@@ -38,7 +38,8 @@ export interface Evidence {
 }
 
 /**
- * The kind of a property. It determines the exit code of a failure: safety 1, liveness 2, coverage 3, lab 4.
+ * The category of a property, which determines the exit code if it fails: 1 for `safety`, 2 for `liveness`, 3
+ * for `coverage` and 4 for `lab`.
  */
 export type Concern = 'safety' | 'liveness' | 'lab' | 'coverage';
 
@@ -50,7 +51,7 @@ export interface SkippedCheck extends Skip {
 interface ResultFields {
   readonly name: string;
   readonly concern: Concern;
-  /** May be empty for a pass. */
+  /** The evidence for the verdict. It can be empty if the property passed. */
   readonly evidence: readonly Evidence[];
   /** The sub-checks that had nothing to examine. The verdict does not cover them. */
   readonly skipped?: readonly SkippedCheck[];
@@ -79,23 +80,23 @@ export interface Finding {
   readonly evidence: Evidence;
 }
 
-/** The findings of a check. If there are none, its outcome says whether it examined anything. */
+/** The result of one check: its findings, and an outcome that says whether it had anything to examine. */
 export type Check = CheckOutcome & { readonly findings: readonly Finding[] };
 
 interface OutcomeFields {
   /** If there are any findings, the most severe ones determine the verdict. */
   readonly findings?: readonly Finding[];
-  /** The summary of a pass. */
+  /** The sentence that the report shows if the property passes. */
   readonly holds?: string;
   readonly events?: readonly number[];
   readonly skippedChecks?: readonly SkippedCheck[];
-  /** The `kind` of a skip. Default: `not-checked`. */
+  /** The `kind` of the result if the property is skipped. Default: `not-checked`. */
   readonly skipKind?: UnjudgedProperty['kind'];
 }
 
 /**
- * What a property's check returns. An empty list of findings is not allowed: a pass needs a count of what was
- * examined.
+ * What a property's check returns: at least one finding, or an outcome. A bare empty list is not allowed,
+ * because a pass must come with a count of what was examined.
  */
 export type PropertyOutcome = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
 
@@ -103,7 +104,7 @@ export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
 /**
  * Defines a property that is skipped if it has nothing to examine.
- * @param concern the concern of a passing result. A failure gets the concern of its finding.
+ * @param concern the category reported if the property passes. A failure gets the category of its finding.
  */
 export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyOutcome): Property {
   return (facts) => {
@@ -120,7 +121,10 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
   };
 }
 
-/** Defines a property without which a run proves nothing. It is inconclusive if it has nothing to examine. */
+/**
+ * Defines a property that every run must check. If it has nothing to examine, it is inconclusive, not
+ * skipped.
+ */
 export function requiredProperty(
   name: string,
   concern: Concern,
@@ -150,7 +154,7 @@ export function notApplicable(skipped: Skip): PropertyOutcome {
 
 /**
  * Combines the sub-checks of a property, and keeps the names of the skipped ones.
- * @param ifNothing the skip of the property if every sub-check was skipped
+ * @param ifNothing the reason and remedy to report if every sub-check was skipped
  */
 export function allOf(checks: Readonly<Record<string, Check>>, ifNothing: Skip): Check & OutcomeFields {
   const all = Object.entries(checks);
@@ -173,8 +177,8 @@ function worstOf(name: string, first: Finding, findings: readonly Finding[]): Pr
 }
 
 /**
- * Lower is more severe. A liveness failure is often caused by a safety violation, and an inconclusive result
- * by either.
+ * Ranks a finding by severity, with 0 as the most severe. A safety violation comes first because it often
+ * causes a liveness failure, and either one can cause an inconclusive result.
  */
 function rank({ verdict, concern }: Finding): number {
   if (verdict === 'undecided') return 2;
@@ -186,7 +190,7 @@ function rank({ verdict, concern }: Finding): number {
  */
 export const evidenceMax = 8;
 
-/** Keeps the first pieces of evidence, and adds a count of the others. */
+/** Keeps the first `evidenceMax` pieces of evidence of a failure, and adds a count of the omitted ones. */
 function shown(verdict: Verdict, evidence: readonly Evidence[]): readonly Evidence[] {
   if (verdict === 'undecided' || evidence.length <= evidenceMax) return evidence;
   const more = evidence.length - evidenceMax;
@@ -202,7 +206,7 @@ export function violation(evidence: Evidence): Finding {
 
 /**
  * Returns an inconclusive finding.
- * @param summary suggests a run that would be conclusive
+ * @param summary what is inconclusive, and how to get a conclusive run
  */
 export function inconclusive(concern: Concern, summary: string, events: readonly number[] = []): Finding {
   return { verdict: 'undecided', concern, evidence: { summary, events } };
@@ -214,9 +218,9 @@ export function overloaded(concern: Concern, summary: string, events: readonly n
 }
 
 /**
- * Returns the finding for a node that missed a deadline of `limitNs`. It is inconclusive only if overload may
- * have cost the node some of that time.
- * @param measured from the start of the time limit until the node was seen to be late
+ * Returns the finding for a node that missed a time limit of `limitNs`. This is a liveness failure, unless an
+ * overloaded machine may have cost the node some of that time, in which case it is inconclusive.
+ * @param measured the interval from the start of the time limit until the node was seen to be late
  */
 export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {
   if (exceededLimit(facts, measured, limitNs / nsPerMs))

@@ -5,7 +5,10 @@ import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './p
 import { formatCause } from './violation-formats.ts';
 import { seconds } from './format.ts';
 
-/** Puts the violation first among the results, and skips the properties that fail only because its node was stopped. */
+/**
+ * Adds the violation as the first result. Properties that fail only because the simulator stopped the node
+ * are changed to skipped.
+ */
 export function withSimViolation(
   { law: name, node, message, atNs }: NonNullable<Run['brokenLaw']>,
   results: readonly (PropertyResult | UnjudgedProperty)[],
@@ -29,7 +32,10 @@ export function withSimViolation(
   ];
 }
 
-/** Returns undefined for a failed assertion in the node, which names no Raft rule. */
+/**
+ * Returns the violated Raft rule as the cause of the failure. Returns undefined if an assertion in the node
+ * failed, because no rule corresponds to that.
+ */
 export function causeOfSimViolation({
   law: name,
   node,

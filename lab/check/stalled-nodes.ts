@@ -10,7 +10,7 @@ interface StalledNode {
   readonly node: NodeId;
   /** The time of the node's last response to `GET /status`. */
   readonly fromNs: number;
-  /** The lines of the node's code that are blocked. */
+  /** The source lines at which the node's code is blocked. */
   readonly waits: readonly string[];
 }
 

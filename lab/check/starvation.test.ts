@@ -2,7 +2,10 @@ import { expect, test } from '@jest/globals';
 import { coverage } from './properties/coverage.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 
-/** Builds a run with twenty seconds of faults, a response at each given time, and 200 more after the heal. */
+/**
+ * Builds a run with a 20-second fault phase. A read succeeds at each of the given times, and 200 more succeed
+ * after the heal.
+ */
 function runWith(responsesMs: readonly number[], needed = 100): RunBuilder {
   const run = new RunBuilder({ durationMs: 20_000, coverage: [{ name: 'operations-ok', atLeast: needed }] });
   for (const ms of [...responsesMs, ...every(5, 21_000, 22_000)])
@@ -19,7 +22,7 @@ function busy(run: RunBuilder): RunBuilder {
   return run;
 }
 
-/** Two of three nodes are down from 2 s to 19 s. */
+/** Takes two of the three nodes down from 2 s to 19 s. */
 function slowRestart(run: RunBuilder): RunBuilder {
   for (const node of ['n1', 'n2']) run.life(2_000, node, 'down', 1).life(19_000, node, 'up', 2);
   return run;

@@ -1,7 +1,7 @@
 /**
  * Detects runs in which the cluster served so few requests during the faults that the faults were not really
- * tested. Such a run is inconclusive, never failed: the machine may be the cause, and `available` checks the
- * periods in which a majority had to serve.
+ * tested. Such a run is inconclusive rather than failed, because a slow machine may be the cause. Outages
+ * that are the nodes' fault are reported by the property `available`.
  */
 import { isQuorum } from '../formats/history/configurations.ts';
 import { loadDuring } from '../formats/history/delays.ts';
@@ -14,11 +14,11 @@ import { injectedSteps } from './facts/steps.ts';
 import { inconclusive, overloaded, type Finding } from './property.ts';
 import { seconds } from './format.ts';
 
-/** The share of the fault phase that unplanned outages may take. */
+/** The fraction of the fault phase that may be lost to outages which the plan's faults do not explain. */
 const outageShareMax = 1 / 2;
 /**
- * One slow recovery can fill half of a short run, so outages only count once they total this many recovery
- * limits.
+ * Outages only count once their total exceeds this multiple of the time allowed for a recovery. Otherwise one
+ * slow recovery, which can fill half of a short run, would make the run inconclusive.
  */
 const slowRecoveries = 2;
 
@@ -57,14 +57,15 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
     .reduce((sum, gap) => sum + lengthOf(gap), 0);
   if (outageNs > Math.max(outageShareMax * lengthOf(phase), slowRecoveries * graceNs(facts)))
     return `no operation succeeded for ${seconds(outageNs)} of the ${seconds(lengthOf(phase))} of the fault phase`;
-  // A plan that requires only one successful operation may block the cluster for the whole fault phase.
+  // If a plan requires only one successful operation, its faults are allowed to block the whole fault phase.
   const needed = facts.plan.coverage.find(({ name }) => name === 'operations-ok')?.atLeast ?? 1;
   if (needed === 1 || times.length >= needed) return undefined;
   return `${times.length} operations succeeded during the fault phase, but the plan requires ${needed}`;
 }
 
 /**
- * Returns how much of an outage the plan explains: its longest fault, or the time without a running majority.
+ * Returns how many nanoseconds of an outage the plan explains: the longest overlap with one fault, or the
+ * time without a running majority if that is longer.
  */
 function plannedNs(facts: Facts, outage: Span): number {
   const faults = injectedSteps(facts.steps).filter(

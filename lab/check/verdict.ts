@@ -23,27 +23,28 @@ import { statusInvariants } from './properties/status/status-invariants.ts';
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
 /**
- * 0 passed, 1 safety violation, 2 liveness failure, 3 inconclusive, 4 failure of the lab or its environment.
+ * The exit code of a run: 0 if it passed, 1 for a safety violation, 2 for a liveness failure, 3 if it is
+ * inconclusive, and 4 for a failure of the lab or its environment.
  */
 export type ExitCode = 0 | 1 | 2 | 3 | 4;
 
 export interface Judgement {
-  /** The facts that were checked, for use in reports. */
+  /** The data derived from the run, which the properties checked and the reports reuse. */
   readonly facts: Facts;
   readonly verdict: OverallVerdict;
   readonly exitCode: ExitCode;
-  /** In the order in which reports show them. */
+  /** The results of the properties that were checked, in the order in which reports show them. */
   readonly properties: readonly PropertyResult[];
   /** The skipped properties, with the reasons. */
   readonly notJudged: readonly UnjudgedProperty[];
   /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
   readonly skipped: readonly SkippedCheck[];
   readonly coverage: readonly CoverageCount[];
-  /** The proof that the nodes communicated without the lab's links, if there is one. */
+  /** The proof that the nodes communicated without going through the lab's proxies, if they did. */
   readonly bypass?: Evidence;
   /**
-   * The likely root cause, if known. A run that passed may have one too: a rule was violated without a
-   * visible effect.
+   * The likely root cause of a failure, if known. A run that passed can have a cause too, if its traces show
+   * that a rule was violated without a visible effect.
    */
   readonly cause: ReturnType<typeof formatCause> | undefined;
 }
@@ -121,8 +122,11 @@ export function judge(run: Run): Judgement {
 }
 
 /**
- * Returns the most severe result. The order is: a safety violation, which nothing excuses; a failure of the
- * lab, which may have caused a liveness failure; a liveness failure; an inconclusive result.
+ * Returns the verdict and exit code of the most severe result. From most to least severe:
+ * 1. a safety violation, which nothing excuses;
+ * 2. a failure of the lab, which may have caused a liveness failure;
+ * 3. a liveness failure;
+ * 4. an inconclusive result.
  */
 export function overall(
   results: readonly Pick<PropertyResult, 'verdict' | 'concern'>[],

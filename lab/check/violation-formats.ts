@@ -8,7 +8,10 @@ import type { Violation } from './invariants/violation.ts';
 /** Limits the trace lines that a report quotes as proof. */
 const proofLinesMax = 4;
 
-/** Returns the value of `Evidence.deed`. Its time and line are those of the last line of the node in the proof. */
+/**
+ * Converts a violation to the format of `Evidence.deed`. If trace lines prove the violation, `atNs` and
+ * `line` come from the last of them that the violating node printed.
+ */
 export function formatDetails({ node, message, atNs, operation, proof }: Violation): {
   readonly node: NodeId;
   readonly atNs?: number;
@@ -16,9 +19,9 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
   readonly says: string;
   /** The client operation whose response was the violation. */
   readonly operation?: Operation | undefined;
-  /** The trace line that is the violation. */
+  /** The trace line that shows the node violating the rule. */
   readonly line?: TraceLine;
-  /** The vote that the violating vote conflicts with. */
+  /** If `line` is a vote, the other vote that it conflicts with. */
   readonly vote?: { readonly node: NodeId; readonly atNs: number; readonly line: TraceLine };
 } {
   const details = {
@@ -37,13 +40,13 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
   };
 }
 
-/** Returns the value of `Judgement.cause` for a rule whose violation no trace shows. */
+/** Returns the value of `Judgement.cause` for a violation that was not found in the traces. */
 export function formatCause(
   rule: RaftRuleName,
   details?: ReturnType<typeof formatDetails>,
 ): {
   readonly rule: RaftRuleName;
-  /** The rule and its source. If traces show the violation, what the node did comes first. */
+  /** The rule and its source. If traces show the violation, this starts with what the node did. */
   readonly says: string;
   /** The trace lines that show the violation. */
   readonly proof: readonly string[];

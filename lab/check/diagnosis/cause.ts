@@ -19,7 +19,8 @@ export function causeOf(
     return formatTracedCause(findRelatedViolation(ofSameRule, evidence?.events ?? [], facts) ?? first);
   }
   const hint = hintFrom(properties);
-  // The traces show that all nodes have the same entries, so their state machines must differ.
+  // If the traces show no violation, all nodes have the same entries. Different hashes must then come from
+  // the state machines, not from the logs.
   return violations !== undefined && hint?.rule === 'committed-never-changes'
     ? formatCause('equal-applied-hash')
     : hint;
@@ -31,10 +32,10 @@ export function hintFrom(properties: readonly PropertyResult[]): ReturnType<type
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
-  // Violations in captured messages are in order of time, so only the first of them can be the cause.
+  // Violations in captured messages are sorted by time. Only the earliest can be the cause of the others.
   const firstCaptured = hints.find((hint) => hint.deed !== undefined);
   const candidates = hints.filter((hint) => hint === firstCaptured || hint.deed === undefined);
-  // The catalogue lists causes before their consequences.
+  // The catalogue of rules lists causes before their consequences, so the first matching rule is chosen.
   const first = raftRuleNames.find((name) => candidates.some(({ rule }) => rule === name));
   return first && formatCause(first, candidates.find(({ rule }) => rule === first)?.deed);
 }

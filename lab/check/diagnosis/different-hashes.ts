@@ -4,8 +4,8 @@ import type { Poll } from '../facts/polls.ts';
 import type { RaftRuleName } from '../invariants/catalogue.ts';
 
 /**
- * Returns the index of the snapshot that the node's state is based on, whether it was recovered at startup or
- * installed.
+ * Returns the index of the snapshot that the node's state is based on, or 0 if there is none. The node either
+ * loaded that snapshot at startup or received it from a leader.
  */
 export function restoredUpTo({ pollsByNode }: Facts, { node, life, status }: Poll): number {
   const { snapshotsInstalled } = status;
@@ -37,7 +37,8 @@ export function ruleOfDifferentHashes(facts: Facts, pair: readonly [Poll, Poll])
         other.status.appliedIndex === status.appliedIndex &&
         other.status.appliedHash === status.appliedHash,
     );
-  // The node has applied nothing since it restored the snapshot.
+  // If these indexes are equal, the node has applied nothing since the snapshot, so its hash is the
+  // snapshot's.
   const isSnapshotItself = ({ status }: Poll): boolean => status.appliedIndex === status.snapshotIndex;
   return restored.some((poll) => isSnapshotItself(poll) && isAlone(poll))
     ? 'snapshots-are-whole'

@@ -13,9 +13,9 @@ import { differentHashes } from '../properties/status/equal-hashes.ts';
 import { restoredUpTo } from './different-hashes.ts';
 
 /**
- * Returns undefined if the rule is uncertain.
+ * Returns the Raft rule whose violation explains the operations, or undefined if that is uncertain.
  * @param core the operations that cannot be linearized
- * @param isAborted whether an operation took effect although its response denied that
+ * @param isAborted whether an operation took effect although its response reported that it had not
  */
 export function ruleOfResponses(
   facts: Facts,
@@ -36,7 +36,7 @@ function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRule
   const [read, ...others] = core.toSorted((a, b) => b.startNs - a.startNs);
   if (read?.outcome !== 'ok' || hasWritten(read.completion)) return undefined;
   const [missed] = others.filter(({ endNs }) => endNs < read.startNs).toSorted((a, b) => b.endNs - a.endNs);
-  // If the states of the nodes differ, that is the cause.
+  // If the nodes report different state hashes, the diverged state is the cause, and is diagnosed separately.
   if (missed === undefined || differentHashes(facts).findings.length > 0) return undefined;
   const wasOpen = ({ startNs, endNs }: Operation): boolean =>
     startNs < missed.startNs && endNs > missed.startNs;
@@ -49,13 +49,14 @@ function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRule
     const isDeposed = states.some(({ node }) => isDeposedLeader(facts, node, read));
     return isDeposed ? 'reads-need-round' : 'reads-wait-for-applying';
   }
-  // Every node had applied the write, and one of them restored a snapshot that should have contained it.
+  // Blame the snapshot if every node that may have served the read had applied the missed write, and one of
+  // them had restored a snapshot that should contain that write.
   const all = states.flatMap(({ before }) => before ?? []);
   const hadIt = states.every(({ before }) => (before?.status.appliedIndex ?? 0) >= upTo);
   return hadIt && all.some((poll) => restoredUpTo(facts, poll) >= upTo) ? 'snapshots-are-whole' : undefined;
 }
 
-/** A window that is long enough to contain a status from every node. */
+/** How far before and after a read to search for statuses. Every node is polled within this time. */
 const statusWindowNs = 3e8;
 
 /**
@@ -83,15 +84,18 @@ function statesServing({ pollsByNode }: Facts, read: Operation): State[] {
   return leader === own.node ? [own] : [own, stateOf(leader)];
 }
 
-/** Returns an index that precedes the write's entry: the highest commit index before the write started. */
+/**
+ * Returns a log index that is lower than the index of the write's entry: the highest commit index that any
+ * node reported before the write started.
+ */
 function indexBefore({ polls }: Facts, { startNs }: Operation): number {
   const earlier = polls.filter(({ answeredNs }) => answeredNs < startNs);
   return Math.max(0, ...earlier.map(({ status }) => status.commitIndex ?? 0));
 }
 
 /**
- * Returns an upper bound for the index of the write's entry: the last log index of the first leader polled
- * after it.
+ * Returns an upper bound for the index of the write's entry: the last log index of the first leader that was
+ * polled after the write completed.
  */
 function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
   let latestTerm = 0;
@@ -104,8 +108,8 @@ function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
 }
 
 /**
- * Returns whether another node is the current leader and has entries after `index`, so that the write was not
- * lost.
+ * Returns whether, around the time of the operation, another node was the leader of the latest term and had
+ * entries after `index`. If so, the missed write was not lost, and `node` was merely behind.
  */
 function hasNewerLeader(
   { polls }: Facts,

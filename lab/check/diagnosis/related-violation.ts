@@ -1,6 +1,6 @@
 /**
- * Picks the violation that matches the evidence of a failure, so that the report is about one write
- * throughout.
+ * Picks, among several violations in the traces, the one that concerns the same write as the evidence of a
+ * failed property. Otherwise the report would show one write as the symptom and another as the cause.
  */
 import { valueToWrite } from '../../formats/history/operations.ts';
 import type { TraceLine } from '../../formats/history/trace.ts';
@@ -9,9 +9,11 @@ import type { Violation } from '../invariants/violation.ts';
 import { lastWord } from '../invariants/traces/applied-writes.ts';
 
 /**
- * Prefers a violation by an operation in the evidence, then one whose proof contains an entry that those
- * operations wrote, and then the last one in a term of those entries. Returns undefined if none is related,
- * or there is nothing to choose.
+ * Returns the violation that best matches the evidence. In order of preference:
+ * 1. a violation by an operation in the evidence;
+ * 2. a violation whose proof contains a log entry that such an operation wrote;
+ * 3. the last violation in the term of such a log entry.
+ * Returns undefined if no violation matches, or if there are fewer than two to choose from.
  * @param lines the indexes of the history events that are the evidence
  */
 export function findRelatedViolation(

@@ -22,8 +22,8 @@ export function lateNode({ traces = new Map(), pollsByNode }: Facts): NodeId | u
 const traceDelayNsMax = 2e9;
 
 /**
- * Returns whether the trace reports a commit later than `/status` does. Then the node buffers its output, and
- * a crash loses lines.
+ * Returns whether the trace reports a commit much later than `/status` does. Such a node buffers its output,
+ * so it loses trace lines when it crashes.
  */
 function isLate(trace: readonly TraceEvent[], polls: Facts['polls']): boolean {
   let next = 0;

@@ -4,8 +4,9 @@ import type { ChangeEvent, HistoryEvent, Membership, NodeId } from '../../format
 import type { Span } from './periods.ts';
 
 /**
- * `remove-leader`: the removed node was the leader; this also counts as `remove`.
- * `joint`: several voters changed at once.
+ * The kind of a membership change.
+ * - `remove-leader`: the removed node was the leader. Such a change also counts as `remove`.
+ * - `joint`: several voters changed at once.
  */
 export type ChangeKind = 'add' | 'remove' | 'remove-leader' | 'demote' | 'promote' | 'joint';
 
@@ -21,7 +22,7 @@ export interface ChangeAttempt {
   readonly completion: ChangeEvent | undefined;
 }
 
-/** A committed membership change. Its span lasts from the first request to the successful response. */
+/** A committed membership change. `fromNs` is its first request, and `toNs` is the successful response. */
 export interface CommittedChange extends Span {
   readonly kinds: readonly ChangeKind[];
   /** The new voters, excluding promoted learners. */
@@ -63,8 +64,9 @@ export function committedChanges(goals: readonly RequestedChange[]): CommittedCh
 }
 
 /**
- * Returns the request that caused the change. If the successful request found the change already applied, the
- * cause is the last request with an unknown outcome: a leader that removes itself may never respond.
+ * Returns the request that caused the change. Normally that is the successful request. But if the change had
+ * already been applied by then, the cause is the last request with an unknown outcome. This happens, for
+ * example, when a leader removes itself and never responds.
  */
 function causingRequest(tries: readonly ChangeAttempt[], succeeded: ChangeAttempt): ChangeEvent {
   const { from, to } = succeeded.invoke.value;

@@ -5,8 +5,8 @@ import { cutsBy, activeFaultsOf, mergePeriods, type Period } from './periods.ts'
 
 /**
  * An upper bound on the connectivity during an interval (`majorities.ts` computes a lower bound). A link or
- * node in an unknown state, such as a node that is starting or a link whose fault is being injected or
- * healed, counts as working, so that uncertainty never causes a failure.
+ * node in an unknown state counts as working, so that uncertainty never causes a failure. The state is
+ * unknown while a node is starting, and while a fault is being injected or healed.
  */
 export interface Connectivity extends Pick<Period, 'possible' | 'silent' | 'fromNs' | 'toNs' | 'endIndex'> {
   /** All nodes of the plan, including spares. */
@@ -19,7 +19,10 @@ export interface Connectivity extends Pick<Period, 'possible' | 'silent' | 'from
   readonly cuts: ReadonlyMap<NodeId, readonly NodeId[]>;
 }
 
-/** @param also further conditions, besides links and node states, whose change starts a new interval */
+/**
+ * Splits the run into intervals, starting a new one whenever the state of a link or of a node changes.
+ * @param also further fields of `Period` whose change starts a new interval
+ */
 export function connectivityOf(
   { plan: { nodes }, periods }: Facts,
   also: readonly 'possible'[],
@@ -29,9 +32,9 @@ export function connectivityOf(
     conditions.every((what) => one[what] === other[what]);
   return mergePeriods(periods, (period) => period, isSame).map((period) => {
     const { up, starting, possible, silent, fromNs, toNs, endIndex } = period;
-    // While a fault is being injected or healed, the proxies may release data that another fault is holding
-    // back: Toxiproxy forwards a held chunk when its chain of toxics changes, and a stuck proxy is recreated.
-    // So no link counts as cut during that time.
+    // No link counts as cut while any fault is being injected or healed, because the proxies may then release
+    // data that another fault is holding back. Toxiproxy forwards a held chunk when its chain of toxics
+    // changes, and the lab recreates a proxy that is stuck.
     const faults = activeFaultsOf(period);
     const down = nodes.filter((node) => !up.has(node) && !starting.has(node));
     return {
@@ -65,7 +68,7 @@ export function reachableFrom(
   return found;
 }
 
-/** Whether a message from `from` may have reached `to` over their direct link. */
+/** Returns whether the direct link from `from` to `to` may have delivered a message during the interval. */
 export function mayDeliver({ down, paused, silent, cuts }: Connectivity, from: NodeId, to: NodeId): boolean {
   if (silent.has(from) || cuts.get(from)?.includes(to) === true) return false;
   return [from, to].every((node) => !down.has(node) && !paused.has(node));

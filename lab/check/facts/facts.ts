@@ -1,4 +1,4 @@
-/** Derives the facts of a run from its plan and history. All properties and reports share the result. */
+/** Derives from a run's plan and history the data that all properties and reports query (`Facts`). */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
 import { delaysOf, type Delays } from '../../formats/history/delays.ts';
@@ -29,13 +29,13 @@ export interface Run {
    * The traces of the nodes that have the `trace` feature. Library users pass them to `judge` in this field.
    */
   readonly traces?: Traces | undefined;
-  /** The output of the nodes that print more than trace lines. */
+  /** The output of each node that printed anything other than trace lines. */
   readonly logs?: NodeLogs | undefined;
   /** The captured messages between the nodes, if the lab could decode them. */
   readonly messages?: readonly MessageLine[] | undefined;
-  /** Fake peers that the caller simulates. Their messages are not checked. */
+  /** The fake peers that the caller simulates. The messages that they send are not checked. */
   readonly played?: readonly NodeId[] | undefined;
-  /** The tail of a history that was too long to keep in memory. */
+  /** The end of the history, if the history was too long to keep all of it in memory. */
   readonly rest?: HistoryTail | undefined;
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
@@ -63,13 +63,15 @@ export interface Facts extends Run, Delays, RunSetup {
   readonly goals: readonly RequestedChange[];
   /** The attempts of all membership changes in `goals`. */
   readonly tries: readonly ChangeAttempt[];
+  /** The membership changes in `goals` that were committed. */
   readonly committed: readonly CommittedChange[];
   /** The run, split wherever the phase, the running nodes, the faults or the configuration change. */
   readonly periods: readonly Period[];
   /** The intervals in which no fault was active and every started node was running. */
   readonly calm: readonly Span[];
+  /** The fault-free intervals with a known configuration and no pending change or leadership transfer. */
   readonly settled: readonly StableInterval[];
-  /** The configurations that may be in effect at the end of the run. The final checks apply to them. */
+  /** The configurations that may be in effect at the end of the run. The end-of-run checks use them. */
   readonly finalConfigurations: readonly Membership[];
   /** The nodes that are voters in every one of `finalConfigurations`. */
   readonly finalVoters: readonly NodeId[];
@@ -81,7 +83,8 @@ export interface PhaseSpan extends Span {
 }
 
 /**
- * @throws LabError `store` if the history's operations are inconsistent, so the lab cannot have recorded them
+ * @throws LabError `store` if the invocations and completions in the history are inconsistent, which cannot
+ * happen in a history that the lab recorded
  */
 export function factsOf(run: Run): Facts {
   const { plan, history } = run;

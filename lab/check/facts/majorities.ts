@@ -1,8 +1,10 @@
 /**
- * Finds the intervals in which Raft guarantees availability. That takes a running majority of every possible
- * configuration that is fully connected, free of faults, reachable by clients, and partitioned in both
- * directions from all other running nodes. Ambiguous intervals are excluded: while a fault is being injected
- * or healed, and during one-way or bridge partitions.
+ * Finds the intervals in which Raft guarantees availability. In such an interval, a group of running nodes:
+ * - is a majority of every configuration that may be in effect,
+ * - is fully connected, free of faults, and reachable by clients, and
+ * - is partitioned in both directions from all other running nodes.
+ * Ambiguous intervals are excluded: while a fault is being injected or healed, and during one-way or bridge
+ * partitions.
  */
 import { blocksNode } from '../../formats/plan/plan.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
@@ -12,7 +14,7 @@ import { activeFaultsOf, isCut, mergePeriods, type Period, type Span } from './p
 
 interface Majority {
   readonly nodes: readonly NodeId[];
-  /** The members of `nodes` that may be voters. */
+  /** The members of `nodes` that are voters in at least one configuration that may be in effect. */
   readonly voters: readonly NodeId[];
 }
 

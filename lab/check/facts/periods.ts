@@ -18,8 +18,8 @@ export interface Span {
 interface Conditions {
   readonly phase: Phase | undefined;
   /**
-   * The latest nemesis event of each active fault, by step. Omits steps that impair no node, such as
-   * membership changes.
+   * The latest nemesis event of each active fault, keyed by the name of its plan step. Steps that impair no
+   * node, such as membership changes, are omitted.
    */
   readonly faults: ReadonlyMap<string, NemesisEvent['value']>;
   /** The nodes that were definitely running. */
@@ -28,11 +28,11 @@ interface Conditions {
   readonly down: ReadonlySet<NodeId>;
   /** The nodes that the lab may have started, although the history does not show them as up yet. */
   readonly starting: ReadonlySet<NodeId>;
-  /** The nodes that had been paused, and not yet resumed or restarted by any step. */
+  /** The nodes that were paused: a plan step had paused them, and none had resumed or restarted them yet. */
   readonly paused: ReadonlySet<NodeId>;
   /** The nodes that had sent no bytes to any peer since the start of the run. */
   readonly silent: ReadonlySet<NodeId>;
-  /** Whether a voter was isolated for the final reads. */
+  /** Whether the lab had isolated a voter from its peers for the reads at the end of the run. */
   readonly isCutOff: boolean;
   /** The IDs of the pending membership change and leadership transfer requests. */
   readonly requests: ReadonlySet<number>;
@@ -81,8 +81,8 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
 
 /**
  * Returns, for each node with a sent-bytes count of zero, the history index up to which it definitely sent
- * nothing to its peers. That is the index of the previous `usage` event, because a count is sampled at an
- * unknown time between the previous event and its own.
+ * nothing to its peers. A count is sampled at an unknown time between the previous `usage` event and the one
+ * that reports it, so the index is that of the previous event.
  */
 function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, number> {
   const silentUntil = new Map<NodeId, number>();
@@ -105,7 +105,7 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
   if (event.process === 'nemesis') return afterStage(conditions, event.value);
   switch (event.f) {
     case 'phase':
-      // The heal phase restarts all nodes that are still down, without recording a step for it.
+      // The heal phase restarts all nodes that are still down, but records no nemesis event for the restarts.
       return {
         ...conditions,
         phase: event.value,
@@ -143,8 +143,8 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
 function afterStage(conditions: Conditions, value: NemesisEvent['value']): Conditions {
   const { step, stage, fault, nodes } = value;
   if (!impairsNodes(fault)) {
-    // A spare node that a membership change adds is started after this event, and may be running before the
-    // history shows it as up.
+    // A membership step starts the spare nodes that it adds right after this event. They may be running
+    // before the history shows them as up, so they count as starting.
     if (fault.kind !== 'membership' || stage !== 'begins') return conditions;
     return { ...conditions, starting: conditions.starting.union(new Set(nodes)) };
   }
@@ -186,7 +186,7 @@ export function cutsBy(faults: readonly NemesisEvent['value'][]): readonly LinkR
     .map(({ flow }) => flow);
 }
 
-/** Whether the rule blocks all traffic. */
+/** Returns whether the rule blocks all traffic on its link, rather than only degrading it. */
 export function isCut({ effect: { kind } }: LinkRule): boolean {
   return kind === 'close' || kind === 'black-hole' || kind === 'hold';
 }
@@ -194,9 +194,9 @@ export function isCut({ effect: { kind } }: LinkRule): boolean {
 type Interval = Pick<Period, 'fromNs' | 'toNs' | 'endIndex'>;
 
 /**
- * Merges consecutive periods for which `of` returns a value. Each merged interval keeps the value of its
- * first period.
- * @param isSame returns false to start a new interval although `of` still returns a value
+ * Maps each period with `of`, drops the periods that map to undefined, and merges adjacent ones into
+ * intervals. Each interval keeps the value of its first period.
+ * @param isSame compares the values of adjacent periods, which are merged only if it returns true
  */
 export function mergePeriods<S extends object>(
   periods: readonly Period[],

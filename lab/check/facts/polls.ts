@@ -58,8 +58,9 @@ export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])
 }
 
 /**
- * Returns the configuration in a status if the node reports it as committed; an uncommitted one may still be
- * overwritten by another leader. A node that is waiting to be added has no voters, and so no configuration.
+ * Returns the configuration in a status, but only if the node reports it as committed, since another leader
+ * may still overwrite an uncommitted one. Returns undefined for a node that is waiting to be added, which
+ * reports no voters.
  */
 export function committedConfiguration({ voters = [], configIndex, commitIndex }: Status) {
   if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) return undefined;

@@ -9,8 +9,8 @@ export interface StepTimes {
   readonly nodes: readonly NodeId[];
   readonly rules: readonly LinkRule[];
   /**
-   * When the injection of the fault started and completed, and when its healing started and completed. A
-   * stage that was never reached gets the end time of the run.
+   * Four times: the start and the end of injecting the fault, and the start and the end of healing it. If the
+   * step never got that far, the time is the end of the run.
    */
   readonly times: readonly [beginsNs: number, activeNs: number, endsNs: number, overNs: number];
   /** The interval in which the fault had an effect. Undefined if it was never injected. */
@@ -20,7 +20,8 @@ export interface StepTimes {
 }
 
 /**
- * @param hasDiskFaults false if the cluster could not inject disk faults, even if their steps were recorded
+ * @param hasDiskFaults false if the cluster could not inject disk faults. Steps that claim to have injected
+ * one are then left out.
  */
 export function stepsOf(
   history: readonly HistoryEvent[],
@@ -38,8 +39,9 @@ export function stepsOf(
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
     const killsNodes = fault.kind === 'kill' || fault.kind === 'power-cut';
-    // A kill takes effect, and aborts open operations, before it is recorded as active; later requests avoid
-    // the dead node. Likewise, a membership change or transfer is already complete when it is recorded.
+    // Two kinds of step count from their first event, because they take effect before they are recorded as
+    // active. A kill aborts the open operations at once, and later requests avoid the dead node. A membership
+    // change or leadership transfer is already complete when it is recorded as active.
     const effectiveFromNs = killsNodes || !impairsNodes(fault) ? first.time : timeOf(active);
     return {
       step,

@@ -1,13 +1,17 @@
 /**
- * The Raft rules, worded for the authors of nodes. As a source, "Raft" is the extended paper and "thesis" is Ongaro's
- * dissertation. The remaining rules come from the raft-dev mailing list, from etcd/raft, or from the docs of this project.
- * The order matters: the diagnosis assumes that causes come before their consequences.
+ * The Raft rules, worded for the authors of nodes. In `source`, "Raft" is the extended paper and "thesis" is
+ * Ongaro's dissertation. The remaining rules come from the raft-dev mailing list, from etcd/raft, or from the
+ * docs of this project. The order of the rules matters: the diagnosis assumes that causes are listed before
+ * their consequences.
  */
 interface RaftRule {
   /** The rule in one sentence. */
   readonly says: string;
   readonly source: string;
-  /** Public bug reports of its violation, for a rule that has no test case of its own. See lab/conformance/report/bug-reports.ts. */
+  /**
+   * Public bug reports about violations of this rule. Only set for a rule that has no test case of its own.
+   * See lab/conformance/report/bug-reports.ts.
+   */
   readonly reports?: readonly string[];
 }
 
@@ -250,7 +254,7 @@ export const raftRules = {
 
 export type RaftRuleName = keyof typeof raftRules;
 
-/** Causes come before their consequences. */
+/** The names of all rules, in order. If violating one rule can lead to violating another, it comes first. */
 export const raftRuleNames = Object.keys(raftRules) as readonly RaftRuleName[];
 
 /** Returns the rule as a sentence that ends with its source. */

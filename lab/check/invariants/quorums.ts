@@ -34,8 +34,9 @@ export function describeVoters({ voters, outgoing }: VoterConfig): string {
 }
 
 /**
- * Returns undefined if the counted nodes form a quorum in any of the configurations, or if there are no configurations.
- * Otherwise describes the voters of the first configuration, and the counted ones among them ("only n1", "no voter").
+ * Describes a missing quorum for an error message: the voters of the first configuration, and which of them
+ * were counted ("only n1", "no voter"). Returns undefined if the counted nodes form a quorum in any of the
+ * configurations, or if there are no configurations.
  */
 export function missingQuorum(
   configs: readonly VoterConfig[],

@@ -1,4 +1,4 @@
-/** A log reduced to what the invariants need: the term of each entry, stored as runs of equal terms. */
+/** A log reduced to what the invariants need: the term of each entry, run-length encoded. */
 
 /** A position in a log. An index and a term identify an entry and all entries before it (Raft §5.3). */
 export interface Position {
@@ -22,7 +22,7 @@ export class TermLog {
     this.#last = base.index;
   }
 
-  /** The position just before the first known entry. */
+  /** The index and term of the entry that precedes the first known entry, such as the end of a snapshot. */
   get base(): Position {
     return this.#base;
   }
@@ -40,7 +40,7 @@ export class TermLog {
     // Index 0 has term 0. At any other index, term 0 means that the term is unknown.
     if (index === this.#base.index) return this.#base.term > 0 || index === 0 ? this.#base.term : undefined;
     if (index < this.#base.index || index > this.#last) return undefined;
-    // A binary search for the number of runs that start at or before the index.
+    // Binary search for the number of elements of `#runs` that start at or before the index.
     let [low, high] = [0, this.#runs.length];
     while (low < high) {
       const middle = (low + high) >>> 1;

@@ -1,4 +1,4 @@
-/** The one description of a violated invariant, whichever source of evidence revealed it. */
+/** The type that describes a violated invariant. Traces, captured messages and the simulator all use it. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
@@ -20,13 +20,16 @@ export interface Violation<Rule = RaftRuleName> {
   readonly expected?: string;
   /** When the violation was observed, on the clock of the run. */
   readonly atNs?: number;
-  /** The term in which it happened. Traces share no clock, so terms order their violations. */
+  /** The term of the violation. Traces share no clock, so their violations are ordered by term. */
   readonly term?: number;
   /** The client operation whose response was the violation. */
   readonly operation?: Operation | undefined;
-  /** The trace lines that prove it. */
+  /** The trace lines that prove the violation. */
   readonly proof?: readonly NodeTraceEvent[];
-  /** True if the evidence holds in whatever order the messages were observed, and so on an overloaded machine too. */
+  /**
+   * True if the evidence does not depend on the order in which the messages were observed. Such a violation
+   * is valid even on an overloaded machine.
+   */
   readonly isTimingIndependent?: boolean;
 }
 
@@ -42,7 +45,7 @@ export type InvariantName = RaftRuleName | 'core';
  */
 export type ViolatedCheck = RaftRuleName | 'answers' | 'messages' | 'runs-on' | undefined;
 
-/** Aborts a test case, or a simulated node, at a violation. */
+/** Thrown at a violation, to abort the test case or the simulated node. */
 export class ViolationError extends Error {
   override readonly name = 'ViolationError';
   readonly violation: Violation<ViolatedCheck>;

@@ -1,13 +1,14 @@
 import type { Facts } from '../facts/facts.ts';
 
 /**
- * The warning that `lab/course/bridge/node/apply_order.go` prints for out-of-order entries that it tolerates.
+ * Matches the warning that `lab/course/bridge/node/apply_order.go` prints when it tolerates an entry that is
+ * out of order.
  */
 const warning = /warning: (applyCh delivered entry \d+ after index \d+)/;
 
 /**
- * Returns a note if course code delivered an entry twice or out of order. The lab's state machine skips such
- * an entry, so no response would reveal it.
+ * Returns a note for the report if a student's raft.go delivered an entry twice or out of order. The lab's
+ * state machine skips such an entry, so no response to a client would reveal it.
  */
 export function applyOrder({ logs }: Pick<Facts, 'logs'>): string | undefined {
   for (const [node, log] of logs ?? []) {

@@ -1,8 +1,8 @@
 /** Estimates the probability that a number of runs detects a bug, from measured detection counts. */
 
 /**
- * Returns the probability that a sample of `runs` of the `measured` runs, taken without replacement, includes
- * at least one of the `caught` runs that detected the bug.
+ * Returns the probability that `runs` runs detect a bug that was detected in `caught` of `measured` runs. The
+ * runs are sampled from the measured ones without replacement.
  */
 export function chanceWithin(runs: number, caught: number, measured: number): number {
   let missesAll = 1;

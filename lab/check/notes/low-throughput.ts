@@ -10,10 +10,12 @@ import { nsPerMs } from '../format.ts';
 
 /** Throughput is low if it is below this fraction of the plan's request rate. */
 const shareMin = 1 / 3;
-/** The minimum length of one interval, and of all together. Shorter samples are dominated by warm-up. */
+/**
+ * The minimum length of each measured interval, and of their sum. Shorter samples are dominated by warm-up.
+ */
 const intervalMsMin = 500;
 const totalMsMin = 2_000;
-/** The latency range that suggests delayed TCP ACKs: their 40 ms, plus the node's processing time. */
+/** The range of latencies that suggests delayed TCP ACKs, which add 40 ms to the node's processing time. */
 const delayedAcknowledgementMs = [38, 60] as const;
 
 export function lowThroughput(facts: Facts): string | undefined {

@@ -18,7 +18,7 @@ interface Shape {
   readonly lags?: readonly number[];
 }
 
-/** Twenty seconds with four clients, and a pause of the leader from 8 s to 12 s. */
+/** Builds a 20-second run with four clients, in which the leader is paused from 8 s to 12 s. */
 function runOf({ latencyMs, pausedLatencyMs = latencyMs, elections = [], lags = [] }: Shape): Facts {
   const run = new RunBuilder({ durationMs: 20_000, workload })
     .phase(0, 'start')

@@ -1,4 +1,6 @@
-/** Collects notes on the weaknesses of a run, even of one that passed. Notes never change the verdict. */
+/**
+ * Collects the warnings that a report shows about a run, even if it passed. They never change the verdict.
+ */
 import { lagWithin } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
 import { stallsIn } from '../stalled-nodes.ts';
@@ -23,7 +25,7 @@ function stalledNode(facts: Facts): string | undefined {
 
 /** The number of election timeouts after which a healed fault no longer explains an election. */
 const settledAfterTimeouts = 5;
-/** The number of elections needed for a note. A single one may be caused by load on the machine. */
+/** The number of unexplained elections that triggers the warning. A single one may be due to machine load. */
 const electionsMin = 2;
 
 /**
@@ -41,7 +43,7 @@ function spuriousElections(facts: Facts): string | undefined {
     let previous = within[0];
     for (const poll of within) {
       if (previous === undefined || poll.status.term <= previous.status.term) continue;
-      // If the lab stalled, the nodes did too, which explains the election.
+      // If the lab's own process stalled, the nodes probably did too, which explains the election.
       const meanwhile = { fromNs: previous.answeredNs - graceNs, toNs: poll.answeredNs };
       if (lagWithin(facts, meanwhile) === undefined) elected.push(poll.answeredNs);
       previous = poll;

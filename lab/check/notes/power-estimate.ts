@@ -1,4 +1,4 @@
-/** Estimates how many of the known bugs a run would detect, if runs with its kind of plan were measured. */
+/** Estimates how many of the known bugs a run would detect. Only the default plan has been measured. */
 import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/history/features.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
@@ -15,13 +15,18 @@ import figures from './measured-power.json' with { type: 'json' };
 export const measuredPower: readonly (readonly [mutant: string, caughtAfter: readonly (number | null)[]])[] =
   Object.entries(figures);
 const votersMeasured = 5;
-/** A third of the request rate of the measured runs. Even a healthy cluster loses almost half to faults. */
+/**
+ * The throughput below which the estimate does not apply: a third of the measured runs' request rate. The
+ * limit is this low because even a correct cluster loses almost half of its throughput to the faults.
+ */
 const responsesPerSecondMin = 400 / 3;
 /** The maximum time that the measured runs spent on starting the nodes and on the final checks. */
 const overheadSeconds = 10;
 /** Features that improve the reports, but do not change which bugs a run detects. */
 const irrelevantFeatures: readonly Feature[] = ['trace', 'rpc'];
-/** Another run is worth its minute if it is expected to detect at least this many more bugs. */
+/**
+ * Another run takes about a minute, and is worthwhile if it is expected to detect this many additional bugs.
+ */
 const extraBugsMin = 1;
 
 /** Returns the expected number of known bugs that `runs` runs of this length detect. */
@@ -62,8 +67,8 @@ export function powerEstimate(facts: Facts): string | undefined {
 }
 
 /**
- * Whether a stored note is an estimate of detection power, which is replaced when the run is checked again.
- * The pattern also matches the wording of earlier releases.
+ * Returns whether a stored note is the estimate of how many bugs the run detects. That note is replaced when
+ * the run is checked again. The pattern also matches the wording of earlier releases.
  */
 export function isPowerEstimate(note: string): boolean {
   return /^(Of \d+ known|This run finds fewer bugs) /.test(note);

@@ -32,8 +32,9 @@ export const alive = property('alive', 'safety', (facts) => {
       details: lines,
     };
     if (value.reason !== 'not-ready') return [violation(evidence)];
-    // CPU waits are ignored here, because the lab already allowed for them before it gave up on the node. If
-    // the clock stopped while the lab was stalled, the history shows less time than the node really had.
+    // Time spent waiting for a CPU is not subtracted here, because the lab already extended the limit for it
+    // before giving up on the node. The history can show less than the full limit if its clock stopped while
+    // the lab was stalled, and the finding is then inconclusive.
     const limitNs = readyWithinMs * nsPerMs;
     const fromNs = Math.max(time - limitNs, changedNs.get(node) ?? 0);
     return [late({ ...facts, processorWaits: [] }, { fromNs, toNs: time }, limitNs, evidence)];

@@ -1,7 +1,8 @@
 /**
- * Checks that a healthy majority serves requests after a grace period for an election. The check applies only
- * while Raft guarantees availability (`facts/majorities.ts`), and only if every voter of the majority
- * received a request, because one node may reject a request that another would serve.
+ * Checks that a healthy majority serves requests, after a grace period in which it can elect a leader. The
+ * check applies only while Raft guarantees availability (`facts/majorities.ts`). An outage counts only if
+ * every voter of the majority received a request, because one node may reject a request that another would
+ * serve.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -27,7 +28,9 @@ const electionsInGrace = 10;
 
 const kinds = ['read', 'write or compare-and-set'] as const;
 
-/** An interval in which a majority had to serve requests, with its operations of one kind. */
+/**
+ * An interval in which a majority had to serve requests, with either the reads or the writes sent during it.
+ */
 interface Service {
   readonly kind: (typeof kinds)[number];
   readonly interval: ServingInterval;
@@ -66,7 +69,8 @@ export const available = property('available', 'liveness', (facts) => {
 });
 
 /**
- * Whether the history ends with a healthy majority having served nothing for longer than the grace period.
+ * Returns whether a run in progress is stuck: a healthy majority has served no request for longer than the
+ * grace period, up to the end of the history.
  */
 export function isStuck(facts: Facts): boolean {
   if (facts.plan.othersChangeVoters === true) return false;
@@ -122,7 +126,10 @@ function outagesOf(interval: Span, served: readonly number[], graceNs: number): 
     .filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
 }
 
-/** Whether each voter received a request late enough to have been elected, and early enough to respond. */
+/**
+ * Returns whether every voter received a request during the outage. The request must be late enough for a
+ * leader to have been elected, and early enough to get a response.
+ */
 function everyVoterGotRequest(
   { voters }: ServingInterval,
   outage: Span,

@@ -7,7 +7,7 @@ const usage = (peerBytesSent: Record<string, number>) => ({
   f: 'usage',
   value: { peerBytesSent, diskBytes: {} },
 });
-/** Builds a run of one second with ten successful operations. Its budget is 10 × 32 KiB + 64 KiB. */
+/** Builds a one-second run with ten successful operations. Each node may send 10 × 32 KiB + 64 KiB in it. */
 const base = () => {
   const run = new RunBuilder().allUp(1).phase(1_000, 'stop');
   for (let i = 0; i < 10; i += 1) run.write(`v${i}`, { process: 0, from: 10 + i, to: 10.5 + i });

@@ -1,5 +1,6 @@
 /**
- * Limits the bytes that each node sends. The budget is so generous that only endless resending exceeds it.
+ * Checks the number of bytes that each node sends to its peers. The limit is so generous that only a node
+ * which resends data endlessly exceeds it.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -8,9 +9,9 @@ import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 
-/** Each node's budget per operation: a few hundred times the size of an entry and its acknowledgement. */
+/** The bytes that a node may send per operation: a few hundred times an entry and its acknowledgement. */
 const bytesPerOperation = 32 * 1_024;
-/** Each node's budget per second, for heartbeats, elections and other idle traffic. */
+/** The additional bytes that a node may send per second, for heartbeats, elections and other idle traffic. */
 const bytesPerSecond = 64 * 1_024;
 
 export const budget = property('budget', 'safety', (facts) => {
@@ -60,8 +61,8 @@ export const budget = property('budget', 'safety', (facts) => {
 });
 
 /**
- * Returns the total bytes that each node sent, and the index of the last `usage` event. A restart resets a
- * node's counter.
+ * Returns the total bytes that each node sent, and the history index of the last `usage` event. A restart
+ * resets a node's counter, so the counts from before and after a restart are added up.
  */
 export function peerBytesSent({
   history,

@@ -1,6 +1,8 @@
 /**
- * Checks log compaction for nodes with the `snapshot` feature: the number of applied entries after the last
- * snapshot and the disk usage stay bounded, and a node that needs compacted entries catches up.
+ * Checks log compaction for nodes with the `snapshot` feature:
+ * - the number of applied entries after the last snapshot stays bounded,
+ * - the disk usage stays bounded, and
+ * - a lagging node catches up even if the entries that it needs have been compacted.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -41,7 +43,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
     reason: 'no node took a snapshot, and no log grew long enough to require one',
     remedy: 'Run longer, or with a higher --rate.',
   };
-  // A log that is still within the bound without any snapshot says nothing about compaction.
+  // Only logs with a snapshot count as examined. A short log without one does not show that compaction works.
   const logs = finalPolls.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
   const noneBehind = {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
@@ -116,19 +118,23 @@ function mebibytes(bytes: number): number {
   return Math.round(bytes / 1_024 / 1_024);
 }
 
-/** A node that needed already compacted entries when its partition was healed. */
+/**
+ * A node that, when its partition was healed, was missing entries that the other voters had already
+ * compacted.
+ */
 interface LaggingNode {
   readonly node: NodeId;
   readonly healedNs: number;
   readonly index: number;
   /** The node's last log index at the time of the heal. */
   readonly lastLogIndex: number;
-  /** The index up to which every other voter had compacted its log by then. */
+  /** The index up to which every other voter had compacted its log at the time of the heal. */
   readonly compacted: number;
 }
 
 /**
- * Finds the lagging nodes from the last statuses before each heal. Nodes that report no indexes are ignored.
+ * Finds the lagging nodes by comparing the nodes' last statuses before each `fall-behind` fault was healed.
+ * Nodes that do not report log indexes are ignored.
  */
 function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {
@@ -160,7 +166,7 @@ function notCaughtUp(facts: Facts, behind: readonly LaggingNode[]): Finding[] {
   return behind.flatMap((lagging) => {
     const { node, healedNs, index, lastLogIndex, compacted } = lagging;
     if (hasCaughtUp(facts, lagging)) return [];
-    // The node must catch up only while it is a voter, and only after a long enough fault-free interval.
+    // The node is only required to catch up if it was a voter during a long enough fault-free interval.
     const interval = facts.settled.find(
       ({ configuration, fromNs, toNs }) =>
         configuration.voters.includes(node) && toNs - Math.max(fromNs, healedNs) >= graceNs(facts),

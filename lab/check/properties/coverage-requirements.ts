@@ -1,6 +1,6 @@
 /**
- * Describes the coverage requirements that a plan may have (`coverage.ts` lists them), and the features that
- * each one needs.
+ * Describes the coverage requirements that a plan can have, and the node features that each one needs. A
+ * coverage requirement is an event that must occur in the run, such as an election. `coverage.ts` lists them.
  */
 import type { Skip } from '../../support/check-outcome.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
@@ -38,13 +38,16 @@ export function meaningOfRequirement(need: string): string | undefined {
   return meanings.get(need);
 }
 
-/** Returns `change:joint (several voters change at once)`, or only the name if it is self-explanatory. */
+/**
+ * Returns a requirement's name with its meaning, such as `change:joint (several voters change at once)`, or
+ * only the name if that is self-explanatory.
+ */
 export function describeRequirement(need: string): string {
   const meaning = meaningOfRequirement(need);
   return meaning === undefined ? need : `${need} (${meaning})`;
 }
 
-/** The required features, by the prefix of a coverage requirement's name. */
+/** The node features that a coverage requirement needs, by the prefix of the requirement's name. */
 const featuresNeeded: readonly (readonly [prefix: string, features: readonly string[]])[] = [
   ['fault:membership', ['membership']],
   ['change:joint', ['membership', 'joint']],
@@ -58,8 +61,8 @@ const featuresNeeded: readonly (readonly [prefix: string, features: readonly str
 ];
 
 /**
- * Returns the disk faults of the plan that the cluster could not inject, named like their coverage
- * requirements.
+ * Returns the disk faults of the plan that the cluster could not inject. Each is named `fault:<kind>`, like
+ * its coverage requirement.
  */
 export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): SkippedCheck[] {
   if (skippedDiskFaults === undefined) return [];
@@ -69,8 +72,8 @@ export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): Ski
 }
 
 /**
- * Returns why these nodes or this machine cannot meet a requirement. Undefined if they can, or if their
- * features are unknown.
+ * Returns why these nodes or this machine cannot meet a coverage requirement. Returns undefined if they can
+ * meet it, or if the features of the nodes are unknown.
  */
 export function skipOfRequirement(facts: Facts, need: string): Skip | undefined {
   const { polls, features, phases } = facts;
@@ -78,8 +81,9 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   if (diskFault !== undefined) return diskFault;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
-    // A leader may legitimately step down before its successor writes. If the lab stalled, though, the reason
-    // is unknown.
+    // No deposed leader was seen. That is fine if every leader stepped down before its successor wrote, so
+    // the requirement is skipped. But if the lab stalled, it may have missed one, so the requirement still
+    // applies.
     const faults = phases.get('faults') ?? { fromNs: 0, toNs: Infinity };
     return lagWithin(facts, faults) === undefined
       ? {

@@ -7,7 +7,7 @@
  * | `elections` | leader changes (a leader in a higher term) observed while operations were in flight |
  * | `deposed-leaders` | leaders that received a read of a key after their successor had acknowledged a write to it |
  * | `fault:<kind>` | steps of this kind whose fault was active while operations were open |
- * | `fault:partition:<cut>`, `fault:partition:<shape>` | the same, for one kind of cut or one partition shape |
+ * | `fault:partition:<cut>`, `fault:partition:<shape>` | partitions with this kind of cut, or this shape, that were active while operations were open |
  * | `change:<kind>` | membership changes of this kind (`facts/changes.ts`) that were committed while operations were open |
  * | `snapshot-installs`, `snapshot-installs:joiner` | installed snapshots, according to a node's status or trace; `joiner` counts only nodes that were not initial voters |
  *
@@ -33,7 +33,7 @@ export interface CoverageCount {
   readonly seen: number;
   /** Why the requirement was skipped, for example because it needs a feature that the nodes do not have. */
   readonly notJudged?: string;
-  /** How to get the requirement checked. Present whenever `notJudged` is. */
+  /** What the user can do to get the requirement checked. Set whenever `notJudged` is set. */
   readonly remedy?: string;
 }
 
@@ -99,7 +99,7 @@ export function unmetRequirements(run: Run): string[] {
     .map(({ name }) => name);
 }
 
-/** Whether this fault, had it been injected, could have met the requirement. */
+/** Returns whether a skipped fault could have met the coverage requirement `need` if it had been injected. */
 function couldMeet(fault: Fault, need: string): boolean {
   if (need.startsWith('change:')) return fault.kind === 'membership';
   if (need.startsWith('snapshot-installs'))
@@ -184,8 +184,8 @@ function deposedLeaders({ polls, operations }: Facts): number {
 }
 
 /**
- * Counts the snapshots that each node installed. Uses its status, or its trace if that shows more because the
- * node went down before the next poll.
+ * Counts the snapshots that each node installed, according to its statuses. If its trace shows more, that
+ * count is used, because a node can install a snapshot and go down before the next status poll.
  */
 function snapshotInstalls({
   history,
@@ -210,7 +210,8 @@ function sum(counts: readonly number[]): number {
 }
 
 /**
- * Whether an operation was open during the fault. For a fault on client links, only the affected nodes count.
+ * Returns whether an operation was in flight while the step's fault was active. For a fault on client links,
+ * only operations that were sent to an affected node count.
  */
 function affectedOperation(step: StepTimes & Span, operations: readonly Operation[]): boolean {
   const isAtClients = step.fault.kind === 'lost-requests' || step.fault.kind === 'lost-answers';

@@ -1,7 +1,7 @@
 /**
- * At the end of a run the lab isolates each voter in turn and reads all keys from the others, so that each
- * voter is needed for some quorum. This property checks that the reads succeeded. `linearizable` checks their
- * values.
+ * At the end of a run the lab isolates each voter in turn and reads all keys from the others, which shows
+ * that the cluster can do without any one voter. This property checks that those reads succeeded. The
+ * property `linearizable` checks their values.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
@@ -13,7 +13,10 @@ import { inconclusive, late, notApplicable, property, type Finding } from '../pr
 import { runToTheEnd } from './skips.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
 
-/** An interval of the final reads during which the same nodes were isolated. */
+/**
+ * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
+ * reads.
+ */
 interface Round extends Span {
   readonly index: number;
   readonly cut: readonly NodeId[];

@@ -3,7 +3,7 @@ import { parseExitOutput } from './exit-output.ts';
 
 const frames = (line: string): string => `${line}\n`.repeat(40);
 
-/** Real output of each language, with lengthened stack traces. */
+/** Real crash output from each language, with the stack traces made longer. */
 const crashes: readonly (readonly [language: string, output: string, crash: string])[] = [
   [
     'Go',

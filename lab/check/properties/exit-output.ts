@@ -6,11 +6,11 @@ interface ExitOutput {
   readonly lines: readonly string[];
 }
 
-/** Limits the lines shown from the end of the output, if no start of a stack trace is found. */
+/** How many of the last lines of the output are shown if the start of a stack trace cannot be found. */
 const endMax = 20;
 /**
- * Limits the lines shown of a stack trace. Its first frames are the failing code, and its last ones are
- * runtime boilerplate.
+ * How many lines of a stack trace are shown. The first frames are the failing code, while the last ones are
+ * only runtime boilerplate.
  */
 const stackMax = 12;
 
@@ -42,13 +42,16 @@ export function parseExitOutput(output: string): ExitOutput {
   return raised === undefined ? { lines: end } : { crash: raised, lines: end };
 }
 
-/** Node.js prints the error above its stack trace, and its version as the last line. */
+/**
+ * Returns the index in `lines` of an uncaught Node.js error, or -1. Node.js prints the error above its stack
+ * trace, and its version as the last line.
+ */
 function thrownAt(lines: readonly string[]): number {
   if (lines.at(-1)?.startsWith('Node.js v') !== true) return -1;
   return lines.findLastIndex((line, at) => /^\S/.test(line) && lines[at + 1]?.startsWith('    at ') === true);
 }
 
-/** Python prints the error after its stack trace. */
+/** Returns the message of an uncaught Python exception, which is printed after its stack trace. */
 function raisedAt(lines: readonly string[]): string | undefined {
   const stack = lines.findLastIndex((line) => line.startsWith('Traceback (most recent call last)'));
   return stack < 0 ? undefined : lines.slice(stack + 1).find((line) => /^\S/.test(line));

@@ -48,8 +48,9 @@ export const linearizable = requiredProperty('linearizable', 'safety', (facts) =
 });
 
 /**
- * Returns why the history is trivially linearizable, if it is: it has only writes, or only reads of registers
- * that were never written.
+ * Returns why the history proves nothing about linearizability, or undefined if it does prove something. A
+ * history is trivially linearizable if it has only writes, or only reads of registers that were never
+ * written.
  */
 function missingEvidence(succeeded: readonly Operation[]): string | undefined {
   if (succeeded.length === 0) return 'no operation succeeded';
@@ -70,7 +71,8 @@ function violationEvidence(
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
   const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
-  // An operation that took effect despite a negative response was usually retried, so list its attempts.
+  // An operation that took effect although it was reported as failed was usually retried, so list its
+  // attempts.
   const isAborted = found.anomaly === 'aborted read';
   const sent = isAborted ? core.flatMap(describeRetries) : [];
   const rule = ruleOfResponses(facts, core, isAborted);

@@ -4,7 +4,7 @@ import { factsOf } from '../facts/facts.ts';
 import { messages } from './messages.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 
-/** n2 votes for two candidates in one term. */
+/** Messages in which n2 votes for two candidates in one term. */
 const twice: readonly MessageLine[] = ['n1', 'n3'].flatMap((candidate, at): MessageLine[] => {
   const call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
   return [

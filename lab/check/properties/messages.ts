@@ -1,7 +1,7 @@
 /**
- * Checks the captured messages between the nodes, which are evidence independent of the nodes' own traces.
- * Only messages that no correct node could send are violations, such as two votes in one term, a leader that
- * was not elected, or a commit without a majority.
+ * Checks the captured messages between the nodes. Unlike traces, this evidence does not rely on what the
+ * nodes report about themselves. Only messages that no correct node could send are violations, such as two
+ * votes in one term, a leader that was not elected, or a commit without a majority.
  */
 import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
@@ -34,8 +34,8 @@ export const messages = property('messages', 'safety', (facts) => {
   const responses = [...writeResponses(facts), ...operatorResponses(facts)].filter(
     ({ node }) => !fakePeers.includes(node),
   );
-  // If the run recorded its proxy, the capture and the history share one clock origin, so there is no clock
-  // error.
+  // Runs that record their proxy in the history also timestamp messages and history events from the same
+  // origin, so they need no allowance for clock error.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
   const index = MessageIndex.of(captured);
   const { violations, compared } = checkResponses(
@@ -79,7 +79,10 @@ function findingOf(found: Violation): Finding {
   });
 }
 
-/** After a gap most rules cannot be checked, so finding no violation is not a pass. */
+/**
+ * Returns a reason to skip the property if the message capture has a gap. Most rules cannot be checked after
+ * a gap, so finding no violation must not count as a pass.
+ */
 function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
   const gap = lines.find((line) => 'unheard' in line);
   if (gap === undefined) return undefined;
@@ -137,8 +140,8 @@ function shutdownsOf({ lives, history }: Facts): readonly NodeEvent[] {
 }
 
 /**
- * Returns the committed configuration indexes that the nodes reported. Each needs two consecutive statuses,
- * because the fields of a single status need not be read atomically.
+ * Returns the indexes of the committed configurations that the nodes reported. The lower index of two
+ * consecutive statuses is used, because a node need not read the fields of one status atomically.
  */
 function reportedConfigurations({ pollsByNode }: Facts): readonly NodeEvent[] {
   return [...pollsByNode.values()].flatMap(successivePolls).flatMap(([{ node, status }, next]) => {

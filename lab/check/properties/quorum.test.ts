@@ -16,13 +16,13 @@ const base = (voters = five, nodes = voters): RunBuilder => {
   return run.phase(100, 'faults').phase(10_000, 'heal');
 };
 
-/** Cuts these links from 1,010 ms to 2,000 ms. */
+/** Adds a partition with these link rules, which is active from 1,010 ms to 2,000 ms. */
 const cut = (rules: readonly LinkRule[], run = base()): RunBuilder =>
   run.step(1_000, 2_000, 's', isolate, { rules });
 const oneWay = (from: readonly string[], to: readonly string[]): LinkRule[] =>
   cutBetween(from, to).filter(({ flow }) => from.includes(flow.from));
 
-/** Returns the verdict for a write that `node` acknowledges between these times. */
+/** Returns the verdict for a write that `node` receives at `from` ms and acknowledges at `to` ms. */
 const verdictOf = (run: RunBuilder, from = 1_100, to = 1_110, node = 'n1'): string => {
   const result = quorum(run.write('v', { process: 0, node, from, to }).build());
   return 'notJudged' in result ? 'not judged' : result.verdict;
@@ -55,7 +55,7 @@ describe('a write that is acknowledged while links are cut', () => {
 
   test('is allowed if a majority is reachable, directly or through other nodes', () => {
     expect(verdictOf(cut(cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5'])))).toBe('not judged');
-    // A bridge: n3 is connected to both sides.
+    // A bridge partition: n3 is connected to both sides.
     expect(verdictOf(cut(cutBetween(['n1', 'n2'], ['n4', 'n5'])))).toBe('not judged');
     // n1 is connected only to n2, which could be the leader.
     expect(verdictOf(cut(cutBetween(['n1'], ['n3', 'n4', 'n5'])))).toBe('not judged');

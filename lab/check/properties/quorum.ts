@@ -1,8 +1,8 @@
 /**
- * Checks that a write is acknowledged only if a majority can have stored it (Raft §5.3): the write must have
- * been able to reach a majority, and their responses the acknowledging node. The same applies to membership
- * changes, and a change of several voters needs a majority of both configurations (Raft §6). The lab controls
- * every link, so it knows when this was impossible.
+ * Checks that a write is acknowledged only if a majority can have stored it (Raft §5.3). The write must have
+ * been able to reach a majority, and their responses must have been able to reach the acknowledging node. The
+ * lab controls every link, so it knows when this was impossible. Membership changes are checked in the same
+ * way, and a change of several voters needs a majority of both configurations (Raft §6).
  *
  * An operation counts from its first attempt, which may be the one that committed. Reads are not checked: a
  * leader with a lease serves them locally, and the contract does not limit the length of a lease.
@@ -43,7 +43,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
     if (hasWritten(completion) && (completion?.index ?? Infinity) < connectivity.endIndex)
       alone.push({ operation, connectivity, nodes });
   }
-  // If the node responded before committing even once, that bug explains the other findings too.
+  // If any write was acknowledged before it was committed, assume that this bug caused all the violations.
   const rule = alone.some(({ operation }) => respondedBeforeCommit(facts, operation))
     ? 'answered-when-committed'
     : 'committed-on-quorum';
@@ -62,7 +62,10 @@ export const quorum = property('quorum', 'safety', (facts) => {
   };
 });
 
-/** Returns the nodes that could have received the request and acknowledged it to the responding node. */
+/**
+ * Returns the nodes that could both have received a request sent to `targets`, and have sent an
+ * acknowledgement to `responder`, directly or through other nodes.
+ */
 function informed(
   connectivity: Connectivity,
   targets: readonly NodeId[],
@@ -74,7 +77,10 @@ function informed(
   );
 }
 
-/** Whether the node's commit index did not rise between the write and its acknowledgement. */
+/**
+ * Returns whether the node's commit index did not rise between its last status before the write and its first
+ * status after the response. If so, it acknowledged a write that was not committed.
+ */
 function respondedBeforeCommit({ pollsByNode }: Facts, operation: Operation): boolean {
   const polls = pollsByNode.get(nodeOf(operation)) ?? [];
   const before = polls.findLast(({ answeredNs }) => answeredNs <= operation.startNs);

@@ -1,6 +1,6 @@
 /**
- * Checks that there is a leader and a successful write soon after the last heal. The time limit starts when
- * all nodes respond to `GET /status` again.
+ * Checks that there is a leader and a successful write soon after the last fault is healed. The time limit
+ * starts when all nodes respond to `GET /status` again.
  */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
@@ -58,8 +58,8 @@ export function recoversFrom(
         [healed],
       ),
     ];
-  // On an overloaded machine the lab keeps writing past the limit. An open write counts until the end of the
-  // run.
+  // Measure until the last write ended, because on an overloaded machine the lab keeps writing after the time
+  // limit. A write without a response counts until the end of the run.
   const untilNs = writes.reduce(
     (latest, { endNs }) => Math.max(latest, Math.min(endNs, facts.endNs)),
     limitNs,
@@ -73,7 +73,10 @@ export function recoversFrom(
   ];
 }
 
-/** Describes when the recovery time limit started. A run without faults has no heal. */
+/**
+ * Names the event from which the recovery time limit is measured. In a run without faults, that is not a
+ * heal.
+ */
 function describeStart({ steps }: Facts): string {
   return steps.some(({ fault, struck }) => impairsNodes(fault) && struck !== undefined)
     ? 'the last heal'

@@ -43,8 +43,8 @@ function malformed(facts: Facts, kind: BadResponse['f']): Finding[] {
 }
 
 /**
- * Whether the lab may have truncated the response. A kill or a cut client link can truncate a response that
- * has no Content-Length without causing an error.
+ * Returns whether the lab may have truncated the response, by killing the node or cutting its link to the
+ * clients. If a response has no Content-Length, the client does not notice such a truncation.
  */
 function mayBeTruncated({ f, node, time }: BadResponse, { plan, lives, steps }: Facts): boolean {
   const isUp = lives.get(node)?.some(({ fromNs, toNs }) => fromNs <= time && time <= toNs) === true;

@@ -1,4 +1,7 @@
-/** Reasons and remedies that several checks share. Reports list checks with the same reason together. */
+/**
+ * Reasons for skipping a check, with their remedies, that several checks share. Reports group the checks that
+ * were skipped for the same reason.
+ */
 import type { Skip } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 
@@ -34,7 +37,10 @@ export function withoutChanges({ goals, polls, features }: Facts): Skip | undefi
   };
 }
 
-/** Returns the skip of a check that needs a particular kind of membership change. */
+/**
+ * Returns why a check was skipped that needs a particular kind of membership change. `reason` is used unless
+ * the run requested no membership change at all.
+ */
 export function withoutChange(facts: Facts, reason: string): Skip {
   return withoutChanges(facts) ?? { reason, remedy: 'Run longer, or add such a change to the plan.' };
 }

@@ -131,7 +131,7 @@ export class RunBuilder {
     return this;
   }
 
-  /** Adds all four stages of a step. Injecting and healing the fault take 10 ms each. */
+  /** Adds the four nemesis events of a plan step. Injecting and healing the fault take 10 ms each. */
   step(
     from: number,
     to: number,

@@ -1,7 +1,8 @@
 /**
- * Checks the cluster-wide invariants (Raft, figure 3) for an observer that sees every log, disk and message, which only the
- * simulator does. Each step costs only as much as it changed. For example, log matching is checked by induction: an index
- * and a term must identify one entry and the term of its predecessor.
+ * Checks the cluster-wide invariants (Raft, figure 3) in the simulator, which can see every log, disk and
+ * message. The checks are incremental: each simulation step is checked in time proportional to what it
+ * changed. For example, log matching is checked by induction: an index and a term must identify one entry and
+ * the term of its predecessor.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { FirstEntries } from '../first-entries.ts';
@@ -15,7 +16,10 @@ import { checkEqualState, type StateHash } from '../rules/state-machine.ts';
 import type { Position, TermLog } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 
-/** Receives the result of a check. It may throw to stop the node. If it does not, later steps may report the violation again. */
+/**
+ * Receives the result of a check. The callback can throw to stop the node. If it returns instead, later
+ * simulation steps may report the same violation again.
+ */
 export type ReportViolation = (violation: Violation | undefined) => void;
 
 export interface Leader {
@@ -33,7 +37,7 @@ interface TermAndVote {
 export interface DiskView<Entry> {
   readonly hardState: TermAndVote;
   readonly lastIndex: number;
-  /** How often the disk has been wiped. A wipe releases the node from its earlier votes. */
+  /** How many times the disk has been wiped. After a wipe, the node's earlier votes no longer bind it. */
   readonly wipes: number;
   holds(entry: Entry): boolean;
 }
@@ -46,7 +50,7 @@ interface Options<Entry, Config> {
   readonly initialConfig: Config;
   readonly diskOf: (node: NodeId) => DiskView<Entry>;
   readonly hasSameContent: (a: Entry, b: Entry) => boolean;
-  /** Returns the configuration in a configuration entry. */
+  /** Returns the configuration that an entry contains, or undefined if it is not a configuration entry. */
   readonly configIn: (entry: Entry) => Config | undefined;
   readonly report: ReportViolation;
   /** Called for the first leader of each term. */
@@ -70,7 +74,9 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     readonly entry: Entry;
     readonly previousTerm: number;
   }>();
-  /** By index: the committed entry, the first node that applied it, and that node's term at the time. */
+  /**
+   * For each committed index: the entry, the first node that applied it, and that node's term at the time.
+   */
   readonly #committed = new Map<
     number,
     { readonly node: NodeId; readonly term: number; readonly entry: Entry }
@@ -80,7 +86,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
   readonly #initialConfig: CommittedConfig<Config>;
   /** The committed configurations after the initial one, in order. */
   readonly #configs: CommittedConfig<Config>[] = [];
-  /** The configuration that the node of the current step was using when the step started. */
+  /** The configuration that the node now being simulated was using at the start of its current step. */
   #stepConfig: CommittedConfig<Config>;
 
   constructor(options: Options<Entry, Config>) {
@@ -102,7 +108,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     return this.#configs.at(-1) ?? this.#initialConfig;
   }
 
-  /** A node starts with the term and vote that it recovered from its disk. */
+  /** Called when a node starts, with the term and vote that it recovered from its disk. */
   onStart(node: NodeId, { term, votedFor: vote }: TermAndVote): void {
     const { diskOf, report } = this.#options;
     const { wipes } = diskOf(node);
@@ -110,7 +116,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     report(checkOneVotePerTerm(node, { term, vote, previousVote: earlier?.candidate, hasRestarted: true }));
   }
 
-  /** A node appends entries after an entry of `termBefore`. */
+  /** Called when a node appends entries. `termBefore` is the term of the log entry that precedes them. */
   onAppend(node: NodeId, entries: readonly Entry[], termBefore: number): void {
     const { hasSameContent, report } = this.#options;
     let previousTerm = termBefore;
@@ -133,7 +139,10 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     }
   }
 
-  /** A node is the leader after a step. The first call for a term must pass the log and configuration of its election. */
+  /**
+   * Called after each simulation step that leaves a node as the leader. The first call for a term must pass
+   * the log and the configuration with which the node was elected.
+   */
   onLeader(node: NodeId, term: number, log: TermLog, voterConfig: VoterConfig): void {
     const { diskOf, onElection, report } = this.#options;
     const firstLeader = this.#leadersByTerm.get(term);
@@ -154,17 +163,19 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
   }
 
   /**
-   * A node is about to apply the committed entries after `lastApplied`. It counted their replicas in the configuration that
-   * it has applied. That may be the one before the latest, because a new leader may not know yet that the latest is
-   * committed; the quorums of the two intersect. It is never an older one: a node that appends a configuration knows that
-   * the previous one is committed.
+   * Called before a node applies the committed entries after `lastApplied`. Determines the configuration in
+   * which the node counted their replicas, which is the last one that it has applied.
+   *
+   * That can be the second-latest committed configuration, because a new leader may not know yet that the
+   * latest is committed. This is safe, since the quorums of the two intersect. It cannot be an older one,
+   * because a node that appends a configuration knows that the previous one is committed.
    */
   beforeApplying(lastApplied: number): void {
     this.#stepConfig = this.#latestConfig;
     if (lastApplied < this.#stepConfig.index) this.#stepConfig = this.#configs.at(-2) ?? this.#initialConfig;
   }
 
-  /** A node in `term` is about to apply `entry` as committed. */
+  /** Called before a node, which is in `term`, applies `entry` as committed. */
   onCommit(node: NodeId, term: number, entry: Entry, currentLeaders: () => Iterable<Leader>): void {
     const { diskOf, hasSameContent, configIn, report } = this.#options;
     const { index } = entry;
@@ -184,14 +195,14 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     for (const leader of currentLeaders()) this.#checkCompleteness(leader);
   }
 
-  /** A node has applied the log up to `index`. */
+  /** Called when a node has applied the log up to `index`, with the hash of its state machine. */
   onApplied(node: NodeId, index: number, hash: string): void {
     const first = this.#hashesByIndex.get(index);
     if (first === undefined) this.#hashesByIndex.set(index, { node, hash });
     else this.#options.report(checkEqualState({ node, hash }, index, first));
   }
 
-  /** A node sends a vote, or a vote request, which implies a vote for itself. */
+  /** Called when a node sends a vote. A vote request counts as the sender's vote for itself. */
   onVoteSent(voter: NodeId, term: number, candidate: NodeId): void {
     const { diskOf, report } = this.#options;
     const { wipes, hardState } = diskOf(voter);
@@ -211,12 +222,13 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
     report(checkPersistedBeforeSent(voter, { kind: 'vote', term, candidate, onDisk: hardState }));
   }
 
-  /** A node acknowledges the entries up to `index` to the leader of `term`. */
+  /** Called when a node acknowledges the entries up to `index` to the leader of `term`. */
   onAcknowledgementSent(node: NodeId, term: number, index: number): void {
     const { diskOf, report } = this.#options;
     const { hardState, lastIndex } = diskOf(node);
-    // One flush may both store an entry of an earlier term and truncate it. The node did have that entry, and took it into
-    // account in every vote since.
+    // An acknowledgement for an earlier term is not checked, because one flush may both store the entry and
+    // truncate it again. The entry is then missing from the disk, although the node did have it and took it
+    // into account in every vote since.
     if (term < hardState.term) return;
     report(
       checkPersistedBeforeSent(node, { kind: 'acknowledgement', index, lastOnDisk: { index: lastIndex } }),

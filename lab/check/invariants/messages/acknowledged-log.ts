@@ -1,6 +1,7 @@
 /**
- * The part of a node's log that its messages prove. An entry that the node acknowledged, or replicated as the leader, stays
- * in its log until a later leader overwrites it. Its votes and vote requests must be consistent with that entry.
+ * Tracks the entries that a node must have in its log, according to the captured messages. An entry that the
+ * node acknowledged, or replicated as the leader, stays in its log until a later leader overwrites it. The
+ * node's votes and vote requests must be consistent with that entry.
  */
 import type { AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
@@ -27,7 +28,10 @@ export class AcknowledgedLog {
     return this.#last;
   }
 
-  /** Forgets the last entry if a request from a new leader may overwrite it. */
+  /**
+   * Records a request to the node. Forgets the node's last entry if the request comes from a new leader and
+   * could overwrite that entry.
+   */
   receives(request: Call): void {
     const { type, term } = request;
     if ((type !== 'AppendEntries' && type !== 'InstallSnapshot') || term < this.#leaderTerm) return;
@@ -39,12 +43,13 @@ export class AcknowledgedLog {
   /** Records that the node acknowledged a request up to `matchIndex`. */
   acknowledges(request: AppendEntries, matchIndex: number, incarnation: number): void {
     const lastIndex = request.prevLogIndex + request.entries.length;
-    // The response may cover only some of the entries, or be captured after a later leader has overwritten them.
+    // Ignore a response that covers only some of the entries, or that was captured after a later leader
+    // contacted the node and possibly overwrote them.
     if (request.term >= this.#leaderTerm && matchIndex >= lastIndex)
       this.#store(request, lastIndex, incarnation, false);
   }
 
-  /** Records that a follower acknowledged the node's own request up to `matchIndex`. */
+  /** Records that a follower acknowledged entries up to `matchIndex`, which this node sent as the leader. */
   replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
     if (request.term >= this.#leaderTerm) this.#store(request, matchIndex, incarnation, true);
   }

@@ -13,7 +13,8 @@ interface Rpc {
 const first = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 
 /**
- * Returns the captured lines of these RPCs, one nanosecond apart, with each response right after its request.
+ * Returns a message capture of these RPCs. The messages are one nanosecond apart, and each response directly
+ * follows its request.
  */
 function captureOf(...rpcs: readonly Rpc[]): readonly MessageLine[] {
   const messages: MessageLine[] = [];
@@ -72,8 +73,8 @@ test('forgets the term and votes of a node whose disk was wiped, and checks its 
   expect(rulesIn(captureOf(...before, ...after, vote('n1', 'n2', 5, true)), wiped)).toEqual([
     'one-vote-a-term',
   ]);
-  // One captured heartbeat stands for identical later ones, so it has responses from before and after the
-  // wipe.
+  // The capture stores identical heartbeats only once, so a single request can have responses from both
+  // before and after the wipe.
   const beats = captureOf(...before, append('n1', 'n2', 5, [0, 0], [], 0));
   const responded = [...beats, { time: 6, re: 2, answer: { term: 3, success: false } }];
   expect(rulesIn(responded, [{ ...stopped, timeNs: 5, isDiskWiped: true }])).toEqual([]);

@@ -14,8 +14,8 @@ export interface NodeEvent {
   readonly node: NodeId;
   readonly timeNs: number;
   /**
-   * The index of the committed configuration that the node reports. It uses no earlier one until it stops. Undefined if
-   * the event is that the node stopped.
+   * The index of the committed configuration that the node reported. The node cannot use an earlier
+   * configuration until it restarts. If this is undefined, the event means that the node's process stopped.
    */
   readonly configIndex?: number;
   /** Whether the lab wiped the disk of the stopped node. */
@@ -23,8 +23,9 @@ export interface NodeEvent {
 }
 
 /**
- * The rules whose violations follow from captured messages alone. The others conclude from an absent message (a vote, an
- * acknowledgement, a truncation), so after a gap in the capture they would accuse correct nodes.
+ * The rules that can still be checked after a gap in the capture, because the captured messages themselves
+ * prove a violation. The other rules infer a violation from a missing message (a vote, an acknowledgement, a
+ * truncation), so after a gap they would accuse correct nodes.
  */
 const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
   'one-vote-a-term',
@@ -36,8 +37,8 @@ const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
 
 /**
  * Replays the messages, and returns the first violation of each rule by each node, in order of time.
- * @param events in order of time
- * @param complete the index of all the lines. The replay looks ahead in it for configurations.
+ * @param events what the lab observed about the nodes, sorted by time
+ * @param complete an index of all of `lines`, in which the replay looks up configurations that are sent later
  */
 export function checkCapture(
   lines: readonly MessageLine[],
@@ -75,7 +76,8 @@ function checkMessage(index: MessageIndex, message: IndexedMessage): readonly Vi
   const { from, request } = exchange;
   const { type, term } = request;
   const violations = [...checkSender(index, message), ...checkAgainstCommits(index.commits, from, request)];
-  // Without a gap, counting the votes has already shown which of two leaders was not elected.
+  // Two leaders in one term are only reported after a gap in the capture. In a complete capture, counting the
+  // votes has already shown which of the two was not elected.
   if (type !== 'AppendEntries' || !index.hasGap) return violations;
   const secondLeader = checkOneLeaderPerTerm(from, term, index.commits.firstLeaderOf(term) ?? from);
   return secondLeader === undefined ? violations : [...violations, secondLeader];
@@ -92,7 +94,10 @@ function applyEvent(
   else if (usable.hasIndex(configIndex)) state.usesConfig(configIndex);
 }
 
-/** Until the first leader is elected, candidates have only the entries that every log starts with. */
+/**
+ * Returns the number of entries that every log starts with. The vote requests before the first leader's first
+ * message reveal it, because no other entries exist yet.
+ */
 function countInitialEntries({ messages }: MessageIndex): number {
   let count = 0;
   for (const {

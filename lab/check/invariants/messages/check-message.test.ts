@@ -11,7 +11,7 @@ const voteRequest = (term: number, lastLogIndex: number): RequestVote => ({
   ...{ type: 'RequestVote', term, lastLogIndex, lastLogTerm: lastLogIndex },
 });
 
-/** n1 has sent one entry as the leader. */
+/** Sets up a message index in which n1 has sent one entry as the leader. */
 function leader() {
   const index = new MessageIndex({ isTracked: (node) => node === 'n1', voterConfigs: [], initialEntries: 0 });
   const node = index.node('n1');
@@ -20,7 +20,7 @@ function leader() {
   const check = (message: IndexedMessage): void => {
     rules.push(...checkSender(index, message).map(({ rule }) => rule));
   };
-  /** Returns a function that adds the response. */
+  /** Adds a request to the index and checks it. Returns a function that adds and checks its response. */
   const send = (from: string, to: string, request: Call) => {
     const message = index.addRequest({ from, to, request, timeNs: 0 });
     check(message);

@@ -1,4 +1,7 @@
-/** Checks one captured message against the invariants. Call these functions right after adding it to the index. */
+/**
+ * Checks one captured message against the invariants. Call these functions right after adding the message to
+ * the `MessageIndex`.
+ */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
 import { checkCommitInOwnTerm, checkCommitQuorum, checkLeaderCompleteness } from '../rules/commits.ts';
@@ -27,7 +30,10 @@ import { isBindingVoteRequest, positionsIn } from './rpc-facts.ts';
 
 type Results = readonly (Violation | undefined)[];
 
-/** Checks a message against the earlier messages of its sender. Finds nothing if the sender is not tracked. */
+/**
+ * Checks a message against the earlier messages of its sender. Returns no violations if the index does not
+ * track the sender's state.
+ */
 export function checkSender(
   index: MessageIndex,
   { exchange, response }: IndexedMessage,
@@ -62,7 +68,10 @@ export function checkAgainstCommits(commits: Commits, from: NodeId, request: Cal
   });
 }
 
-/** Checks the commands in a request against earlier entries with the same index and term. Needs untruncated commands. */
+/**
+ * Checks that each command in a request equals the command of any earlier entry with the same index and term.
+ * Only valid if the capture has not shortened the commands.
+ */
 export function checkResentCommands(
   { entries }: MessageIndex,
   { from, request }: Exchange,
@@ -117,7 +126,10 @@ function checkAppendEntries(
   ];
 }
 
-/** Checks a commit index that no earlier message justifies. If a quorum has the entry, it must be from an earlier term. */
+/**
+ * Checks a commit index that earlier messages do not show to be committed. Either no quorum has the entry, or
+ * the leader committed an entry of an earlier term by counting replicas.
+ */
 function checkNewCommit(
   leader: NodeState,
   { term, leaderCommit: index }: AppendEntries,
@@ -136,7 +148,8 @@ function checkCandidateLog(candidate: NodeState, request: RequestVote): Violatio
     incarnation,
     snapshot: { lastEntry },
   } = candidate;
-  // A node may acknowledge entries of the same term after it has sent its vote request.
+  // Only an entry from a leader of an earlier term counts. The candidate may have acknowledged an entry from
+  // the leader of this term after it sent the vote request.
   if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
   if (mayBeUnpersisted(lastEntry, incarnation)) return undefined;
   const facts: CandidateLog = {
@@ -162,7 +175,7 @@ function checkResponse(
 ): Results {
   if (before === undefined) return [];
   const responder = index.node(to);
-  // The response may have been sent before or after the disk was wiped.
+  // If the disk was wiped since the request, skip the response: it may date from before or after the wipe.
   if (before.diskWipes !== responder.snapshot.diskWipes) return [];
   const hasRestarted = before.term.incarnation !== responder.incarnation;
   const termResult = checkTermNeverDecreases(to, {
@@ -197,7 +210,7 @@ function checkVoterLog(
   { term, lastLogIndex, lastLogTerm }: RequestVote,
   voterLast: StoredEntry | undefined,
 ): Violation | undefined {
-  // A later leader may have overwritten the entry in the meantime.
+  // A later leader may have overwritten the voter's last entry between the request and the vote.
   if (voterLast === undefined || voterLast.leaderTerm !== voter.snapshot.lastEntry?.leaderTerm)
     return undefined;
   if (mayBeUnpersisted(voterLast, voter.incarnation)) return undefined;
@@ -205,7 +218,10 @@ function checkVoterLog(
   return checkElectionRestriction(voter.name, { term, candidate, candidateLast, voterLast, isGranted: true });
 }
 
-/** A leader may send entries before it persists them, and so may lose them in a restart. */
+/**
+ * Returns whether a restart can have lost the entry. A leader is allowed to send entries before it persists
+ * them.
+ */
 function mayBeUnpersisted(entry: StoredEntry, incarnation: number): boolean {
   return entry.wasLeader && entry.incarnation !== incarnation;
 }

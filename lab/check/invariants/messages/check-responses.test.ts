@@ -14,8 +14,8 @@ const voters = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const ms = 1e6;
 
 /**
- * n1 is the leader of term 2 and sends entry 4 with this value. Its followers acknowledge the entry at these
- * times.
+ * Returns the messages in which n1, the leader of term 2, replicates entry 4, which writes `value`. Each
+ * follower in `acknowledgedMs` acknowledges the entry at the given time.
  */
 function replicated(
   value: string,
@@ -111,7 +111,7 @@ test('attributes an earlier entry to a retried write, but not to a new one', () 
   expect(rulesOfWrite(both, again)).toEqual(['answered-when-committed']);
 });
 
-/** Returns the same message for the next log index, with its ID increased by `ids`. */
+/** Returns a copy of the message for the next log index, with its message ID increased by `ids`. */
 function shifted(line: MessageLine, ids: number): MessageLine {
   if ('re' in line) return { ...line, re: line.re + ids };
   if (!('call' in line) || line.call.type !== 'AppendEntries') return line;
@@ -130,7 +130,7 @@ test('reports a membership change that succeeds before it is committed', () => {
   const response = { node: 'n1', sentNs: 5 * ms, voters: four };
   expect(rulesOf(messages, { ...response, timeNs: 50 * ms })).toEqual([]);
   expect(rulesOf(messages, { ...response, timeNs: 25 * ms })).toEqual(['done-when-said']);
-  // The entry was sent for an earlier request, so the voters may already have been active.
+  // The entry was sent before this request, so an earlier request may already have set the same voters.
   expect(rulesOf(messages, { ...response, sentNs: 15 * ms, timeNs: 16 * ms })).toEqual([]);
 });
 
@@ -145,7 +145,7 @@ test('reports a leadership transfer that succeeds although its target starts no 
   expect(rulesOf([...messages, election('n2', 45)], response)).toEqual([]);
   expect(rulesOf(messages, response)).toEqual(['done-when-said']);
   expect(rulesOf([...messages, election('n3', 45)], response)).toEqual(['done-when-said']);
-  // The target is the next candidate, shortly after the response.
+  // The target is the first node to start an election, so it may do so shortly after the response.
   expect(rulesOf([...messages, election('n2', 60)], response)).toEqual([]);
   expect(rulesOf([...messages, election('n3', 55), election('n2', 60)], response)).toEqual([
     'done-when-said',

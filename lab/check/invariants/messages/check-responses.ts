@@ -1,6 +1,7 @@
 /**
- * Checks the responses to clients and operators against the captured messages. A write is found in the log by its value,
- * so responses to clients cannot be checked for a node whose commands do not contain the values as text.
+ * Checks the responses to clients and operators against the captured messages. A write is located in the log
+ * by searching the commands for its value. So responses to clients can only be checked if the node's commands
+ * contain the values as text.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import {
@@ -17,7 +18,10 @@ export interface WriteRequest {
   readonly node: NodeId;
   readonly value: string;
   readonly sentNs: number;
-  /** The client ID and sequence number of a request that may be retried, and so may be in the log already. */
+  /**
+   * The client ID and sequence number, if the request can be retried. An earlier attempt of such a request
+   * may already be in the log.
+   */
   readonly request?: string | undefined;
 }
 
@@ -46,7 +50,7 @@ interface ChangeResponse extends TimedResponse {
 
 export type OperatorResponse = TransferResponse | ChangeResponse;
 
-/** The error of message timestamps that are based on an estimate of the history's clock. */
+/** The maximum error of a message timestamp, if the history's clock had to be estimated to compute it. */
 const estimatedClockErrorNs = 1e6;
 
 interface Capture {
@@ -57,10 +61,11 @@ interface Capture {
 
 /**
  * Returns the violations, and the number of responses that could be compared with a captured message.
- * @param responses in any order
- * @param voterSetsBetween returns every configuration that may have been active at some point of a time span. A leader
- *   may have counted replicas in the configuration that it was about to leave.
- * @param errorNs 0 if messages and responses were timestamped with the same clock
+ * @param responses the responses to clients and operators, in any order
+ * @param voterSetsBetween returns every configuration that may have been active at some point between two
+ * times. All of them count, because a leader may have counted replicas in the configuration that it was about
+ * to leave.
+ * @param errorNs the maximum difference between the clocks of messages and responses; 0 if they share a clock
  */
 export function checkResponses(
   { entries, timeline, gapNs }: MessageIndex,
@@ -79,7 +84,7 @@ export function checkResponses(
   const check = (response: WriteResponse | OperatorResponse): Violation | undefined => {
     if ('successor' in response) return checkTransfer(capture, response);
     const voterSets = voterSetsBetween(response.sentNs, response.timeNs + errorNs);
-    // Either the old or the new voters may commit a change.
+    // A membership change counts as committed by a majority of either the old or the new voters.
     if ('voters' in response)
       return checkChange(capture, response, entriesOf(response), [...voterSets, response]);
     if (response.outcome === 'ok') return checkWrite(capture, response, entriesOf(response), voterSets);
@@ -117,7 +122,10 @@ export function writesWithKnownOutcome(
   });
 }
 
-/** Drops the entries that were sent before the request, unless the request may be a retry. */
+/**
+ * Returns the entries that this request can have created. An entry that was sent before the request is
+ * excluded, unless the request may be a retry.
+ */
 function createdBy(
   { sentNs, request }: WriteRequest,
   entries: readonly SentEntry[],
@@ -165,7 +173,10 @@ function checkChange(
   return checkOperatorRequestCompleted(node, { kind: 'membership-change', voters, entry, mayBeCommitted });
 }
 
-/** The target must start an election, and its vote request is captured before the old leader can receive it. */
+/**
+ * Checks that the target of a successful leadership transfer started an election. The lab captures the
+ * target's vote request before the old leader can receive it.
+ */
 function checkTransfer(
   { timeline, errorNs }: Capture,
   { node, successor: target, timeNs }: TransferResponse,

@@ -22,8 +22,8 @@ export class Commits {
   }
 
   /**
-   * The highest index that a tracked node may know to be committed. It is shared by all nodes, because they may pass it
-   * on in custom fields that the lab cannot read.
+   * The highest index that any checked node may know to be committed. One value is kept for all nodes,
+   * because they may pass commit indexes to each other in custom message fields that the lab cannot read.
    */
   get highestIndex(): number {
     return this.#highestIndex;
@@ -33,7 +33,9 @@ export class Commits {
     this.#highestIndex = Math.max(this.#highestIndex, index);
   }
 
-  /** Returns the entry that a leader sent and was the first to report as committed at this index. */
+  /**
+   * Returns the entry at this index that was first reported as committed, by a leader that had also sent it.
+   */
   entryAt(index: number): CommittedEntry | undefined {
     return this.#entries.get(index);
   }

@@ -10,14 +10,14 @@ interface LoggedVoterConfig extends VoterConfig {
 interface SentConfiguration {
   readonly config: LoggedVoterConfig;
   /**
-   * The number of the first message at which a leader may already use the configuration. A leader may use a configuration
-   * before it sends it, so this is the message that first contained the previous configuration.
+   * The index in `MessageIndex.messages` from which a leader may already be using the configuration. A leader
+   * can use a configuration before it sends it, so this is the first message with the previous configuration.
    */
   readonly usableFrom: number;
 }
 
 export class Configurations {
-  /** In the order of their first appearance. */
+  /** The distinct configurations, in the order in which they were first sent. */
   readonly sent: SentConfiguration[] = [];
   readonly #seen = new Set<string>();
   #lastMessageNumber = 0;
@@ -34,7 +34,7 @@ export class Configurations {
   }
 }
 
-/** The configurations that a node may be using, at one point of a replay of the messages. */
+/** The configurations that a node may be using. The set grows as the captured messages are replayed. */
 export class UsableConfigurations {
   /** Configurations are never removed, because a node that lags may still use any earlier one. */
   readonly configs: LoggedVoterConfig[];
@@ -63,7 +63,9 @@ export class UsableConfigurations {
     return this.#indexes.has(index);
   }
 
-  /** Of several configurations with the same voters, keeps the one with the highest index. */
+  /**
+   * Adds a configuration. If one with the same voters exists, only the one with the higher log index is kept.
+   */
   #add(config: LoggedVoterConfig): void {
     const position = this.configs.findIndex((other) => hasSameVoters(other, config));
     const existing = this.configs[position];

@@ -13,14 +13,16 @@ export interface SentEntry extends Position {
   readonly isSendersOwn: boolean;
   /** When the entry was first sent. */
   readonly timeNs: number;
-  /** The terms of the leaders that sent it. */
+  /** The terms of the leaders that sent the entry. */
   readonly leaderTerms: Set<number>;
 }
 
 export class Entries {
-  /** In the order in which they were first sent. */
+  /** All entries, in the order in which they were first sent. */
   readonly #all: SentEntry[] = [];
-  /** Faulty nodes may send several versions of the entry at one position. */
+  /**
+   * The entries by log index and term. Faulty nodes may send different contents for the same index and term.
+   */
   readonly #versions = new Map<string, SentEntry[]>();
 
   add(sender: NodeId, request: Call, timeNs: number): void {
@@ -49,7 +51,7 @@ export class Entries {
     }
   }
 
-  /** Returns the first version of the entry at a position. */
+  /** Returns the first entry that was sent with this log index and term. */
   at(position: Position): SentEntry | undefined {
     return this.#versions.get(keyOf(position))?.[0];
   }
@@ -73,7 +75,7 @@ export class Entries {
     );
   }
 
-  /** Returns the entries with a configuration that is not joint, keyed by `votersKey`. Scans all entries. */
+  /** Returns the configuration entries, except joint ones, keyed by `votersKey`. Scans all entries. */
   byVoters(): ReadonlyMap<string, readonly SentEntry[]> {
     return this.#groupBy(({ configuration }) =>
       configuration !== undefined && (configuration.joint ?? null) === null
@@ -82,7 +84,7 @@ export class Entries {
     );
   }
 
-  /** Within a group, merges the versions of one position. */
+  /** Groups the entries by `keysOf`. Within a group, entries with the same log index and term are merged. */
   #groupBy(keysOf: (entry: LogEntry) => readonly string[]): ReadonlyMap<string, readonly SentEntry[]> {
     const groups = new Map<string, Map<string, SentEntry>>();
     for (const sent of this.#all)

@@ -3,7 +3,10 @@ import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { AppendEntries } from '../../../formats/history/rpc.ts';
 import { MessageIndex } from './message-index.ts';
 
-/** A request of the leader of `term`, with entries of the given terms after the entry `previous`. */
+/**
+ * Returns an AppendEntries request from the leader of `term`. It has one entry for each of `terms`, and they
+ * follow the entry `previous`.
+ */
 function append(
   id: number,
   from: string,

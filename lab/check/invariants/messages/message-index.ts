@@ -27,13 +27,16 @@ interface CapturedResponse {
   readonly isLost?: boolean;
 }
 
-/** A request and its responses. It has several if it stands for repeated heartbeats, or if a fault duplicated it. */
+/**
+ * A request and its responses. A request can have several responses: the capture stores identical heartbeats
+ * only once, and a fault can duplicate a request.
+ */
 export interface Exchange extends CapturedRequest {
   /** The responses before the first gap in the capture. */
   readonly responses: CapturedResponse[];
-  /** What the request revealed about its sender. Undefined if the sender is not tracked. */
+  /** What the request revealed about its sender. Undefined if the index does not track the sender's state. */
   readonly news?: RequestNews | undefined;
-  /** The known state of the receiver when the request was sent. Undefined if the receiver is not tracked. */
+  /** The known state of the receiver when the request was sent. Undefined if the index does not track it. */
   readonly receiverBefore?: NodeSnapshot | undefined;
 }
 
@@ -44,7 +47,9 @@ export interface IndexedMessage {
   readonly timeNs: number;
 }
 
-/** Options for indexing the state of individual nodes, which only the checks of `check-message.ts` need. */
+/**
+ * Options for tracking the state of individual nodes. Only the checks in `check-message.ts` need that state.
+ */
 interface Tracking {
   readonly isTracked: (node: NodeId) => boolean;
   /** The initial value of `NodeState.voterConfigs`. */
@@ -60,7 +65,8 @@ export class MessageIndex {
   readonly messages: IndexedMessage[] = [];
   readonly commits: Commits;
   readonly configurations = new Configurations();
-  // Queries of the next three parts draw conclusions from the absence of a message, so these parts end at the first gap.
+  // `exchanges`, `entries` and `timeline` are not updated after the first gap in the capture, because their
+  // users draw conclusions from the absence of a message.
   readonly exchanges: Exchange[] = [];
   readonly entries = new Entries();
   readonly timeline = new Timeline();

@@ -40,7 +40,7 @@ export function tracesOfMessages(lines: readonly MessageLine[]): Traces {
 /** Writes the trace of one node, and leaves out lines that would repeat earlier ones. */
 class TraceWriter {
   readonly events: TraceEvent[] = [];
-  /** The timestamp of the next lines. */
+  /** The timestamp for the trace lines that are written next. */
   timeNs = 0;
   readonly #node: NodeId;
   /** The terms of the entries written so far. Element 0 is log index 1. */

@@ -10,7 +10,7 @@ import { commitIndexIn, isBindingVoteRequest, matchIndexIn, positionsIn } from '
 interface OwnTerm {
   /** The peers that voted for the node. */
   readonly votes: Set<NodeId>;
-  /** The index of a configuration that the node was already using when it requested votes. */
+  /** The log index of a configuration that the node was known to use when it requested votes in this term. */
   configIndexAsCandidate?: number;
   /** The incarnation that last sent a request as the leader. */
   leaderIncarnation?: number;
@@ -31,20 +31,29 @@ export interface NodeSnapshot {
 
 /** What a request reveals about its sender that no earlier message did. */
 export interface RequestNews {
-  /** It is the sender's first request as the leader of its term. */
+  /** Whether the request is the sender's first as the leader of its term. */
   readonly isFirstAsLeader?: boolean;
-  /** Its `leaderCommit` is higher than any index that earlier messages show to be committed. */
+  /** Whether its `leaderCommit` is higher than any index that earlier messages show to be committed. */
   readonly advancesCommit?: boolean;
-  /** The configurations that the sender has appended in its term, each with the index of its previous one or 0. */
+  /**
+   * The configuration entries that the sender created in its term and is sending for the first time.
+   * `previousIndex` is the index of its previous configuration entry in that term, or 0 if there is none.
+   */
   readonly newConfigs?: readonly { readonly index: number; readonly previousIndex: number }[];
 }
 
 export class NodeState {
-  /** The node uses one of these configurations, given with their log indexes if known. If empty, quorums are not checked. */
+  /**
+   * The configurations that the node may be using, with their log indexes if known. If the list is empty,
+   * quorums are not checked.
+   */
   voterConfigs: readonly (VoterConfig & { readonly index?: number })[];
   /** Whether the node's vote for itself counts. False while a disk fault prevents it from persisting that vote. */
   hasOwnVote = true;
-  /** Whether the node must keep the entries that it replicates as the leader. A failing disk may lose them. */
+  /**
+   * Whether the node must keep the entries that it replicates as the leader. False if a failing disk may lose
+   * them.
+   */
   keepsOwnEntries = false;
   readonly name: NodeId;
   readonly #commits: Commits;
@@ -101,7 +110,10 @@ export class NodeState {
     this.#configIndex = 0;
   }
 
-  /** Forgets the node's term, votes and log. Its leaderships are kept, because their requests may still be in flight. */
+  /**
+   * Forgets the node's term, votes and log. What it did as a candidate or leader is kept, because requests
+   * from those terms may still be in flight.
+   */
   diskWiped(): void {
     this.#diskWipes += 1;
     this.#term = { value: 0, incarnation: this.#incarnation };
@@ -131,16 +143,20 @@ export class NodeState {
     return { isFirstAsLeader, ...(type === 'AppendEntries' && this.#sendsEntries(request, own)) };
   }
 
-  /** Returns the state with which the response must be consistent. Responses can be reordered, so later state is not used. */
+  /**
+   * Records an incoming request, and returns the node's state at this moment. The response is checked against
+   * that state rather than a later one, because responses can be reordered.
+   */
   receivesRequest(request: Call): NodeSnapshot {
     this.#log.receives(request);
     this.#commits.advanceTo(commitIndexIn(request));
     return this.snapshot;
   }
 
-  /** @param before the result of `receivesRequest` */
+  /** @param before the node's state when it received the request, as returned by `receivesRequest` */
   sendsResponse(peer: NodeId, request: Call, response: RpcResponse, before: NodeSnapshot): void {
-    // The response may have been sent before or after the disk was wiped.
+    // If the disk was wiped since the request, ignore the response: it may date from before or after the
+    // wipe.
     if (before.diskWipes !== this.#diskWipes) return;
     if (response.term > this.#term.value)
       this.#term = { value: response.term, incarnation: this.#incarnation };
@@ -158,7 +174,8 @@ export class NodeState {
     const matchIndex = matchIndexIn(request, response);
     if (matchIndex === undefined) return;
     own.matchIndexes.set(peer, Math.max(own.matchIndexes.get(peer) ?? 0, matchIndex));
-    // The response may be to a request that an earlier incarnation sent.
+    // An earlier incarnation may have sent the request, so the entry is attributed to the one that was the
+    // leader.
     if (request.type === 'AppendEntries' && this.keepsOwnEntries)
       this.#log.replicates(request, matchIndex, own.leaderIncarnation ?? 0);
     this.#commitReplicated(request.term);

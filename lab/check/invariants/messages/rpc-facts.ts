@@ -2,7 +2,9 @@
 import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import type { Position } from '../term-log.ts';
 
-/** Returns the position of the entry at `prevLogIndex`, followed by the positions of the entries in the request. */
+/**
+ * Returns the index and term of the entry at `prevLogIndex`, followed by those of each entry in the request.
+ */
 export function positionsIn({ prevLogIndex, prevLogTerm, entries }: AppendEntries): readonly Position[] {
   return [prevLogTerm, ...entries.map((entry) => entry.term)].map((term, offset) => ({
     index: prevLogIndex + offset,
@@ -16,7 +18,10 @@ export function commitIndexIn(request: Call): number {
   return request.type === 'AppendEntries' ? request.leaderCommit : 0;
 }
 
-/** Returns the index up to which a response proves that the follower's log matches the leader's, if it proves that. */
+/**
+ * Returns the index up to which the follower's log matches the leader's, or undefined if the response does
+ * not prove a match.
+ */
 export function matchIndexIn(
   request: Call,
   { term, success, matchIndex, nextOffset }: RpcResponse,
@@ -29,7 +34,7 @@ export function matchIndexIn(
   return undefined;
 }
 
-/** Returns whether a request asks for a real vote. A pre-vote commits the voter to nothing. */
+/** Returns whether a request is for a real vote rather than a pre-vote, which does not bind the voter. */
 export function isBindingVoteRequest(request: Call): boolean {
   return request.type === 'RequestVote' && request.preVote !== true;
 }

@@ -4,7 +4,7 @@ import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { SentEntry } from './entries.ts';
 import { commitIndexIn, isBindingVoteRequest, matchIndexIn } from './rpc-facts.ts';
 
-/** The history of a number that only grows. */
+/** Records when an increasing number, such as a commit index, reached each of its values. */
 class HighWaterMark {
   readonly #steps: { readonly value: number; readonly timeNs: number }[] = [];
 
@@ -47,11 +47,11 @@ interface Leadership {
 export type VoterSets = readonly { readonly voters: readonly NodeId[] }[];
 
 export class Timeline {
-  /** By term. */
+  /** The leadership of each term, keyed by the term. */
   readonly #leaderships = new Map<number, Leadership>();
   /** The highest term in which each node was a candidate or the leader. */
   readonly #activeTerms: MarksByNode = new Map();
-  /** The highest index that each follower has stored and has been notified of as committed. */
+  /** For each follower, the highest index that it has stored and knows to be committed. */
   readonly #followerCommits: MarksByNode = new Map();
 
   addRequest(from: NodeId, request: Call, timeNs: number): void {
@@ -99,7 +99,7 @@ export class Timeline {
     );
   }
 
-  /** Returns the latest term that the node had led by `byNs`. */
+  /** Returns the latest term in which the node had been the leader by the time `byNs`. */
   lastTermLedBy(node: NodeId, byNs: number): number | undefined {
     const terms = [...this.#leaderships]
       .filter(([term, { leader }]) => leader === node && reachedNs(this.#activeTerms.get(node), term) <= byNs)

@@ -17,7 +17,7 @@ function describeWrite({ value, key }: Write): string {
 }
 
 interface AcknowledgedWrite extends Write {
-  /** Undefined if the write is in no log. */
+  /** The log entry that contains the write. Undefined if the write is in no node's log. */
   readonly entry: Position | undefined;
   /** False only if the evidence proves that the entry was not committed at the time of the response. */
   readonly mayBeCommitted: boolean;
@@ -85,7 +85,10 @@ export function checkLeaderAcceptsCommands(
 }
 
 type RetriedWrite =
-  /** A response returned the value of a command that is in the log at two indexes, instead of entry `missedIndex`. */
+  /**
+   * A retried command is in the log at both `firstIndex` and `lastIndex`. A response returned its value
+   * instead of the value of the newer write at `missedIndex`.
+   */
   | {
       readonly kind: 'duplicate';
       readonly key: string;
@@ -93,7 +96,9 @@ type RetriedWrite =
       readonly lastIndex: number;
       readonly missedIndex: number;
     }
-  /** `valueWithDuplicates` is the value that results if retried commands take effect each time. */
+  /**
+   * A read. `valueWithDuplicates` is the value that it would return if every retry of a command were applied.
+   */
   | (RegisterRead & { readonly valueWithDuplicates: string | undefined });
 
 export function checkRetryAppliedOnce(node: NodeId, facts: RetriedWrite): Violation | undefined {
@@ -110,7 +115,7 @@ export function checkRetryAppliedOnce(node: NodeId, facts: RetriedWrite): Violat
 }
 
 type LeaderRead =
-  /** The read missed a write from `missedTerm`, and started after `newLeader` was elected. */
+  /** The read missed a write from `missedTerm`. `newLeader` was elected before the read started. */
   | {
       readonly kind: 'stale-read';
       readonly key: string;

@@ -34,7 +34,10 @@ export function checkLeaderCompleteness(
   );
 }
 
-/** Checks an entry that the leader of `term` committed by counting replicas. An entry without a term is from an earlier one. */
+/**
+ * Checks an entry that the leader of `term` committed by counting replicas. If `entry.term` is omitted, the
+ * entry is taken to be from an earlier term.
+ */
 export function checkCommitInOwnTerm(
   node: NodeId,
   term: number,
@@ -59,7 +62,7 @@ interface Replicas {
   /** The configurations that the leader may have used, the most likely one first. If empty, nothing is checked. */
   readonly voterConfigs: readonly VoterConfig[];
   readonly hasEntry: (voter: NodeId) => boolean;
-  /** What `hasEntry` observes. */
+  /** What it means that `hasEntry` is true for a voter. This selects the wording of the violation. */
   readonly observed: keyof typeof replicaStates;
 }
 
@@ -81,11 +84,15 @@ interface LeaderProgress {
   readonly commitIndex: number;
   readonly voterConfig: VoterConfig;
   readonly log: Pick<TermLog, 'termAt'>;
-  /** The last index that the leader knows to be on the disk of a voter, itself included. */
+  /**
+   * Returns the last index that the leader knows to be on a voter's disk. The voter can be the leader itself.
+   */
   readonly matchIndexOf: (voter: NodeId) => number;
 }
 
-/** A leader commits as soon as it can (Raft §5.3; thesis §10.2.1). */
+/**
+ * Checks that a leader commits an entry of its term as soon as a quorum has it (Raft §5.3; thesis §10.2.1).
+ */
 export function checkCommitAdvances(
   node: NodeId,
   { term, commitIndex, voterConfig, log, matchIndexOf }: LeaderProgress,
@@ -124,7 +131,7 @@ export function checkHeartbeatCommit(
 }
 
 type FollowerCommit =
-  /** `leadersCommitIndex` is the highest commit index of any leader up to `term`. */
+  /** `leadersCommitIndex` is the highest commit index of any leader of `term` or of an earlier term. */
   | {
       readonly kind: 'commit-index';
       readonly term: number;
@@ -178,7 +185,7 @@ type CommittedLog =
       readonly other: NodeId;
       readonly isSameEntry: boolean;
     }
-  /** How often a write of `value` was acknowledged to a client, and how often it is in the committed log. */
+  /** How many writes of `value` were acknowledged to clients, and how many are in the committed log. */
   | {
       readonly kind: 'acknowledged-write';
       readonly value: string;
@@ -191,7 +198,8 @@ export function checkCommittedEntryKept(node: NodeId, facts: CommittedLog): Viol
   switch (facts.kind) {
     case 'truncation': {
       const { fromIndex, committed, log } = facts;
-      // A node may learn that an entry is committed before it has that entry on disk.
+      // The deleted entry is only the committed one if its term matches. A node can learn that an index is
+      // committed before it has the committed entry on disk.
       if (fromIndex > committed.index || log.termAt(committed.index) !== committed.term) return undefined;
       return fail(`deleted entry ${fromIndex}, although its commit index was ${committed.index}`);
     }

@@ -1,17 +1,17 @@
-/** Keeps each invariant decided in one place: one function in this folder. */
+/** Tests that each invariant is checked by only one function, and that this function is in this folder. */
 import { expect, test } from '@jest/globals';
 import { raftRuleNames } from '../catalogue.ts';
 import { deciders, sourcesOf } from '../testdata/deciders.ts';
 
-/** A statement that builds a violation, or sets its rule, with the name of a rule. */
+/** Matches source code that builds a violation, or sets its `rule`, from the literal name of a rule. */
 const construction = new RegExp(
   `(?:\\b(?:violated|\\w*[vV]iolation(?:Error)?)\\(|\\brule(?::| =) )[^;{}]*?(?:\\{[^;]*?)?'(${raftRuleNames.join('|')})'`,
   'g',
 );
 
 /**
- * Handwritten test cases name the rule that they test. Properties have verdicts of their own, and name a rule only as a
- * hint for the diagnosis.
+ * The folders that may name a rule in a violation. Besides this one, these are the handwritten test cases,
+ * which name the rule that they test, and the properties, which name a rule only as a hint for the diagnosis.
  */
 const allowed = /^(check\/invariants\/rules|conformance\/cases|check\/properties)\//;
 

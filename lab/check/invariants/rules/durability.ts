@@ -1,4 +1,7 @@
-/** Invariants of persistent state (Raft, figure 2). Terms and votes lost in a restart are in `elections.ts`. */
+/**
+ * Invariants of persistent state (Raft, figure 2). `elections.ts` checks for terms and votes lost in a
+ * restart.
+ */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { listed } from '../../format.ts';
 import type { Position } from '../term-log.ts';
@@ -48,9 +51,12 @@ type SentState =
       readonly candidate: NodeId;
       readonly onDisk: { readonly term: number; readonly votedFor: NodeId | null };
     }
-  /** The node won an election that needs the vote of a node which restarted without a vote in that term. */
+  /**
+   * The node can only have won its election with a vote from one of `restartedVoters`, but none of them had
+   * that vote on disk after its restart.
+   */
   | { readonly kind: 'lost-vote'; readonly term: number; readonly restartedVoters: readonly NodeId[] }
-  /** The node sent a message that depends on a write which its stalled disk cannot have completed. */
+  /** The node sent a message that requires a completed disk write, although its disk was stalled. */
   | { readonly kind: 'stalled-disk'; readonly action: string };
 
 export function checkPersistedBeforeSent(node: NodeId, facts: SentState): Violation | undefined {

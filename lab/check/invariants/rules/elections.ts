@@ -46,9 +46,15 @@ interface VoteDecision {
   readonly term: number;
   readonly candidate: NodeId;
   readonly candidateLast: Position;
-  /** The last entry of the voter's log. For a granted vote, any earlier entry of that log is sufficient. Undefined if the voter's log is only known to be no more up to date than the candidate's. */
+  /**
+   * The last entry of the voter's log. If the vote was granted, any earlier entry of that log will do.
+   * Undefined if all that is known is that the candidate's log is at least as up to date as the voter's.
+   */
   readonly voterLast: Position | undefined;
-  /** Pass a refusal only if the logs are the sole reason that the voter can have had for it. */
+  /**
+   * Whether the vote was granted. Pass false only if the up-to-date check is the only possible reason to
+   * refuse.
+   */
   readonly isGranted: boolean;
 }
 
@@ -127,7 +133,10 @@ interface VoteReaction {
   readonly hasChangedTerm: boolean;
 }
 
-/** Checks a request from a node that does not know that the configuration at `removedAt` removed it. */
+/**
+ * Checks the reaction to a vote request from a candidate that does not know that it was removed. `removedAt`
+ * is the log index of the configuration that removed it.
+ */
 export function checkRemovedCandidateIgnored(
   node: NodeId,
   { candidate, hasResponded, hasChangedTerm }: VoteReaction,
@@ -141,7 +150,10 @@ export function checkRemovedCandidateIgnored(
   );
 }
 
-/** Checks a request for a later term that arrives while the voter is in contact with `leader`, or is that leader. */
+/**
+ * Checks the reaction to a vote request for a later term, which arrived while the voter was in contact with
+ * `leader` or was itself that leader.
+ */
 export function checkLeaderStickiness(
   node: NodeId,
   { candidate, isGranted, hasChangedTerm }: VoteReaction,
@@ -159,7 +171,7 @@ export function checkLeaderStickiness(
   );
 }
 
-/** Checks a request that the voter has no reason to ignore. */
+/** Checks that a voter responds to a vote request. Call this only if the voter has no reason to ignore it. */
 export function checkVoteRequestGetsResponse(
   node: NodeId,
   { candidate, term, hasResponded }: VoteReaction,

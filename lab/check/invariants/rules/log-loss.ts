@@ -1,8 +1,14 @@
-/** Two observations that show a missing log entry. Which invariant the loss violates depends on the circumstances. */
+/**
+ * Two observations that show that a node has lost a log entry. Which invariant the loss violates depends on
+ * whether the node has restarted or was the leader.
+ */
 import { isUpToDate, type Position } from '../term-log.ts';
 import { describeEntry, describeLog } from './violated.ts';
 
-/** A candidate states the end of its log, and an earlier message proves that it once had `storedEntry`. */
+/**
+ * A candidate reports its last log entry in a vote request, and an earlier message proves that it once had
+ * `storedEntry`.
+ */
 export interface CandidateLog {
   readonly kind: 'candidate-log';
   readonly claimedLast: Position;
@@ -14,7 +20,10 @@ export interface CandidateLog {
   readonly hasRestarted: boolean;
 }
 
-/** A follower rejects an AppendEntries request although it has acknowledged the entry at `prevLogIndex`, or that is 0. */
+/**
+ * A follower rejects an AppendEntries request that must match its log: either the follower has acknowledged
+ * the entry at `prevLogIndex`, or `prevLogIndex` is 0.
+ */
 export interface RejectedAppend {
   readonly kind: 'rejected-append';
   readonly prevLogIndex: number;

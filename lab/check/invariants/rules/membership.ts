@@ -61,7 +61,7 @@ export function checkJointConfigurationEnds(node: NodeId, hasLeft: boolean): Vio
 /** How many entries a learner may lag and still count as caught up. Under load, some entries are always in flight. */
 const caughtUpLagMax = 256;
 
-/** Checks a leader that makes `voter` a voter in the configuration at `index`. */
+/** Checks a leader that promotes the node `voter` to a voter, in the configuration at `index`. */
 export function checkNewVoterCaughtUp(
   node: NodeId,
   {
@@ -79,7 +79,7 @@ export function checkNewVoterCaughtUp(
   );
 }
 
-/** Checks a node that is the leader under the committed configuration at `index`. */
+/** Checks that a node which is still the leader is a voter in the committed configuration at `index`. */
 export function checkRemovedLeaderStepsDown(
   node: NodeId,
   { voters, outgoing }: VoterConfig,

@@ -5,7 +5,10 @@ import type { Violation } from '../violation.ts';
 import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } from './log-loss.ts';
 import { describeEntry, describeLog, violated } from './violated.ts';
 
-/** An entry in the log of a follower in `term`, and the entry that the leader of `term` has at the same index. */
+/**
+ * An entry in the log of a follower whose current term is `term`, to be compared with the entry that the
+ * leader of that term has at the same index.
+ */
 export interface FollowerEntry {
   readonly term: number;
   readonly entry: Position;
@@ -13,7 +16,7 @@ export interface FollowerEntry {
   readonly leaderEntryTerm: number;
 }
 
-/** The terms of the entries that precede one entry in two logs. Undefined if unknown. */
+/** An entry that two nodes both have, and the term of the preceding entry in each log, if that is known. */
 interface Predecessors {
   readonly entry: Position;
   readonly previousTerm?: number | undefined;
@@ -34,7 +37,10 @@ type MatchingLogs =
   | RejectedAppend
   /** Two logs, or two messages, have an entry with the same index and term. */
   | (Predecessors & { readonly kind: 'shared-entry'; readonly isSameCommand: boolean })
-  /** The node has acknowledged a committed configuration entry, so its log must yield that configuration. */
+  /**
+   * The node has acknowledged a committed configuration entry. `isActive` is whether it uses that
+   * configuration.
+   */
   | { readonly kind: 'configuration'; readonly isActive: boolean };
 
 export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation | undefined {
@@ -48,7 +54,8 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
       return fail(`${action} in ${describeEntry(entry)}`);
     }
     case 'candidate-log': {
-      // The log is long enough, so it must have a different entry at that index.
+      // If the candidate's log reaches the index of the lost entry, that entry was replaced rather than cut
+      // off.
       const isReplaced = facts.claimedLast.index >= facts.storedEntry.index && hasLostEntry(facts);
       return isReplaced && !facts.hasRestarted ? fail(describeLoss(facts)) : undefined;
     }
@@ -62,7 +69,7 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
 type AppendedEntries =
   | { readonly kind: 'appended-index'; readonly index: number; readonly last: Position }
   | (Predecessors & { readonly kind: 'predecessors' })
-  /** The follower received entries that follow `previous`, which is not in its log. */
+  /** The follower received an AppendEntries request whose preceding entry, `previous`, is not in its log. */
   | {
       readonly kind: 'mismatch';
       readonly leader: NodeId;

@@ -22,9 +22,12 @@ type AppliedState =
       readonly kind: 'apply';
       readonly index: number;
       readonly commitIndex: number;
-      /** The index that the node applied before. Undefined if unknown. */
+      /** The last index that the node had applied before this one. Undefined if unknown. */
       readonly lastApplied: number | undefined;
-      /** Whether an unobserved snapshot may have replaced the entries between the two indexes. */
+      /**
+       * Whether a snapshot that the checker did not see may cover the entries between `lastApplied` and
+       * `index`.
+       */
       readonly allowsGap: boolean;
     }
   | { readonly kind: 'restore'; readonly snapshotIndex: number; readonly lastApplied: number };

@@ -1,7 +1,8 @@
 /**
- * Helpers for the files of this folder, which hold one function for each invariant. Such a function takes facts,
- * decides whether they violate the invariant, and words the violation. If sources of evidence observe different facts
- * about an invariant, its function takes a union with one `kind` for each.
+ * Helpers for the files in this folder, which have one function for each invariant. Each function takes
+ * observations of a node, decides whether they violate the invariant, and writes the message. Traces,
+ * captured messages and the simulator observe different things, so some functions take a union with one
+ * `kind` for each type of observation.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RaftRuleName } from '../catalogue.ts';
@@ -12,7 +13,7 @@ export function violated(rule: RaftRuleName, node: NodeId, action: string): Viol
   return { rule, node, message: `${node} ${action}` };
 }
 
-/** A log position whose term may be unknown. */
+/** A log index, and the term of the entry there if it is known. */
 export interface PartialPosition {
   readonly index: number;
   readonly term?: number | undefined;

@@ -1,4 +1,4 @@
-/** Reads from the source code which functions decide which Raft rules. */
+/** Reads from the source code which function checks which Raft rule. */
 import { globSync, readFileSync } from 'node:fs';
 import { raftRuleNames, type RaftRuleName } from '../catalogue.ts';
 

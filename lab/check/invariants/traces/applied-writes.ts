@@ -7,7 +7,7 @@ export interface AppliedWrite extends AppliedCommand {
   lastIndex: number;
 }
 
-/** Keyed by the written value. */
+/** The applied writes, keyed by the value that each one wrote. */
 export type AppliedWrites = ReadonlyMap<string, AppliedWrite>;
 
 export function appliedWritesIn({ applied }: TracedCluster): AppliedWrites {
@@ -32,7 +32,10 @@ export function appliedWriteOf(operation: Operation, writes: AppliedWrites): App
   return write?.command.split(' ').includes(operation.key) === true ? write : undefined;
 }
 
-/** Returns whether the value appears in a command as a single word. Nodes print empty and long values differently. */
+/**
+ * Returns whether a value is a short single word, and so can be found in a traced command. Nodes do not print
+ * empty or long values verbatim.
+ */
 export function isPlain(value: string | null | undefined): value is string {
   return typeof value === 'string' && /^[\w-]{3,40}$/.test(value);
 }

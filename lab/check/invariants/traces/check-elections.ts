@@ -30,13 +30,17 @@ export function checkElections(cluster: TracedCluster, report: Report): void {
     );
     return checkElection(leadership, received, cluster) ?? [];
   });
-  // If one leader certainly had no quorum, lost votes are an unlikely explanation for the other invalid elections.
+  // If one leader certainly had no quorum, the same bug probably explains the other invalid elections. So
+  // they are not reported as votes that were lost in a restart.
   const certain = invalid.filter(({ rule }) => rule === 'elected-by-quorum');
   for (const violation of certain.length > 0 ? certain : invalid)
     report(violation, violation, violation.proof);
 }
 
-/** @param candidacy the candidate's first vote for itself in that term, which shows the end of its log */
+/**
+ * @param candidacy the candidate's first vote for itself in that term, which reveals the candidate's last
+ * entry
+ */
 function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: Report): void {
   const { node, term, candidate, last: voterLast, event } = vote;
   if (node === candidate || event.line.raft === 'start' || candidacy === undefined) return;

@@ -22,7 +22,7 @@ type Lines = { readonly [Kind in TraceLine['raft']]: Extract<TraceLine, { raft: 
 type LineCheck<Kind extends keyof Lines> = (
   traced: TracedNode,
   line: Lines[Kind],
-  /** @param earlier an earlier line that is part of the proof */
+  /** @param earlier an earlier trace line that is needed to prove the violation */
   report: (violation: Violation | undefined, earlier?: TraceEvent) => void,
 ) => void;
 
@@ -30,7 +30,8 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   start(traced, line, report) {
     const { node, log, commit } = traced;
     checkTermAndVote(traced, line, report);
-    // A snapshot beyond the commit index means that the node replaced its log just before it stopped.
+    // If the snapshot is beyond the traced commit index, the node replaced its log with that snapshot just
+    // before it stopped. The old log then cannot be compared with the recovered one.
     if (line.snapshot > commit) return;
     report(
       checkLogSurvivesRestart(node, {
@@ -70,7 +71,8 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   },
 
   ack({ node, log, term }, line, report) {
-    // Entries that were acknowledged in an earlier term may be gone by the time the response is sent.
+    // An acknowledgement for an earlier term is not checked, because a later leader may have overwritten
+    // those entries by the time it is sent.
     if (line.term === term)
       report(
         checkPersistedBeforeSent(node, { kind: 'acknowledgement', index: line.index, lastOnDisk: log.last }),
@@ -83,7 +85,7 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   },
 
   apply({ node, lastApplied, commit }, { index }, report) {
-    // A node may use a snapshot before it has persisted it and printed the `install` line.
+    // Gaps are allowed, because a node may use a snapshot before it has persisted it and printed `install`.
     report(
       checkAppliedInOrder(node, { kind: 'apply', index, commitIndex: commit, lastApplied, allowsGap: true }),
     );
@@ -125,7 +127,7 @@ const checkConfiguration: LineCheck<'append'> = (
   );
 };
 
-/** Checks a line. Call this before `traced` is updated with that line. */
+/** Checks one trace line. Call this before `traced` is updated with that line. */
 export function checkLine(traced: TracedNode, event: TraceEvent, report: Report): void {
   const check = checks[event.line.raft] as LineCheck<TraceLine['raft']> | undefined;
   // A node that lost its term in a restart continues in the term that it found on disk.

@@ -41,7 +41,11 @@ export function checkReplication(cluster: TracedCluster, report: Report): void {
   for (const leadership of cluster.leaderships) checkLogOfLeader(leadership, cluster, report);
 }
 
-/** For one term: the highest commit index of any node in an earlier term, and of any leader up to and including that term. */
+/**
+ * The initial value of two maxima that are kept for each term. `inEarlierTerms` is the highest commit index
+ * of any node in an earlier term. `byLeaders` is the highest commit index of any leader in this or an earlier
+ * term.
+ */
 const nothingCommitted = { inEarlierTerms: -1, byLeaders: -1 };
 
 function highestCommitsByTerm(commits: readonly LogMark[]): ReadonlyMap<number, typeof nothingCommitted> {
@@ -58,7 +62,7 @@ function highestCommitsByTerm(commits: readonly LogMark[]): ReadonlyMap<number, 
 function checkEntries(cluster: TracedCluster, report: Report): void {
   for (const [first, copy] of cluster.copies) {
     const { entry } = copy;
-    // The leader that created the entry has the authoritative version.
+    // If one of the two nodes is the leader that created the entry, its version counts as the original.
     const [original, suspect] =
       copy.node === cluster.leaderOf(entry.term)?.node ? [copy, first] : [first, copy];
     const isSameCommand = original.command === suspect.command;
@@ -108,7 +112,7 @@ function checkCommitOfLeader(
   const { node, term, index, entryTerm = 0, voterConfig, previousConfig } = mark;
   const entry = { index, term: entryTerm };
   if (entryTerm < term) {
-    // The leader may only be repeating what an earlier leader committed.
+    // This is no violation if the index was already committed in an earlier term.
     if (index > committedInEarlierTerms) report(checkCommitInOwnTerm(node, term, entry), mark, [mark]);
     return;
   }
@@ -124,7 +128,8 @@ function checkCommitOfFollower(
   report: Report,
 ): void {
   const { node, term, index: commitIndex } = mark;
-  // A leader prints its `commit` line before it sends the new commit index to its followers.
+  // A leader prints its `commit` line before it sends the new commit index, so the leaders' traces must cover
+  // every index that a follower commits.
   const violation = checkFollowerCommit(node, {
     kind: 'commit-index',
     term,

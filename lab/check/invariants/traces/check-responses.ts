@@ -15,7 +15,10 @@ import { checkStaleResponses } from './check-stale-responses.ts';
 import type { Report } from './report.ts';
 import type { AppendedCommand, TracedCluster } from './traced-cluster.ts';
 
-/** If a smaller share of the written values is in the traced commands, the commands do not have the required format. */
+/**
+ * The fraction of written values that must appear in the traced commands. Below it, the commands evidently do
+ * not have the required format, and the responses are not checked.
+ */
 const tracedShareMin = 0.9;
 
 export function checkResponses(
@@ -32,7 +35,7 @@ export function checkResponses(
   for (const entry of cluster.entries.all()) appended.set(lastWord(entry.command), entry);
   const tracedWrites = writes.filter((write) => appended.has(valueOf(write)));
   if (tracedWrites.length < writes.length * tracedShareMin) return;
-  // Values that only some nodes applied are reported under `committed-never-changes`.
+  // Skip values that only some nodes applied, because `committed-never-changes` already reports them.
   const divergent = new Set(cluster.divergentApplies.map(([, { command }]) => lastWord(command)));
   for (const write of writes)
     if (appliedWriteOf(write, applied) === undefined && !divergent.has(valueOf(write)))
@@ -78,16 +81,19 @@ function checkUnappliedWrite(
 
 function mayHaveBeenCommitted(entry: Position, { commits, applied, leaderships }: TracedCluster): boolean {
   const { index, term } = entry;
-  // Losing an entry after it was committed violates a different rule.
+  // If the entry was committed and then lost, the response was correct, and a different rule was violated.
   if (commits.some((commit) => commit.index >= index && (commit.term === term || commit.entryTerm === term)))
     return true;
-  // A later leader may have committed the entry, unless no later leader had it.
+  // A later leader may have committed the entry, provided that at least one later leader had it in its log.
   const laterLeaders = leaderships.filter((leadership) => leadership.term > term);
   const isLost = laterLeaders.length > 0 && laterLeaders.every(({ log }) => isMissingFrom(log, entry));
   return !applied.has(index) && !isLost && commits.some((commit) => commit.term > term);
 }
 
-/** Returns false for an index that a snapshot covers, because the entry there is unknown. */
+/**
+ * Returns whether the entry is certainly missing from the log. That is false for an index that a snapshot
+ * covers, because the entry there is unknown.
+ */
 function isMissingFrom(log: TermLog, { index, term }: Position): boolean {
   return index > log.lastIndex || (log.termAt(index) ?? term) !== term;
 }

@@ -1,6 +1,6 @@
 /**
- * Explains responses that miss a write which was acknowledged before the request started. The violated rule depends on
- * the node's role, and on the entries that it had applied by then.
+ * Explains stale responses, which miss a write that was acknowledged before the request started. The violated
+ * rule depends on the node's role, and on the entries that the node had applied by then.
  */
 import type { ClientEvent, NodeId } from '../../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../../formats/history/operations.ts';
@@ -56,7 +56,8 @@ export function checkStaleResponses(
         lastIndex: source.lastIndex,
       });
     if (source !== undefined && retried !== undefined) {
-      // If a snapshot covers the first copy of the command, an incomplete snapshot may be the cause instead.
+      // Blame the retry only if no snapshot covers the first copy of the command. Otherwise the cause may be
+      // an incomplete snapshot.
       if (source.index > snapshotIndex) report(retried, context, [source, missed]);
       continue;
     }
@@ -109,13 +110,18 @@ function returnedValue(completion: ClientEvent | undefined): string | null | und
   return completion.f === 'read' ? completion.value : completion.value.value;
 }
 
-/** Returns the last index in the state machine after this line, or 0 if the line does not change the state machine. */
+/**
+ * Returns the last applied index after this trace line, or 0 if the line does not change the state machine.
+ */
 function appliedIndexAfter({ line }: TraceEvent): number {
   if (line.raft === 'start') return line.snapshot;
   return line.raft === 'install' || line.raft === 'apply' ? line.index : 0;
 }
 
-/** A follower may forward a read to the leader, so it is blamed only if the response equals its own state. */
+/**
+ * Checks a stale read at a follower. The follower may have forwarded the read to the leader, so it is blamed
+ * only if the returned value is the one in its own state machine.
+ */
 function checkFollowerRead(
   { operation, source, missed }: StaleResponse,
   trace: readonly TraceEvent[],
@@ -125,7 +131,8 @@ function checkFollowerRead(
   const { key } = operation;
   const node = nodeOf(operation);
   const last = trace.findLast((event) => event.timeNs < operation.endNs && appliedIndexAfter(event) > 0);
-  // A node that has applied nothing yet may be about to report a snapshot, which may be incomplete.
+  // If the trace shows nothing applied yet, the node may have restored an incomplete snapshot that it has not
+  // printed yet, so the cause is uncertain.
   if (last === undefined) return;
   const appliedIndex = appliedIndexAfter(last);
   const violation = checkReadWaitsForApply(node, {

@@ -8,7 +8,7 @@ const initialConfig = { voters: ['n1', 'n2', 'n3'], outgoing: [] };
 const violationsIn = (traces: Readonly<Record<string, string>>) =>
   checkTraces(tracesOf(traces), initialConfig, []);
 
-/** n1 is elected, and two entries are committed. */
+/** Correct traces, in which n1 is elected and commits two entries. */
 const correct = {
   n1: 'start 0 - 0 0 0, vote 1 n1, leader 1, append 1 1 a, append 2 1 b, commit 1 2 1, apply 1 a, apply 2 b',
   n2: 'start 0 - 0 0 0, vote 1 n1, append 1 1 a, append 2 1 b, ack 1 2, commit 1 2 1, apply 1 a, apply 2 b',

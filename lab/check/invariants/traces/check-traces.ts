@@ -16,8 +16,8 @@ import type { Report } from './report.ts';
 import { TracedCluster } from './traced-cluster.ts';
 
 /**
- * Returns the violations with the root cause first. The nodes share no clock, so violations are sorted by term, and within
- * a term by the order of the catalogue.
+ * Returns the violations with the root cause first. The nodes share no clock, so violations are sorted by
+ * term. Within a term they follow the order of `catalogue.ts`, which lists causes before their consequences.
  */
 export function checkTraces(
   traces: Traces,

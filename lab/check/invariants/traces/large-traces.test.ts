@@ -4,7 +4,7 @@ import { largeLogs } from '../../../formats/history/testdata/large-logs.ts';
 import { readTrace } from '../../../formats/history/trace.ts';
 import { checkTraces } from './check-traces.ts';
 
-/** A check with quadratic running time would take minutes at this size. */
+/** The size of each trace. A check with quadratic running time would take minutes at this size. */
 const bytes = 6 * 2 ** 20;
 const timeLimitMs = 20_000;
 const voters = ['n1', 'n2', 'n3'];

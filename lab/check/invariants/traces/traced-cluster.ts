@@ -28,14 +28,14 @@ export interface TracedLeadership extends EventInTerm {
   firstOwnCommit?: TraceEvent;
 }
 
-/** A line about one index of the node's log. */
+/** A trace line that refers to one index of the node's log. */
 export interface TracedPosition extends EventInTerm {
   readonly index: number;
   /** The term of the entry at that index. Undefined if the node had no entry there, or its term is unknown. */
   readonly entryTerm: number | undefined;
 }
 
-/** The node committed or acknowledged the entries up to `index`. */
+/** A trace line in which the node committed or acknowledged the entries up to `index`. */
 export interface LogMark extends TracedPosition {
   readonly isLeader: boolean;
   /** The node's active configuration. */
@@ -61,7 +61,10 @@ export class TracedCluster {
   /** Every start of a node, with the term that it recovered. */
   readonly starts: EventInTerm[] = [];
   readonly leaderships: TracedLeadership[] = [];
-  /** Of consecutive marks that differ only in their index, this list and the next keep the highest. */
+  /**
+   * The `commit` lines. Here and in `acknowledgements`, consecutive marks that differ only in their index are
+   * reduced to the one with the highest index.
+   */
   readonly commits: LogMark[] = [];
   readonly acknowledgements: LogMark[] = [];
   /** For each follower and term, the first entry that it appended after a truncation. */
@@ -73,14 +76,14 @@ export class TracedCluster {
   readonly applied = new Map<number, AppliedCommand>();
   /** Pairs of different commands that were applied at the same index. */
   readonly divergentApplies: (readonly [first: AppliedCommand, other: AppliedCommand])[] = [];
-  /** The results of `lastAppendedInTerm`, by term and node. */
+  /** The data for `lastAppendedInTerm`, keyed by term and then by node. */
   readonly #lastAppended = new Map<number, Map<NodeId, number>>();
-  /** The results of `leaderOf`, by term. */
+  /** The data for `leaderOf`, keyed by term. */
   readonly #leaders = new Map<number, TracedLeadership | undefined>();
-  /** The term and node of each element of `overwrites`. */
+  /** The term and node of each element of `overwrites`, so that each pair is added only once. */
   readonly #overwriteKeys = new Set<string>();
 
-  /** Adds a line. Call this after `traced` is updated with that line. */
+  /** Adds a trace line. Call this after `traced` is updated with that line. */
   add(traced: TracedNode, event: TraceEvent): void {
     const { node, term, log, isLeader, voterConfig } = traced;
     const { line } = event;

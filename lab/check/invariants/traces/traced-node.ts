@@ -11,18 +11,21 @@ export class TracedNode {
   term = 0;
   vote: NodeId | null = null;
   log = new TermLog({ index: 0, term: 0 });
-  /** The latest line that set the term or the vote. */
+  /** The latest trace line that set the term or the vote. */
   voteEvent: TraceEvent | undefined;
-  /** The latest term that the node led. */
+  /** The latest term in which the node was the leader, and its last log index when it was elected. */
   leadership: { readonly term: number; readonly lastIndexAtElection: number } | undefined;
   /** The commit index. */
   commit = 0;
-  /** The term of the entry at the commit index. It shows whether the log already contains that entry. */
+  /**
+   * The term of the committed entry at the commit index. Comparing it with the log shows whether the node has
+   * stored that entry yet.
+   */
   commitTerm = 0;
   /**
-   * The last index that this incarnation applied. Undefined before the first one, because a node may either
-   * resume or reapply its log. Installing a snapshot does not change it: the node may still be applying the
-   * entries that the snapshot replaces.
+   * The last index that this incarnation applied. Undefined until it applies an entry, because a restarted
+   * node may either continue where it stopped or apply its log again. Installing a snapshot does not change
+   * this index, because the node may still be applying the entries that the snapshot replaces.
    */
   lastApplied: number | undefined;
   /** The index from which the node has applied every entry without a gap. */
@@ -35,7 +38,10 @@ export class TracedNode {
   /** The latest configuration entry in the log. */
   loggedConfig:
     { readonly index: number; readonly voterConfig: VoterConfig; readonly event: TraceEvent } | undefined;
-  /** Set while the node lists the entries that it recovered after a restart. */
+  /**
+   * Set while a restarted node is printing the entries that it recovered. `previousLog` is its log before the
+   * restart.
+   */
   recovery: { readonly previousLog: TermLog; readonly lastIndex: number } | undefined;
   /** The latest truncation in the current term. */
   truncation:
@@ -119,7 +125,8 @@ export class TracedNode {
   }
 
   #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, event: TraceEvent): void {
-    // After a gap in the indexes, only the new entries are known.
+    // If the trace skips some indexes, the earlier entries are unknown, so the log is restarted at this
+    // entry.
     if (index > this.log.lastIndex + 1) this.log = new TermLog({ index: index - 1, term: 0 });
     if (index <= this.log.lastIndex) this.log.truncate(index);
     this.log.append(term);

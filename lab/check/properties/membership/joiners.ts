@@ -9,8 +9,8 @@ import { withoutChange } from '../skips.ts';
 import { seconds } from '../../format.ts';
 
 /**
- * Finds changes that succeeded although the new voter had been unreachable all along. A new node must first
- * catch up as a learner (thesis §4.2.1).
+ * Finds membership changes that succeeded although the new voter had been unreachable the whole time. That is
+ * a violation, because a new node must first catch up as a learner (thesis §4.2.1).
  */
 export function votersNeverReached(facts: Facts): Check {
   const { history, lives, committed, steps, tries } = facts;
@@ -20,8 +20,9 @@ export function votersNeverReached(facts: Facts): Check {
   const findings = committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.flatMap((node) => {
       const request = history.find((event) => requestsNode(event, node));
-      // A partition covers only the nodes that were running when it was injected. A node started later might
-      // reach the new voter.
+      // A partition only cuts the links to the nodes that were running when it was injected. A node that
+      // started later might reach the new voter, so the partition must come after the first start of every
+      // other node.
       const othersByNs = Math.max(
         ...[...lives].flatMap(([other, [life]]) =>
           other === node || life === undefined || life.fromNs > toNs ? [] : [life.fromNs],
@@ -54,7 +55,10 @@ function requestsNode(event: HistoryEvent, node: NodeId): boolean {
   return voters.includes(node) || learners.includes(node);
 }
 
-/** Finds new voters that have not applied the earlier commits after a long enough fault-free interval. */
+/**
+ * Finds new voters that have not applied the entries committed before they joined, although they have had a
+ * long enough fault-free interval to do so.
+ */
 export function idleJoiners(facts: Facts): Check {
   const joins = facts.committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.map((node) => ({ node, atNs: toNs })),

@@ -12,7 +12,7 @@ import { nsPerMs, seconds } from '../../format.ts';
 /** The time allowed for the effects of an earlier fault or membership change to wear off. */
 const settleNs = 1_000 * nsPerMs;
 const watchNsMin = 1_000 * nsPerMs;
-/** The number of elections that counts as disruption. An overloaded machine causes only occasional ones. */
+/** The number of elections that counts as disruption. Fewer could be caused by an overloaded machine. */
 const electionsMin = 3;
 
 export function nonMemberViolations(facts: Facts): Check {
@@ -35,7 +35,10 @@ export function watchedNs(facts: Facts): number {
     .reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
 }
 
-/** Returns the stable intervals, without the first `settleNs` of each. */
+/**
+ * Returns the intervals in which non-members are checked: those without faults or pending membership changes,
+ * minus the first `settleNs` of each.
+ */
 function watched({ settled }: Facts): StableInterval[] {
   return settled
     .map((interval) => ({ ...interval, fromNs: interval.fromNs + settleNs }))

@@ -30,7 +30,7 @@ export function stuckChanges(facts: Facts): Check {
   return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')) };
 }
 
-/** Returns the span from the first request to the last response. A request that is still open is ignored. */
+/** Returns the time from the change's first request to its last response. Unfinished requests are ignored. */
 function spanOf({ tries }: RequestedChange): Span {
   const last = tries.findLast(({ completion }) => completion !== undefined)?.completion;
   return { fromNs: tries[0]?.invoke.time ?? 0, toNs: last?.time ?? 0 };
@@ -47,8 +47,8 @@ function evidenceOf(
   { fromNs, toNs }: Span,
   { operations }: Facts,
 ): Evidence {
-  // If every attempt is rejected with change-in-progress although writes commit, the previous change never
-  // finished.
+  // If every attempt is rejected with `change-in-progress` although writes are being committed, the cluster
+  // is stuck in the previous membership change.
   const isBlocked = tries.every(
     ({ completion }) => completion?.error?.includes('change-in-progress') === true,
   );

@@ -11,7 +11,8 @@ export interface StatusClaim {
 /**
  * Returns, for each pair of nodes, the first two statuses that disagree about a log index, in order of
  * arrival. A node can also contradict itself.
- * @param statementIn returns undefined if a status reports nothing about a committed entry
+ * @param statementIn extracts what a status reports about a committed entry, or undefined if it reports
+ * nothing
  */
 export function contradictions(
   polls: readonly Poll[],
@@ -33,7 +34,10 @@ export function contradictions(
   return [...found.values()];
 }
 
-/** Counts the log indexes on which at least two nodes reported. Index 0, the empty log, is excluded. */
+/**
+ * Counts the log indexes that at least two nodes reported something about. Index 0 (the empty log) is
+ * excluded.
+ */
 export function comparedIndexes(
   polls: readonly Poll[],
   statementIn: (status: Status) => StatusClaim | undefined,

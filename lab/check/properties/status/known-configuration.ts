@@ -11,8 +11,8 @@ import { seconds } from '../../format.ts';
 /** Finds, for each node, the first status whose configuration is older than one that the node has applied. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  // Systems behind an adapter do not list this feature. The lab numbers their configurations itself, so their
-  // configIndex is not a log index.
+  // Systems behind an adapter are skipped, because they do not list the `snapshot` feature. The lab numbers
+  // their configurations itself, so their `configIndex` is not a log index and cannot be compared with one.
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
   const committed = new Map<number, Poll>();

@@ -1,5 +1,6 @@
 /**
- * Checks that after the heal every voter applies the highest commit index reported before the final reads.
+ * Checks that every voter catches up after the last fault is healed. It must apply the log up to the highest
+ * commit index that any node reported before the final reads.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';

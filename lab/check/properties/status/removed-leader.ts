@@ -1,7 +1,7 @@
 /**
  * Checks that a leader steps down once its own removal is committed (Raft §6). During joint consensus a
- * status lists only the new voters, although the leader is still a member. So only the final configurations
- * from successful membership change responses count.
+ * status lists only the new voters, although the leader is still a member. So a removal only counts if its
+ * configuration was returned, as not joint, by a successful membership change.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
