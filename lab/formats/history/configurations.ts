@@ -1,7 +1,7 @@
 /**
- * Derives from the lab's membership requests and their responses which configurations may be active. After a
- * change of unknown outcome, both the old and the requested configuration are possible. The same applies
- * during joint consensus, so a majority of every possible configuration is always a quorum.
+ * Derives which configurations may be active from the lab's membership requests and their responses. After a
+ * change of unknown outcome, and during joint consensus, both the old and the requested configuration count
+ * as possible. So a group of nodes that is a majority of every possible configuration is certainly a quorum.
  */
 import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './history.ts';
 
@@ -9,7 +9,7 @@ import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './hi
 interface PendingChange {
   readonly to: Membership;
   readonly onTopOf: number;
-  /** The change adds or removes at most one voter. */
+  /** Whether the change adds or removes at most one voter. */
   readonly isSingle: boolean;
   readonly state: 'open' | 'unknown';
 }
@@ -67,9 +67,9 @@ export class Configurations {
   }
 
   /**
-   * A node that reports the requested configuration as committed proves that the change took effect. This
-   * does not apply to a change of several voters: the status does not show whether the cluster has left the
-   * joint configuration.
+   * Resolves a change of unknown outcome if this status reports the requested configuration as committed, and
+   * returns whether it did. A change of several voters is never resolved this way, because a status does not
+   * show whether the cluster has left the joint configuration.
    */
   #isSettledBy({ voters, learners, configIndex, commitIndex }: Status): boolean {
     if (voters === undefined || configIndex === undefined || commitIndex === undefined) return false;
@@ -84,8 +84,8 @@ export class Configurations {
   }
 
   /**
-   * Makes `configuration` the confirmed one. Older requests of unknown outcome can no longer take effect,
-   * because they were conditional on a configuration that has now been replaced.
+   * Records that `configuration` is known to be active, and drops the requests of unknown outcome. They can
+   * no longer take effect, because each was conditional on a configuration that has now been replaced.
    */
   #settle(configuration: Membership): void {
     this.#base = configuration;

@@ -3,7 +3,7 @@ import { exceededLimit, loadDuring, type Delays } from './delays.ts';
 
 const span = (fromMs: number, toMs: number) => ({ fromNs: fromMs * 1e6, toNs: toMs * 1e6 });
 
-/** A stall from 4 s to 5 s, and 600 ms of CPU waits in the second after it. */
+/** The lab stalls from 4 s to 5 s, and in the next second processes wait 600 ms for a CPU. */
 const delays: Delays = {
   lags: [{ index: 0, ...span(4_000, 5_000) }],
   processorWaits: [{ ms: 600, ...span(5_000, 6_000) }],

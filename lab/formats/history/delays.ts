@@ -1,4 +1,7 @@
-/** The stalls and CPU waits that a history records, as input to the overload policy in `lab/support/overload.ts`. */
+/**
+ * Extracts the lab's stalls and the machine's CPU waits from a history. `lab/support/overload.ts` uses them
+ * to decide whether the machine was overloaded.
+ */
 import { extendedLimitMs, type Load } from '../../support/overload.ts';
 import type { HistoryEvent } from './history.ts';
 
@@ -12,7 +15,7 @@ export interface Lag extends Span {
   readonly index: number;
 }
 
-/** One reporting interval, and how long processes on the machine waited for a CPU during it. */
+/** One measurement interval, and the time (`ms`) that processes on the machine waited for a CPU during it. */
 interface CpuWait extends Span {
   readonly ms: number;
 }
@@ -22,7 +25,9 @@ export interface Delays {
   readonly processorWaits: readonly CpuWait[];
 }
 
-/** CPU waits are recorded at this interval. Each event covers the interval that ends with it. */
+/**
+ * How often CPU waits are recorded. Each `processor-wait` event covers the interval that ends at its time.
+ */
 export const waitReportIntervalMs = 1_000;
 
 export function delaysOf(history: readonly HistoryEvent[]): Delays {
@@ -38,7 +43,10 @@ export function delaysOf(history: readonly HistoryEvent[]): Delays {
   };
 }
 
-/** Returns the load during `span`. As much of each recorded CPU wait as fits is assumed to lie inside the span. */
+/**
+ * Returns the machine's load during `span`. If a CPU measurement overlaps the span only partly, as much of
+ * its waiting time as fits is counted.
+ */
 export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
   return {
     ms: (span.toNs - span.fromNs) / 1e6,
@@ -48,8 +56,9 @@ export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
 }
 
 /**
- * Returns whether `span` is certainly long enough for a step that takes at most `limitMs` on an idle machine. When the
- * lab stalls, the nodes may stall too, so the whole limit must fit between two stalls. CPU waits extend the limit.
+ * Returns whether `span` was certainly long enough for something that takes at most `limitMs` on an idle
+ * machine. When the lab stalls, the nodes may stall too, so the whole limit must fit into a stretch without a
+ * stall. Time spent waiting for a CPU extends the limit.
  */
 export function exceededLimit({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
   const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);

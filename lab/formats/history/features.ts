@@ -1,4 +1,4 @@
-/** The optional features that a node can list in its status, in addition to serving registers. */
+/** The optional features that a node can list in `GET /status`. Reads and writes are always required. */
 export const features = [
   'idempotency',
   'membership',

@@ -1,6 +1,6 @@
 /**
- * Finds the free-form lines in a node's log, as opposed to its trace lines (`docs/trace.md`). Reports quote
- * them, but they never affect a verdict.
+ * Finds the free-form lines in a node's log, such as debug output, as opposed to its trace lines
+ * (`docs/trace.md`). Reports quote them, but they never affect a verdict.
  */
 import type { NodeId } from './history.ts';
 import { incarnationMark } from './trace.ts';
@@ -15,8 +15,8 @@ const lookBackNs = 1e9;
 const linesMax = 3;
 const charactersMax = 200;
 /**
- * Only this much of a line is parsed. It covers the lab's timestamp, the node's timestamp and the quoted
- * text.
+ * How many characters of a log line are parsed. This is enough for the lab's timestamp, the node's own
+ * timestamp, and the text that a report quotes.
  */
 const lineLengthMax = 1_000;
 
@@ -27,8 +27,8 @@ export function hasFreeFormLines(log: string): boolean {
 
 const notFreeForm = new RegExp(String.raw`^\{"raft":|^${incarnationMark}|^\[raft-lab\]|^raft-lab:|^\s*$`);
 /**
- * The timestamp that Go's `log` and similar loggers print. It is removed, since reports show the time in the
- * run.
+ * Matches the date and time that Go's `log` and similar loggers print. It is removed from quoted lines,
+ * because reports show the time since the start of the run instead.
  */
 const timeOfDay = /^\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? */;
 

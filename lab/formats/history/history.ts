@@ -74,9 +74,10 @@ const linkRule = z.strictObject({
 export type LinkRule = z.infer<typeof linkRule>;
 
 /**
- * A step of the plan goes through the stages `begins` → `in-force` → `ends` → `over`. It is `failed` if the
- * lab could not carry it out, and `skipped` if it had no target or cannot be injected. From `in-force` on,
- * `nodes` lists the affected nodes. `rules` lists the link faults.
+ * An event of the nemesis, which injects faults. Each plan step goes through the stages `begins` (injection
+ * starts), `in-force` (the fault is active), `ends` (healing starts) and `over` (healed). The stage is
+ * `failed` if the lab could not carry out the step, and `skipped` if the step had no target or its fault
+ * cannot be injected. From `in-force` on, `nodes` lists the affected nodes. `rules` lists the link faults.
  */
 export const nemesisEventSchema = z.strictObject({
   index,
@@ -109,9 +110,10 @@ export const membershipResponseSchema = z.object({
 export type MembershipResponse = z.infer<typeof membershipResponseSchema>;
 
 /**
- * An administrative request by the lab: `invoke`, followed by `ok`, `fail` (rejected, it will never take
- * effect) or `info` (unknown). `request` pairs the two events. Requests with the same `goal` are retries of
- * one action for `step`.
+ * The common fields of an administrative request by the lab, such as a membership change. An `invoke` event
+ * is followed by `ok`, `fail` (rejected, so it will never take effect) or `info` (unknown outcome). Both
+ * events have the same `request` number. Requests with the same `goal` are retries of one action of the plan
+ * step `step`.
  */
 const operator = {
   index,
@@ -179,7 +181,10 @@ const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: V
   z.strictObject({ ...observer, f: z.literal(f), node, value: z.strictObject(value) });
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
-  /** The cluster's proxy, and the capabilities that the cluster is missing. Written at most once. */
+  /**
+   * Which proxy the cluster uses, and whether it cannot capture messages or inject disk faults. Written at
+   * most once.
+   */
   aboutRun('setup', {
     proxy: z
       .strictObject({
@@ -190,7 +195,9 @@ export const observerEventSchema = z.discriminatedUnion('f', [
       })
       .optional(),
     captureSkipped: z.strictObject(skip).optional(),
-    /** The plan has disk faults that cannot be injected. If they are `required`, the run cannot pass. */
+    /**
+     * Set if the plan has disk faults that cannot be injected. If they are `required`, the run cannot pass.
+     */
     skippedDiskFaults: z.strictObject({ ...skip, required: z.boolean() }).optional(),
   }),
   /**
@@ -200,7 +207,7 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutNode('status', { life: z.int(), asked: time, status: statusSchema }),
   /** A 200 response to `GET /status` whose body violates the contract. */
   aboutNode('bad-status', { life: z.int(), problem: z.string(), body: z.string() }),
-  /** A 2xx response to a register request whose body violates the contract. */
+  /** A 2xx response to a read, write or compare-and-set, with a body that violates the contract. */
   aboutNode('bad-answer', { request: z.string(), problem: z.string(), body: z.string() }),
   /**
    * The lab started or killed a node. `up` is recorded after its first response to `GET /status`, and `down`
@@ -208,11 +215,13 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
   /**
-   * The lab wiped the disk of a node before adding it to the cluster. Its earlier votes and entries no longer
-   * count.
+   * The lab wiped a node's disk before adding the node to the cluster, so its earlier votes and entries no
+   * longer count.
    */
   aboutNode('emptied', {}),
-  /** A node exited unexpectedly, or was killed for exceeding `limit`. */
+  /**
+   * A node exited unexpectedly, or the lab killed it for exceeding the resource limit that `limit` describes.
+   */
   aboutNode('exit', {
     code: z.number().nullable(),
     signal: z.string().nullable(),

@@ -5,7 +5,7 @@ import { waitsIn } from './stacks.ts';
 import { largeLogs } from './testdata/large-logs.ts';
 import { readTrace } from './trace.ts';
 
-/** A quadratic reader needs minutes for this size. */
+/** The size of each log. A parser with quadratic running time would take minutes at this size. */
 const bytes = 4 * 2 ** 20;
 const timeLimitMs = 20_000;
 

@@ -10,7 +10,10 @@ import { rpcResponseSchema, rpcRequestSchema, type RpcResponse, type Call } from
 const time = z.number().min(0);
 /** Set if an injected fault dropped the message. */
 const lost = z.literal(true).optional();
-/** A request. Its `id` is unique within the run. The command of each entry is replaced by a short text. */
+/**
+ * A captured request. Its `id` is unique within the run. The command of each log entry is stored as truncated
+ * JSON text.
+ */
 const requestLine = z.object({
   time,
   from: z.string(),
@@ -20,8 +23,8 @@ const requestLine = z.object({
   lost,
 });
 /**
- * The response to the earlier request whose `id` is `re`. A request can have several responses if a fault
- * duplicated it, or if it also represents identical later heartbeats.
+ * The response to the earlier request whose `id` is `re`. A request can have several responses: a fault can
+ * duplicate it, and identical heartbeats are stored only once.
  */
 const responseLine = z.object({ time, re: z.int(), answer: rpcResponseSchema, lost });
 const messageLine = z.union([
@@ -32,12 +35,17 @@ const messageLine = z.union([
    * stored.
    */
   z.object({ time, beats: z.int() }),
-  /** Marks a gap: messages are missing from here on, so the rest of the file is not evidence. */
+  /**
+   * Marks a gap in the capture, with its cause. Messages may be missing from here on, so the absence of a
+   * message proves nothing.
+   */
   z.object({ time, unheard: z.string() }),
 ]);
 export type MessageLine = z.infer<typeof messageLine>;
 
-/** Stored commands and snapshot data are truncated to this length, which is enough for a client's value. */
+/**
+ * Stored commands and snapshot data are truncated to this length. It leaves room for the value of a write.
+ */
 const storedLengthMax = 200;
 
 /**
@@ -88,8 +96,8 @@ export function compactResponse({
 export const messagesFile = 'messages.jsonl';
 
 /**
- * Parses the messages up to the first invalid line, which `problem` then names. A truncated last line is
- * ignored.
+ * Parses the captured messages up to the first invalid line, and describes that line in `problem`. A
+ * truncated last line is ignored.
  */
 export function readMessages(text: string): {
   readonly passed: readonly MessageLine[];

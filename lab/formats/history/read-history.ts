@@ -1,6 +1,6 @@
 /**
  * Reads `history.jsonl`. Each line is validated against the schema of its event type, so that errors name the
- * line and the field. An interrupted run may leave a torn last line, which is dropped with a note.
+ * line and the field. An interrupted run can leave an incomplete last line, which is dropped with a warning.
  */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -22,12 +22,15 @@ import { isClientEvent } from './operations.ts';
 
 export interface StoredHistory {
   readonly events: readonly HistoryEvent[];
-  /** Set if the last line was torn and has been dropped. */
+  /** A warning for the user. Set if the last line was incomplete and has been dropped. */
   readonly note?: string;
   readonly rest?: HistoryTail;
 }
 
-/** The tail of a history that did not fit in memory. It was only checked for linearizability, as a stream. */
+/**
+ * The part of a history that did not fit in memory. It was checked only for linearizability, while it was
+ * read.
+ */
 export interface HistoryTail {
   /** The number of events in the tail. */
   readonly events: number;
@@ -40,7 +43,9 @@ export interface HistoryTail {
 const chunkBytes = 16 * 2 ** 20;
 /** Bytes of memory needed to check and render a history, per byte of its file. */
 const memoryPerByte = 9;
-/** A generous limit. The longest valid lines contain a node's last output, which is a few KiB. */
+/**
+ * The maximum length of a line. It is generous: the longest valid lines hold a few KiB of a node's output.
+ */
 const lineBytesMax = 64 * 2 ** 20;
 const newline = 0x0a;
 const carriageReturn = 0x0d;
@@ -82,7 +87,10 @@ export async function readHistory(
   return parser.end(rest);
 }
 
-/** PowerShell writes UTF-16, which cannot be split into lines before it is decoded. */
+/**
+ * Detects a UTF-16 byte order mark. PowerShell writes UTF-16, which must be decoded before it is split into
+ * lines.
+ */
 function isUtf16([first, second]: Buffer): boolean {
   return (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
 }
@@ -141,7 +149,9 @@ class HistoryParser {
     }
   }
 
-  /** @param tail the bytes after the last newline: a torn line, if the writer was interrupted */
+  /**
+   * @param tail the bytes after the last newline, which are an incomplete line if the writer was interrupted
+   */
   end(tail: Buffer): StoredHistory {
     // If the file has CR line endings, all of its lines are in the tail.
     const whole = tail.lastIndexOf(carriageReturn) + 1;
@@ -155,7 +165,7 @@ class HistoryParser {
     return { ...history, note };
   }
 
-  /** Returns the error for an invalid current line. */
+  /** Returns an error that reports the current line as invalid. */
   errorAt(where: string, what: string): LabError {
     return new LabError(
       'store',
@@ -210,8 +220,8 @@ class HistoryParser {
 const [readOpen, readOk, write, casOpen, casOk] = clientEventSchema.options;
 
 /**
- * Returns the schema for this line's event type. Validating against the union would only report that none
- * matches.
+ * Returns the schema for this line's event type. Validating against the union of all schemas would only
+ * report that none of them matches, without naming the invalid field.
  */
 function schemaFor(json: unknown): z.ZodType<HistoryEvent> | undefined {
   if (typeof json !== 'object' || json === null) return undefined;

@@ -69,7 +69,7 @@ export type AppendEntries = z.infer<typeof calls.AppendEntries>;
 export type InstallSnapshot = z.infer<typeof calls.InstallSnapshot>;
 /** A request, without its `id` and sender. */
 export type Call = z.infer<typeof rpcRequestSchema>;
-/** A response, without `re`, the id of its request. */
+/** A response, without the field `re`, which holds the id of its request. */
 export type RpcResponse = z.infer<typeof rpcResponseSchema>;
 
 const line = z.union([
@@ -83,7 +83,9 @@ export type RpcLine =
   | { readonly kind: 'own-call' }
   | { readonly kind: 'answer'; readonly re: number; readonly answer: RpcResponse };
 
-/** Parses one line. Throws an error that names the field that violates `docs/rpc.md`. */
+/**
+ * Parses one line of the peer protocol. If it violates `docs/rpc.md`, throws an error that names the field.
+ */
 export function readRpcLine(text: string): RpcLine {
   const value = line.parse(JSON.parse(text));
   if ('re' in value)

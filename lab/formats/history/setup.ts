@@ -1,4 +1,7 @@
-/** What a run recorded about its cluster: the proxy, and the checks and faults that the cluster cannot provide. */
+/**
+ * Reads what a run recorded about its cluster: which proxy it used, and whether it was unable to capture
+ * messages or to inject disk faults.
+ */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { affectsDisks } from '../plan/plan.ts';
 import type { HistoryEvent } from './history.ts';
@@ -8,8 +11,8 @@ export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
 export function setupOf(history: readonly HistoryEvent[]): RunSetup {
   const recorded = history.find((event) => event.f === 'setup');
   if (recorded !== undefined) return recorded.value;
-  // Older histories have no `setup` event. They record a skipped disk fault as `in-force`, with the cause in
-  // `reason`.
+  // Histories from earlier releases have no `setup` event. They record a disk fault that was not injected as
+  // `in-force`, with the cause in `reason`.
   const cause = history
     .filter((event) => event.process === 'nemesis')
     .find(

@@ -3,13 +3,15 @@
  * to explain a stall, but never affects a verdict.
  */
 
-/** Logs are searched for this prefix only, because the rest of the line differs between versions of the lab. */
+/**
+ * Logs are searched for this prefix only, because the rest of the line differs between releases of the lab.
+ */
 const stacksMarkPrefix = '[raft-lab] sends SIGQUIT';
 /** The line that the lab writes to a node's log before the stack dump. */
 export const stacksMark = `${stacksMarkPrefix} because the node stalled although no fault was blocking it`;
 
 const waitsMax = 4;
-/** Longer than any real stack line. Truncating lines bounds the backtracking of the patterns below. */
+/** Lines are truncated to this length to limit regex backtracking. No real stack trace line is this long. */
 const lineLengthMax = 1_000;
 
 interface Language {
@@ -36,13 +38,20 @@ const languages: readonly Language[] = [
   },
 ];
 
-/** Captures the folder of Go's standard library. It is absent if the program was built with -trimpath. */
+/**
+ * Captures the folder of Go's standard library. There is no match if the program was built with -trimpath.
+ */
 const goFolder = /^\t(\S+\/)runtime\/proc\.go:/m;
 const goPackages =
   /^(?:bufio|context|database|encoding|internal|io|log|net|os|reflect|runtime|sync|syscall|time)\//;
-/** Third-party libraries, and the files that the lab adds to an MIT 6.5840 solution. */
+/**
+ * Matches the paths of third-party libraries, and of the files that the lab adds to an MIT 6.5840 solution.
+ */
 const notUserCode = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)\/|raft-lab-persister\.go$/;
-/** The lab's labrpc blocks on a socket, not on a channel, so a pending RPC is recognised by this frame. */
+/**
+ * The stack frame of a pending RPC in MIT 6.5840 code. The lab's labrpc package blocks on a socket rather
+ * than a channel, so the goroutine's state alone does not show that it is blocked.
+ */
 const courseCall = 'labrpc.(*ClientEnd).Call(';
 
 interface Wait {
@@ -91,12 +100,17 @@ function shortened(file = ''): string {
   return file.split('/').slice(-2).join('/');
 }
 
-/** Go only prints the length of a wait once it reaches one minute. */
+/**
+ * Returns the minutes that a goroutine has waited, or 0. Go only prints this time once it reaches one minute.
+ */
 function minutesOf(wait: Wait | undefined): number {
   return Number(/\b(\d+) minutes/.exec(wait?.state ?? '')?.[1] ?? 0);
 }
 
-/** Ranks lock waiters last. In a deadlock, a thread that waits for something else may be holding the lock. */
+/**
+ * Sorts threads that wait for a lock last. In a deadlock, the more informative thread is the one that waits
+ * for something else, because it may be holding the lock.
+ */
 function rankOf(wait: Wait | undefined): number {
   return /Mutex|semacquire|BLOCKED/.test(wait?.state ?? '') ? 1 : 0;
 }

@@ -89,7 +89,9 @@ export function traceProblem(value: Readonly<Record<string, unknown>>): string |
   return undefined;
 }
 
-/** `JSON.stringify` overflows the stack on a deeply nested value. */
+/**
+ * A replacer that abbreviates nested objects, because `JSON.stringify` overflows the stack on deep nesting.
+ */
 function withoutNested(key: string, value: unknown): unknown {
   return key !== '' && typeof value === 'object' && value !== null ? '…' : value;
 }
@@ -121,7 +123,8 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
     const end = log.indexOf('\n', from);
     const to = end < 0 ? log.length : end;
     at += 1;
-    // Searching again from each line before the mark would take quadratic time.
+    // Search for the next trace line only after passing the previous one. Searching again from every line
+    // would take quadratic time.
     if (markOffset < from) markOffset = log.indexOf(mark, from);
     // The log has no more trace lines.
     if (markOffset < 0) break;
@@ -142,8 +145,8 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
 }
 
 /**
- * Checks the last character first: a failed parse throws, which is slow if a million lines only start like
- * JSON.
+ * Parses a JSON object, or returns undefined. The last character is checked first, because a failed parse
+ * throws, and that is slow if a million lines start like JSON but are not.
  */
 function objectIn(text: string): Record<string, unknown> | undefined {
   return text.trimEnd().endsWith('}') ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
@@ -151,7 +154,10 @@ function objectIn(text: string): Record<string, unknown> | undefined {
 
 const notJson = 'the line is not valid JSON; two threads may have printed at the same time';
 
-/** Returns whether the line that ends at offset `to` is the last one of an incarnation. */
+/**
+ * Returns whether the line that ends at offset `to` is the last one that a node's process printed, in which
+ * case its exit may have truncated the line.
+ */
 function isCutShort(log: string, to: number): boolean {
   const end = log.indexOf('\n', to + 1);
   const next = log.slice(to + 1, end < 0 ? log.length : end);

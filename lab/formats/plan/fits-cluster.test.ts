@@ -19,7 +19,7 @@ const change = (what: Change['change'], target: string, stays?: true): Change =>
 const message: Message = { kind: 'message', target: 'n1', of: 'RequestVote', how: 'lose' };
 const bridge: Partition = { ...isolate, shape: 'bridge', target: 'all' };
 
-/** Each row has a name, a fault, a cluster size, and the value or field that the reason must mention. */
+/** Each row has a name, a fault, a cluster size, and a value or field that the error message must mention. */
 const unfit: readonly [string, Fault, number, string][] = [
   ['a partition of one node', isolate, 1, 'partition'],
   ['a ring of four nodes', { ...isolate, shape: 'majorities-ring', target: 'all' }, 4, '4'],

@@ -35,14 +35,14 @@ export function problemLines(file: string, problems: readonly Problem[]): string
 
 export type Path = readonly PropertyKey[];
 
-/** Parsing YAML takes seconds per MiB, and handwritten files are only a few KiB. */
+/** The size limit for YAML. Parsing it takes seconds per MiB, and handwritten files are only a few KiB. */
 const yamlMebibytesMax = 2;
-/** About three times the size of a stored plan for a 24-hour run. */
+/** The size limit for any document: about three times the size of the stored plan of a 24-hour run. */
 export const documentMebibytesMax = 64;
 const mebibyte = 2 ** 20;
 /**
- * Limits bracket nesting. A plan has five levels. The parser fails at about a thousand, but is slow to reject
- * a million.
+ * The maximum nesting depth of brackets that is passed to the parser. A real plan has five levels. The parser
+ * itself fails at about a thousand, but would be slow to reject a million.
  */
 const openedMax = 10_000;
 
@@ -75,7 +75,8 @@ export class LocatedDocument {
       this.#data = data;
       this.parseProblem = parseProblem;
     }
-    // An empty file was probably not saved properly. It must not be read as a request for all defaults.
+    // An empty file was probably not saved properly, so it is an error rather than a request for the
+    // defaults.
     if (this.parseProblem === undefined && isEmpty(this.#data))
       this.parseProblem = { line: undefined, message: `the ${what} is empty` };
   }
@@ -102,7 +103,10 @@ export class LocatedDocument {
     return this.problemAt(path, unknown ? 'unknown field' : missing ? 'is missing' : issue.message);
   }
 
-  /** Returns the line of the deepest existing part of `path`, or undefined if the document is too large. */
+  /**
+   * Returns the line of the field at `path` or, if that field is missing, of its nearest existing parent.
+   * Returns undefined if the document is too large.
+   */
   lineOf(path: Path): number | undefined {
     if (this.#text.length > yamlMebibytesMax * mebibyte) return undefined;
     this.#yaml ??= new Yaml(this.#text);
@@ -131,7 +135,8 @@ class Yaml {
     // line.
     const text = written.replaceAll(/\r(?!\n)/g, '\n');
     this.#text = text;
-    // The library's check for duplicate keys takes quadratic time, so it is done separately.
+    // The library's check for duplicate keys takes quadratic time, so `#repeatedName` does that check
+    // instead.
     const options = { lineCounter: this.#lines, prettyErrors: false, uniqueKeys: false };
     this.#document = parseDocument(text, options);
   }
@@ -152,7 +157,8 @@ class Yaml {
     try {
       return { data: this.#document.toJS() };
     } catch (failure) {
-      // Aliases are only resolved here. One may be undefined, or may expand to more data than fits in memory.
+      // YAML aliases are only resolved by `toJS`, which throws if one is undefined or expands to too much
+      // data.
       return { parseProblem: { line: undefined, message: describeError(failure) } };
     }
   }
@@ -206,8 +212,8 @@ function describeError(error: unknown): string {
 }
 
 /**
- * Returns whether brackets nest deeper than `openMax`. Brackets in strings count too; no real string has that
- * many.
+ * Returns whether brackets nest deeper than `openMax`. For simplicity, brackets inside strings count too,
+ * since no real string has that many.
  */
 function opensMoreThan(openMax: number, text: string): boolean {
   let open = 0;

@@ -11,8 +11,8 @@ export function needsOfFault(fault: Fault): string[] {
 }
 
 /**
- * Returns the membership changes that the fault must cause under load. Its reversal may come later and is not
- * listed.
+ * Returns the coverage requirements for the membership change that a fault makes. Reverting the change is not
+ * included, because that may happen after the clients have stopped.
  */
 export function changesOf(fault: Fault): string[] {
   if (fault.kind !== 'membership') return [];

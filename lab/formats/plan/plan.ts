@@ -50,15 +50,15 @@ const others = targetSchema.optional();
 const fault = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind, fields: Fields) =>
   z.strictObject({ kind: z.literal(kind), target: targetSchema, ...fields });
 
-/** A stalled disk resumes after this time, even if the lab has exited. */
+/** The maximum duration of a disk stall. The disk resumes after this time, even if the lab has exited. */
 export const stallMsMax = 4_000;
 /** The ways in which a disk can reject writes. */
 const diskFailure = z.enum(['full', 'read-only']);
 export type DiskFailure = z.infer<typeof diskFailure>;
 
 /**
- * Selects one message between two nodes during the step: a request or, with `answer`, its response. `of` is
- * the RPC type from `docs/rpc.md`. Pre-vote requests never match.
+ * A fault on a single message between two nodes during the step. The message is a request of the RPC type
+ * `of` (`docs/rpc.md`) or, if `answer` is set, the response to one. Pre-vote requests never match.
  */
 export const messageEffectSchema = z.strictObject({
   kind: z.literal('message'),
@@ -107,7 +107,10 @@ export const faultSchema = z.discriminatedUnion(
     fault('reset', { afterMs: z.int().min(0).max(60_000) }),
     fault('lost-requests', { cut: cutKind }),
     fault('lost-answers', { cut: cutKind }),
-    /** SIGKILL, and a restart on the same disk when the step ends. Several targets restart one after another. */
+    /**
+     * Sends SIGKILL, and restarts the node with the same disk when the step ends. Several nodes restart one
+     * at a time.
+     */
     fault('kill', {}),
     fault('pause', {}),
     /**
@@ -136,13 +139,13 @@ export const faultSchema = z.discriminatedUnion(
     fault('power-cut', {}),
     /** `count` extra clients each send one request to every target, all at the same time. */
     fault('burst', { of: z.enum(['read', 'write']), count: z.int().min(1).max(1_000) }),
-    /** The workload's clients send no requests to the target. */
+    /** The clients stop sending requests to the target for the duration of the step. */
     fault('rest', {}),
     /** The target's writes do not reach its disk, and its flushes block, until the step ends. */
     fault('stalled-disk', {}),
     /**
-     * The target's disk rejects every write, and the target may exit as a result. When the step ends, the
-     * target restarts as after a power cut, on a working disk with the flushed data.
+     * The target's disk rejects every write, which the target is allowed to handle by exiting. When the step
+     * ends, the target restarts with a working disk that has only the flushed data, as after a power cut.
      */
     fault('failing-disk', { how: diskFailure }),
     /** A fault on one message that the target sends to one of `others`. */
@@ -176,17 +179,21 @@ export function targetsOf(fault: Fault): readonly (readonly [field: string, targ
 const stepSchema = z.strictObject({
   /** Identifies the step in the history. Unique within the plan. */
   id: z.string().min(1).max(64),
-  /** The start time, relative to the `faults` phase. Steps must be sorted by it. */
+  /**
+   * The start time of the step, measured from the start of the `faults` phase. Steps must be sorted by it.
+   */
   afterMs: z.int().min(0).max(durationMsMax),
   /**
-   * Delays the start until the condition holds, but by at most `withinMs`. `leader`: there is a leader.
-   * `two-leaders`: two nodes claim to be leader. `change`: a membership change is in progress.
+   * Delays the start of the step until a condition holds, but by at most `withinMs`. The conditions are:
+   * - `leader`: there is a leader.
+   * - `two-leaders`: two nodes claim to be the leader.
+   * - `change`: a membership change is in progress.
    */
   when: z
     .strictObject({ condition: z.enum(['leader', 'two-leaders', 'change']), withinMs: positiveMs })
     .optional(),
   fault: faultSchema,
-  /** For a partition: the interval at which its sides are chosen again. */
+  /** For a partition only: how often the nodes on each side are chosen again. */
   anewEveryMs: positiveMs.optional(),
   /** How long the fault stays active before it is healed. */
   forMs: positiveMs,
@@ -208,7 +215,8 @@ const workloadSchema = z.strictObject({
 });
 
 /**
- * A coverage requirement. If it is not met, the run is inconclusive. See `lab/check/properties/coverage.ts`.
+ * A coverage requirement: an event that must occur `atLeast` times, or else the run is inconclusive. See
+ * `lab/check/properties/coverage.ts`.
  */
 const needSchema = z.strictObject({ name: z.string(), atLeast: z.int().min(1) });
 export type CoverageNeed = z.infer<typeof needSchema>;
@@ -224,8 +232,8 @@ export const planSchema = z.strictObject({
   /** The initial configuration. All other nodes are spares, which are started when a step adds them. */
   voters: z.array(nodeId).min(1).max(15),
   /**
-   * Set if the simulator also changes the membership on its own. The history then does not show the size of a
-   * majority.
+   * Set if the simulator also changes the membership on its own. Those changes are not in the history, so the
+   * checks cannot know which nodes form a majority.
    */
   othersChangeVoters: z.boolean().optional(),
   /** How long clients and faults run. Healing and the final reads follow afterwards. */
@@ -241,7 +249,9 @@ export const planSchema = z.strictObject({
    */
   recoverWithinMs: positiveMs,
   workload: workloadSchema,
-  /** A generated plan has about five thousand steps per hour. */
+  /**
+   * The steps of the plan. The limit is this high because a generated plan has about 5,000 steps per hour.
+   */
   schedule: z.array(stepSchema).max(200_000),
   coverage: z.array(needSchema),
 });

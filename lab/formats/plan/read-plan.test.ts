@@ -20,7 +20,10 @@ const step = (fault: string, rest = 'afterMs: 0, forMs: 500') =>
 
 const mebibyte = 2 ** 20;
 
-/** Each row has a name, a plan file, and a pattern for the line, the field and the values of its only problem. */
+/**
+ * Each row has a name, a plan file with one problem, and a pattern for the line, field and values in its
+ * error.
+ */
 const invalidPlans: readonly [string, string, RegExp][] = [
   ['an unknown field', 'sede: 3\n', /^1: sede: /],
   [

@@ -4,7 +4,10 @@ import { whyUnfit } from './fits-cluster.ts';
 import { FileError, LocatedDocument, type Path, type Problem } from './located-document.ts';
 import { namedNodes, planSchema, stallMsMax, stepNamed, targetsOf, type Plan } from './plan.ts';
 
-/** Every field of a plan file is optional. Fields that are present override the command line and the seed. */
+/**
+ * Every field of a plan file is optional. A field that is present overrides the value from the generated
+ * plan.
+ */
 const planFileSchema = planSchema.partial();
 type PlanFile = z.infer<typeof planFileSchema>;
 
@@ -32,9 +35,9 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
 }
 
 /**
- * Catches a duration given in seconds, as other tools expect: a run of five milliseconds would test nothing
- * and pass. Complete plans are exempt, since the lab stores very short ones for runs that stopped at a
- * violation.
+ * Reports a duration that is too short because it was probably given in seconds, as other tools expect. A run
+ * of five milliseconds would test nothing and pass. A file with all fields is exempt, because the lab itself
+ * stores very short plans for runs that stopped at a violation.
  */
 function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
   const [, electionMax] = electionMs;
@@ -53,7 +56,10 @@ function complete(file: PlanFile, base: Plan): Plan {
   return plan;
 }
 
-/** Returns the default coverage of a schedule: each of its fault kinds, and one successful operation. */
+/**
+ * Returns the default coverage requirements of a schedule: each of its fault kinds must occur, and one
+ * operation must succeed.
+ */
 export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
   const kinds = [...new Set(schedule.map(({ fault }) => fault.kind))].sort();
   return [

@@ -1,13 +1,13 @@
 /**
- * Generates logs of any size in shapes that are hard to parse in linear time, for tests and `make
+ * Generates node logs of any size whose contents are hard to parse in linear time. Used by tests and by `make
  * bench-logs`.
  */
 import { stacksMark } from '../stacks.ts';
 
 const stamped = (text: string): string => `    1.000 s  ${text}\n`;
 /**
- * Trace lines are stamped with time 0, because Raft rules are not checked on a trace that lags behind the
- * status polls.
+ * Returns a trace line. Its timestamp is 0, because a trace that lags behind the status polls would not be
+ * checked against the Raft rules.
  */
 const trace = (raft: string, fields: object): string => `    0.000 s  ${JSON.stringify({ raft, ...fields })}\n`;
 const vote = (term: number): string => trace('vote', { term, vote: 'n2' });
@@ -33,8 +33,8 @@ function entry(node: string, index: number, term: number): string {
 const elected = (node: string, term: number): string => vote(term) + (node === 'n2' ? trace('leader', { term }) : '');
 const config = trace('config', { index: 0, voters: ['n1', 'n2', 'n3'], outgoing: [] });
 /**
- * The approximate size of one `entry`. It is fixed so that leader and followers get the same number of
- * entries.
+ * The approximate size in bytes of the trace lines of one log entry. It is a constant so that the leader and
+ * the followers get the same number of entries.
  */
 const entryBytes = 300;
 const entries = (bytes: number, part: (index: number) => string): string =>
@@ -42,7 +42,7 @@ const entries = (bytes: number, part: (index: number) => string): string =>
 
 const firstTerm = (node: string): string => elected(node, 1) + entries(1_000 * entryBytes, (index) => entry(node, index, 1));
 
-/** Generators by shape. Each returns a log of about `bytes` for the node n1, n2 or n3. */
+/** One generator for each kind of log. Each returns a log of about `bytes` for the node n1, n2 or n3. */
 export const largeLogs = {
   'debug lines before a trace line': (bytes) => repeated(bytes, stamped('{"level":"debug","msg":"tick"}')) + vote(1),
   'one line without an end': (bytes) => stamped(repeated(bytes, '1 ')).trimEnd(),

@@ -30,18 +30,21 @@ const writes = (target: string, count: number): Fault => ({ kind: 'burst', targe
 const stalled = (target: string): Fault => ({ kind: 'stalled-disk', target });
 const powerCut = (target: string): Fault => ({ kind: 'power-cut', target });
 
-/** Time reserved after a combination for a delayed membership change and its reversal to finish. */
+/** Extra time reserved after these faults, so that a delayed membership change can finish and be reverted. */
 const changedBackMs = 700;
 
 const turns = 7;
 const turnMs: Range = [350, 650];
-/** Time allowed for latency to take effect before a partition starts, and to outlast the partition. */
+/**
+ * The latency fault starts this long before the partition, so that it is in effect, and ends this long after
+ * it.
+ */
 const slowedWithinMs = 400;
 
 /**
  * Repeatedly isolates the most up-to-date minority, so that each new majority may have only one node with all
- * acknowledged entries. That node must win the election and bring the others up to date. Slight latency
- * ensures that an isolated leader has entries that no other node has.
+ * acknowledged entries. That node must win the election and bring the others up to date. A little latency is
+ * added so that an isolated leader has entries that no other node has.
  */
 export const shiftingMajorities: FaultTemplate = combination({
   name: 'shifting majorities',
@@ -82,7 +85,10 @@ export const concurrentVotes: FaultTemplate = combination({
   },
 });
 
-/** Changes the membership on slow links, and meanwhile leaves the leader one voter short of a quorum. */
+/**
+ * Slows all links and starts a membership change. During the change, a partition leaves the leader one voter
+ * short of a quorum.
+ */
 export const changeWithoutQuorum = (change: Change, target: string, nodesMin: number): FaultTemplate =>
   combination({
     name: 'a membership change without a quorum',
@@ -103,7 +109,10 @@ export const changeWithoutQuorum = (change: Change, target: string, nodesMin: nu
     ],
   });
 
-/** Removes an isolated follower, and reconnects it before it is added back. */
+/**
+ * Isolates a follower and removes it from the cluster. The follower is reconnected before it is added back,
+ * so it runs for a while without knowing of its removal.
+ */
 export const removedWhileIsolated: FaultTemplate = combination({
   name: 'a node that is unaware of its removal',
   reports: ['logcabin/logcabin#56, 2014', 'hashicorp/raft#524, 2022'],
@@ -137,8 +146,9 @@ export const unreachableNewNode: FaultTemplate = combination({
 const slowerBy = 3;
 
 /**
- * Increases the leader's latency gradually, so that no follower times out. Then drops the leader's outgoing
- * messages: the followers elect a new leader while their delayed responses still reach the old one.
+ * Makes a deposed leader receive late responses. First the leader's latency is raised gradually, so that no
+ * follower times out. Then its outgoing messages are dropped, so the followers elect a new leader while their
+ * delayed responses still reach the old one.
  */
 export const lateResponses: FaultTemplate = combination({
   name: 'late responses to a deposed leader',
@@ -171,8 +181,8 @@ export const lateResponses: FaultTemplate = combination({
 });
 
 /**
- * Drops the leader's responses and then deposes it, so that clients retry already applied requests at the
- * next leader.
+ * Drops the leader's responses to clients and then deposes it. The clients then retry, at the next leader,
+ * requests that have already been applied.
  */
 export const retriesAtNextLeader: FaultTemplate = combination({
   name: 'retries at the next leader',
@@ -212,7 +222,8 @@ export const changeWithoutNewMajority: FaultTemplate = combination({
 });
 
 /**
- * Latency of responses to the leader. A change stays uncommitted this long, or twice as long if it is joint.
+ * The latency of responses to the leader. It keeps a membership change uncommitted for this long, or for
+ * twice as long if the change goes through a joint configuration.
  */
 const lateByMs: Range = [130, 160];
 
@@ -251,7 +262,7 @@ export const deposedDuringChange = (change: Change, target: string, awayMs = 900
   });
 
 /**
- * Kills all nodes and restarts the followers first, which must have persisted every entry that they
+ * Kills all nodes and restarts the followers first, which tests that they persisted every entry that they
  * acknowledged. The followers are killed just before the leader, so that nothing is acknowledged in between.
  */
 export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
@@ -268,8 +279,9 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
   });
 
 /**
- * Stalls the disks of all followers, which therefore must not acknowledge entries. If one does, the power cut
- * that follows loses the entry, and the leader stays down too long to supply it again.
+ * Tests that followers flush entries before they acknowledge them. The disks of all followers are stalled,
+ * and then the power is cut. An entry that a follower acknowledged anyway is lost, because the leader stays
+ * down too long to send it again.
  */
 export const unflushedEntries: FaultTemplate = combination({
   name: 'entries that no follower has flushed',
@@ -288,10 +300,10 @@ export const unflushedEntries: FaultTemplate = combination({
 });
 
 /**
- * Stalls the leader's disk, and leaves it so few followers that a majority must include the leader itself. If
- * it counts an unflushed entry, a power cut loses that entry. The followers that have the entry are isolated
- * while the others elect the leader again. Clients have 400 ms to write, and the partition is active before
- * the power cut.
+ * Tests that a leader flushes an entry before it counts itself as a replica. The leader's disk is stalled,
+ * and two followers are isolated so that a majority must include the leader. Clients have 400 ms to write.
+ * Then the followers that have the entries are isolated instead, and just after that the leader's power is
+ * cut. If the other nodes elect it again, the entries that it committed without flushing are lost.
  */
 export const unflushedLeader: FaultTemplate = combination({
   name: 'entries that the leader has not flushed',
@@ -308,9 +320,10 @@ export const unflushedLeader: FaultTemplate = combination({
 });
 
 /**
- * Forces an election while the disks of all followers are stalled, so that none may grant a vote. Nodes that
- * do forget the vote in a power cut, and can elect a second leader in the same term. By 650 ms, two election
- * timeouts of 300 ms have passed, so a faulty cluster has elected a leader with unflushed votes.
+ * Tests that nodes flush a vote before they grant it. An election is forced while the disks of all followers
+ * are stalled. Nodes that vote anyway forget the vote in the following power cut, and can then elect a second
+ * leader in the same term. The power is cut after 650 ms, because two election timeouts of 300 ms are enough
+ * for a faulty cluster to elect the first leader.
  */
 export const unflushedVotes: FaultTemplate = combination({
   name: 'unflushed votes',
@@ -327,8 +340,8 @@ export const unflushedVotes: FaultTemplate = combination({
 });
 
 /**
- * Cuts the power while nodes write snapshots and compact their logs, and again just after they have restarted
- * and begun to overwrite what the first cut left behind.
+ * Cuts the power while nodes write snapshots and compact their logs. Cuts it again just after they have
+ * restarted, while they are overwriting the files that the first power cut left behind.
  */
 export const unflushedSnapshots: FaultTemplate = combination({
   name: 'power cuts during snapshots',
@@ -344,8 +357,9 @@ export const unflushedSnapshots: FaultTemplate = combination({
 });
 
 /**
- * A leader without a quorum keeps appending entries while its successor gets few writes. After the heal, the
- * old leader has the longer log, which must be truncated and repaired entry by entry.
+ * Lets a leader without a quorum append many entries, while its successor gets few writes. After the
+ * partition is healed, the old leader has the longer log, which must be truncated and repaired entry by
+ * entry.
  */
 export const longTail: FaultTemplate = combination({
   name: 'a long tail of uncommitted entries',

@@ -9,21 +9,24 @@ export interface TemplateStep extends Omit<Step, 'id'> {
 }
 
 /**
- * A single fault, or a combination of overlapping faults. Templates are scheduled in three parallel lanes,
- * one at a time in each. `hard` templates take down nodes or majorities. `soft` templates degrade links or
- * add load, and so overlap with hard ones without undoing them. `membership` templates change the
- * configuration.
+ * A single fault, or a combination of overlapping faults. The schedule has three lanes that run in parallel,
+ * and each lane runs one template at a time:
+ * - `hard` templates take down nodes or majorities.
+ * - `soft` templates degrade links or add load, so they can overlap with hard ones without undoing them.
+ * - `membership` templates change the configuration.
  */
 export interface FaultTemplate {
   readonly lane: 'hard' | 'soft' | 'membership';
   /** All fault kinds that the template uses. The main one comes first. */
   readonly kinds: readonly [FaultKind, ...FaultKind[]];
   readonly nodesMin: number;
-  /** Extra time to reserve because the fault may be slow to become active. */
+  /** Extra time to reserve in the schedule, because the fault can take this long to become active. */
   readonly beginsWithinMs?: number;
-  /** Set for a combination. No other lane injects faults while a combination is running. */
+  /** Set if the template combines several faults. No other template is scheduled while it runs. */
   readonly combination?: Combination;
-  /** The fault deposes the current leader, and so counts towards the elections that a run must observe. */
+  /**
+   * Whether the fault deposes the leader. If so, it adds to the number of elections that a run must observe.
+   */
   readonly deposes: boolean;
   /** Generates the steps with random parameters, in chronological order. */
   generate(random: Random): readonly TemplateStep[];
@@ -31,7 +34,7 @@ export interface FaultTemplate {
 
 export interface Combination {
   readonly name: string;
-  /** Public bug reports of the kind that the combination exposes, such as "etcd-io/etcd#13951, 2022". */
+  /** Public reports of bugs that these faults would expose, such as "etcd-io/etcd#13951, 2022". */
   readonly reports: readonly string[];
 }
 
@@ -42,7 +45,9 @@ export const cuts: readonly Cut[] = ['black-hole', 'close', 'hold'];
 export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
-/** The maximum number of voters. It exceeds the number of followers in any cluster. */
+/**
+ * The maximum number of voters. No cluster has this many followers, so it is also used to target all of them.
+ */
 export const votersMax = 15;
 export const everyFollower = `followers:${votersMax}`;
 

@@ -33,11 +33,14 @@ import {
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
-/** Longer than the short client timeout, so that some operations start and end while the fault is active. */
+/**
+ * A fault duration that exceeds the clients' short timeout, so that some operations start and end while the
+ * fault is active.
+ */
 const longerThanRequest: Range = [800, 1_600];
 const brief: Range = [500, 1_200];
 const aWhile: Range = [1_000, 2_500];
-/** Enough time for the other nodes to compact their logs. */
+/** A fault duration that gives the other nodes enough time to compact their logs. */
 const untilCompacted: Range = [2_500, 3_000];
 
 function single(
@@ -86,7 +89,7 @@ const changed = (change: Change, target: string, nodesMin: number, beginsWithinM
 });
 
 function soft(kind: FaultKind, nodesMin: number, generateFault: (random: Random) => Fault): FaultTemplate {
-  // One-off requests have nothing to heal, so their steps are short.
+  // These kinds are one-off requests that leave nothing to heal, so their steps are short.
   const forMs = ['snapshot', 'transfer', 'burst'].includes(kind) ? atOnce : brief;
   return { ...single(kind, nodesMin, forMs, generateFault), lane: 'soft' };
 }
@@ -97,8 +100,9 @@ const lost = (kind: 'lost-answers' | 'lost-requests', generateFault = someNode):
   soft(kind, 1, (random) => ({ kind, target: generateFault(random), cut: random.pick(cuts) }));
 
 /**
- * The last fault of a long run isolates the leader for longer than the recovery limit, if possible during a
- * membership change. Only a fault this long shows whether the next leader completes the change.
+ * The duration of the last fault of a long run, which isolates the leader, if possible during a membership
+ * change. It exceeds the time limit for recovery, because only a fault that long shows whether the next
+ * leader completes the change.
  */
 const longCutMs = 6_500;
 export const longCuts: readonly FaultTemplate[] = [
@@ -106,7 +110,9 @@ export const longCuts: readonly FaultTemplate[] = [
   single('partition', 3, [longCutMs, longCutMs], (random) => isolate('leader', random.pick(cuts)), true),
 ];
 
-/** In order of priority: a plan that is too short for all templates gets the first ones. */
+/**
+ * All fault templates, in order of priority. A plan that is too short for all of them gets the first ones.
+ */
 export const faultTemplates: readonly FaultTemplate[] = [
   shiftingMajorities,
   killed('all', 1, atOnce, true),
@@ -195,8 +201,8 @@ export const faultTemplates: readonly FaultTemplate[] = [
 ];
 
 /**
- * The last membership change of a long run. A spare permanently replaces a voter, so that the final reads
- * depend on it like on any other voter.
+ * The last membership change of a long run. A spare node permanently replaces a voter, so that the reads at
+ * the end of the run also test a node that joined later.
  */
 export const lastChange: FaultTemplate = {
   ...changed('replace', 'followers:1', 2, 2_000),

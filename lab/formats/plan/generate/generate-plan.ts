@@ -18,15 +18,15 @@ export interface PlanOptions {
   readonly concurrency?: number;
   readonly keys?: number;
   /**
-   * The nodes' timeouts, instead of those that the Raft paper suggests. Faults scale with the election
-   * timeout.
+   * The nodes' heartbeat interval and election timeout. The default follows the Raft paper. The durations of
+   * faults scale with the election timeout.
    */
   readonly times?: Times | undefined;
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
   /**
-   * Fault kinds that coverage requires even if the schedule has no time for them, in which case the run
-   * cannot pass. Default: none with the default election timeout, otherwise all of `kinds` that the cluster
+   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
+   * default is none, unless a different election timeout is set. Then it is all of `kinds` that the cluster
    * size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
@@ -38,14 +38,16 @@ export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
 const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
 const requestTimeoutMs = 2_000;
 const recoverWithinMs = 5_000;
-/** The recovery limit in multiples of the maximum election timeout. The longer of the two limits applies. */
+/**
+ * The time limit for recovery is this many maximum election timeouts, or `recoverWithinMs` if that is longer.
+ */
 const recoverWithinElections = 10;
 /** Enough clients that some are idle while others wait for a response. */
 const clientsPerNode = 10;
 const keysByDefault = 5;
 /**
- * Small enough that each node compacts dozens of times a minute, and needs a snapshot after missing a second
- * or two.
+ * The number of entries between snapshots. It is small so that each node compacts its log dozens of times a
+ * minute, and a node that is away for a second or two needs a snapshot.
  */
 const snapshotEntries = 100;
 
@@ -132,11 +134,16 @@ export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPr
     });
 }
 
-/** The number of elections that a run must observe under load, if its plan deposes that many leaders. */
+/**
+ * The number of elections that a run must observe under load. It is lower if the plan deposes fewer leaders.
+ */
 const electionsNeeded = 3;
-/** The number of snapshot installations that a run must observe, if that many nodes fall behind or join. */
+/**
+ * The number of snapshot installations that a run must observe. It is lower if fewer nodes fall behind or
+ * join.
+ */
 const installsNeeded = 2;
-/** Far below the throughput of any working node. A run with fewer operations has tested nothing. */
+/** The minimum throughput for a run to count as a test. Any working cluster is far above it. */
 const operationsPerSecondMin = 5;
 
 function coverageNeeds(
@@ -149,7 +156,8 @@ function coverageNeeds(
   const kinds = new Set(
     [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
   );
-  // Membership changes inside a combination are not required, since its other faults may prevent them.
+  // A membership change that is combined with other faults is not required to succeed, since they can prevent
+  // it.
   const alone = scheduled
     .filter(({ template }) => template.combination === undefined)
     .flatMap(({ steps }) => steps);

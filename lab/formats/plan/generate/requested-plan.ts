@@ -1,4 +1,7 @@
-/** Generates the plan for the options of `raft-lab test`, with notes on where it differs from the request. */
+/**
+ * Generates the plan for the options of `raft-lab test`, with warnings where it differs from what was
+ * requested.
+ */
 import { usage } from '../../../support/lab-error.ts';
 import { votersMax } from './fault-template.ts';
 import { generatePlan, possibleKinds, type PlanOptions } from './generate-plan.ts';
@@ -6,14 +9,15 @@ import type { Plan } from '../plan.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
 interface Request {
-  /** The user listed fault kinds explicitly instead of using `all`. */
+  /** Whether the user listed fault kinds explicitly instead of using `all`. */
   readonly namesKinds: boolean;
   readonly hasTimeOption: boolean;
 }
 
 /**
- * The plan's coverage requires every fault kind that the user named. With `all`, a run that has no time for
- * any fault cannot pass either.
+ * Returns the plan, and warnings for the user. Every fault kind that the user named must occur for the run to
+ * pass. If the user chose `all`, only the kinds that fit are required, but a run too short for any fault
+ * cannot pass.
  * @throws LabError `usage` if a named kind is impossible with this number of nodes
  */
 export function requestedPlan(

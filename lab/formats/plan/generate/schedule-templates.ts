@@ -6,15 +6,21 @@ import { stallMsMax, type FaultKind } from '../plan.ts';
 
 /** Clients run for this long before the first fault. */
 const quietMs = 1_000;
-/** The gap between two hard faults, in which the cluster can elect a leader and serve requests. */
+/**
+ * The gap between two faults that take down nodes, in which the cluster can elect a leader and serve
+ * requests.
+ */
 const hardGapMs = [200, 600] as const;
 const softGapMs = [200, 600] as const;
 const changeGapMs = [2_000, 4_000] as const;
 /** The last membership change of a long run starts this long before the final isolation of the leader. */
 const lastChangeMs = 4_500;
-/** Runs of at least this length end with a long isolation of the leader. No other fault overlaps it. */
+/** Runs of at least this length end with a long isolation of the leader, which no other fault overlaps. */
 const longFromMs = 40_000;
-/** Up to this slowdown, a one-minute run has time for combinations and for the long isolation. */
+/**
+ * The largest `slowdown` at which a one-minute run still has time for combined faults and for the final long
+ * isolation of the leader.
+ */
 const moderateSlowdown = 2;
 
 interface ScheduleOptions {
@@ -29,11 +35,13 @@ interface ScheduleOptions {
 export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[] {
   const { seed, durationMs, isApplicable, slowdown } = options;
   const applicable = faultTemplates.filter(isApplicable);
-  // The long isolation and the last membership change must leave time for other faults.
+  // A long run ends with a permanent membership change and a long isolation of the leader. On a slow system
+  // these take longer, so the run must be longer too, to leave time for other faults.
   const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = scheduleLanes(applicable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
-  // On a slow system, a few combinations fill the whole run. Single faults cover more kinds in the same time.
+  // On a slow system, a few combinations of faults would fill the whole run. So also try a schedule of single
+  // faults, and keep the one that covers more fault kinds.
   const singles = applicable.filter((template) => template.combination === undefined);
   const first = oneOfEachKind(singles, seed);
   const compact = scheduleLanes(
@@ -133,9 +141,10 @@ export function shiftedBy(atMs: number, steps: readonly TemplateStep[]): Templat
 }
 
 /**
- * Fills one lane with every template that still fits, chosen by priority. The highest-priority template runs
- * first, and the others follow in random order. This repeats while there is time left.
- * @param reserved the scheduled combinations, which no other template may overlap
+ * Schedules the templates of one lane, one after another. In each round, every template that still fits is
+ * chosen, in order of priority. The first of them runs first, and the others follow in random order. Rounds
+ * repeat until no time is left.
+ * @param reserved the combinations of faults that are already scheduled, which no other template may overlap
  */
 function fillLane(
   applicable: readonly FaultTemplate[],
@@ -178,7 +187,9 @@ function reservedBetween(fromMs: number, untilMs: number, reserved: readonly Sch
   return lengths.reduce((sum, ms) => sum + Math.max(0, ms), 0);
 }
 
-/** Returns the earliest time at or after `atMs` at which `lengthMs` are free. */
+/**
+ * Returns the earliest time at or after `atMs` at which a template of `lengthMs` overlaps none of `reserved`.
+ */
 function freeFrom(atMs: number, lengthMs: number, reserved: readonly ScheduledTemplate[]): number {
   return reserved.reduce(
     (fromMs, span) => (fromMs < span.toMs && fromMs + lengthMs > span.fromMs ? span.toMs : fromMs),

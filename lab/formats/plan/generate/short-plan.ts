@@ -6,13 +6,15 @@ import { durationMsMax, type FaultKind } from '../plan.ts';
 const seedsTried = 20;
 const kindsNamedMax = 4;
 
-/** Returns the possible fault kinds that are missing from the schedule. */
+/** Returns the requested fault kinds that this cluster allows, but for which the plan has no time. */
 function missingKinds(options: PlanOptions): FaultKind[] {
   const planned = new Set(generatePlan(options).schedule.map(({ fault }) => fault.kind));
   return possibleKinds(options).filter((kind) => !planned.has(kind));
 }
 
-/** Returns the next round duration that is long enough for every possible fault kind. */
+/**
+ * Returns the shortest round duration, above the requested one, that has time for every possible fault kind.
+ */
 function sufficientDurationMs(options: PlanOptions): number | undefined {
   const seeds = [options.seed, ...Array.from({ length: seedsTried }, (_, seed) => seed)];
   for (
@@ -31,15 +33,18 @@ function nextDurationMs(durationMs: number): number {
 }
 
 /**
- * Returns the duration to use without `--time`: that of the options, extended if the system is too slow for
- * it.
+ * Returns the duration of a run without `--time`. It is `options.durationMs`, extended if a long election
+ * timeout would leave no time for some fault kinds.
  */
 export function defaultDurationMs(options: PlanOptions): number {
   const isEnough = slowdownOf(options) <= 1 || missingKinds(options).length === 0;
   return (isEnough ? undefined : sufficientDurationMs(options)) ?? options.durationMs;
 }
 
-/** Returns a note that names the fault kinds that do not fit, and a `--time` that fits them all. */
+/**
+ * Returns a warning that names the fault kinds for which the run is too short, and a `--time` that fits them
+ * all.
+ */
 export function shortPlanRemark(options: PlanOptions): string | undefined {
   const missing = missingKinds(options);
   if (missing.length === 0) return undefined;
