@@ -8,7 +8,7 @@ import type { InvariantName } from '../lab/check/invariants/violation.ts';
 import { deciders, sourcesOf } from '../lab/check/invariants/testdata/deciders.ts';
 import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';
-import { findable, finderOf, rows, seedsMax } from './testing/mutants-page.ts';
+import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-page.ts';
 
 const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
 /**
@@ -56,7 +56,7 @@ describe('the page of mutants', () => {
   test.each(findable)(
     '$mutant is caught',
     async (row) => {
-      const finder = await finderOf(row);
+      const finder = await checkThatCatches(row);
       expect(finder).toBeDefined();
       finders.add(finder);
     },

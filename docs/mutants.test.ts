@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../lab/support/mutants.ts';
 import { outOfReach } from '../lab/sim/campaign/out-of-reach.ts';
-import { findable, finderOf, misses, rows } from './testing/mutants-page.ts';
+import { findable, checkThatCatches, misses, rows } from './testing/mutants-page.ts';
 
 /** Only mutants detected within this much virtual time are rerun here, which keeps the test fast. */
 const quickSecondsMax = 3;
@@ -22,6 +22,6 @@ describe('mutants.md', () => {
   });
 
   test.each(detectedQuickly)('$mutant is caught', async (row) => {
-    expect(await finderOf(row)).toBeDefined();
+    expect(await checkThatCatches(row)).toBeDefined();
   });
 });

@@ -41,7 +41,7 @@ export const seedsMax = 200;
  * If a mutant is no longer caught, run `make sim-mutants`, which tries more seeds and regenerates
  * docs/mutants.md.
  */
-export async function finderOf({ mutant, seed }: Catch): Promise<string | undefined> {
+export async function checkThatCatches({ mutant, seed }: Catch): Promise<string | undefined> {
   for (let next = seed; next < seed + seedsMax; next += 1) {
     const { finding, verdict } = await simulate({ ...simDefaults, seed: next }, mutantNamed(mutant));
     if (verdict === 'fail') return finding?.property;

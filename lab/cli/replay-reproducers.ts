@@ -9,7 +9,7 @@ import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { renderNotTestable } from '../conformance/report/render-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
-import { replayReproducer, testCaseOf, timesUsual } from '../conformance/reproducer/replay.ts';
+import { replayReproducer, testCaseOf, defaultReplays } from '../conformance/reproducer/replay.ts';
 import {
   exitCodeOfReplays,
   replaysToJunit,
@@ -46,7 +46,12 @@ export function defineAgain(command: Command, finish: (exitCode: number) => void
 export function addReproducerOptions(command: Command): Command {
   return command
     .addOption(
-      numberOption('--times <count>', 'how many parallel replays each reproducer gets', [1, 100], timesUsual),
+      numberOption(
+        '--times <count>',
+        'how many parallel replays each reproducer gets',
+        [1, 100],
+        defaultReplays,
+      ),
     )
     .option('--junit <file>', 'also write the results of the reproducers as JUnit XML');
 }

@@ -92,7 +92,7 @@ async function testOnce(options: TestOptions): Promise<number> {
   };
   const { plan, notes } =
     file === undefined
-      ? requestedPlan(wanted, { namesKinds: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
+      ? requestedPlan(wanted, { hasNemesisOption: !isDefaultPlan, hasTimeOption: options.hasTimeOption })
       : { plan: await readPlanFile(file, generatePlan({ ...wanted, requiredKinds: [] })), notes: [] };
   // Print the notes before the run too, so that the user can restart with another --time.
   for (const note of notes) logLine(note);

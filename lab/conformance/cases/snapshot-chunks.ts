@@ -5,7 +5,7 @@ import { violation, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
-  leadBehindSnapshot,
+  leadFromSnapshot,
   mustAcceptNextEntry,
   mustHoldSnapshot,
   sendSecondChunk,
@@ -19,7 +19,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower does not install a snapshot until its last chunk has arrived.',
     reports: ['camunda/camunda#4346, 2020'],
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       leader.write('x', 'three');
       must.refuse(
@@ -38,8 +38,8 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower discards a partial snapshot when a new leader sends its own snapshot.',
     reports: ['vesoft-inc/nebula#4019, 2022'],
     async run(harness) {
-      await sendSnapshot(harness, leadBehindSnapshot(harness), 1);
-      const leader = leadBehindSnapshot(harness, 'n3');
+      await sendSnapshot(harness, leadFromSnapshot(harness), 1);
+      const leader = leadFromSnapshot(harness, 'n3');
       if ((await harness.time.retryUntil(() => sendSnapshot(harness, leader))) === undefined)
         throw violation(
           'a response to InstallSnapshot from n3, after a partial snapshot from n2',
@@ -55,7 +55,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'A follower whose election timeout elapses between two snapshot chunks follows its leader again.',
     reports: ['vesoft-inc/nebula#1769, 2020'],
     async run(harness) {
-      const silent = leadBehindSnapshot(harness);
+      const silent = leadFromSnapshot(harness);
       await sendSnapshot(harness, silent, 1);
       await waitOutLeader(harness);
       const leader = harness.lead(silent.name, silent.log, silent.term);
@@ -74,7 +74,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     reports: ['logcabin/logcabin#174, 2015'],
     cluster: { powerCuts: true },
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await harness.restart();
       await sendSecondChunk(harness, leader);
@@ -87,7 +87,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A duplicate snapshot chunk does not corrupt the snapshot.',
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       await sendSnapshot(harness, leader);
       leader.markMatched(leader.lastIndex);

@@ -9,7 +9,7 @@ import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts
 import {
   install,
   installAfter,
-  leadBehindSnapshot,
+  leadFromSnapshot,
   learnedSnapshot,
   mustAcceptNextEntry,
   mustHoldSnapshot,
@@ -31,7 +31,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     source: 'Raft §7',
     says: 'An entry that arrives immediately after a snapshot is applied on top of that snapshot.',
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       const end = leader.lastIndex;
       const installed = sendSnapshot(harness, leader);
       leader.write('x', 'three');
@@ -104,7 +104,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'Installing a snapshot does not set currentTerm back to lastIncludedTerm.',
     reports: ['jgroups-extras/jgroups-raft#23, 2015'],
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       // Stop the heartbeats, because they would restore the node's term and hide the bug.
       harness.stopLeader();
@@ -242,7 +242,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     source: 'Raft, figure 13',
     says: 'A follower rejects InstallSnapshot from the leader of an earlier term.',
     async run(harness) {
-      const old = leadBehindSnapshot(harness);
+      const old = leadFromSnapshot(harness);
       old.stop();
       const leader = await harness.lead('n3').write('x', 'one').replicate();
       await sendSnapshot(harness, old);
@@ -256,7 +256,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     reports: ['apache/ratis#253, 2020', 'async-raft/async-raft#133, 2021'],
     needs: ['membership'],
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       harness.judge.messages.voterConfigs = [{ voters: fourVoters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters: fourVoters, learners: ['n5'] };
       await sendChunk(harness, leader, { configuration });
@@ -272,7 +272,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     reports: ['etcd-io/etcd#10864, 2019'],
     needs: ['membership'],
     async run(harness) {
-      const leader = leadBehindSnapshot(harness);
+      const leader = leadFromSnapshot(harness);
       const voters = [...harness.peers.voters];
       harness.judge.messages.voterConfigs = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };

@@ -234,7 +234,7 @@ export class Harness implements AsyncDisposable {
     const last = requests.at(-1);
     if (last === undefined) return 'voters-campaign';
     const electors = peers.voters.filter((peer) => isUpToDate(logEndIn(last), peers.follower(peer).log.last));
-    if (this.judge.hasOtherVoters || 2 * (electors.length + 1) <= this.settings.voters) return undefined;
+    if (this.judge.hasChangedVoters || 2 * (electors.length + 1) <= this.settings.voters) return undefined;
     return requests.every(isPreVote) ? 'voters-campaign' : 'elected-by-quorum';
   }
 

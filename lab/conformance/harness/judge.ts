@@ -78,7 +78,7 @@ export class HarnessJudge {
   /**
    * Whether the voters differ from the initial ones. A test case that changes them must check quorums itself.
    */
-  get hasOtherVoters(): boolean {
+  get hasChangedVoters(): boolean {
     return this.messages.voterConfigs !== this.#initialConfigs;
   }
 

@@ -21,7 +21,7 @@ export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
  * Starts a fake leader whose log consists of the learned snapshot. `term` is the term of the snapshot's last
  * entry.
  */
-export function leadBehindSnapshot(
+export function leadFromSnapshot(
   harness: Harness,
   name = 'n2',
   term = learnedSnapshot(harness).call.lastIncludedTerm,
@@ -61,7 +61,7 @@ const halfOf = (data: string): number => Math.floor(data.length / 2);
 
 /** Starts a fake leader and sends its snapshot until the node responds. */
 export async function install(harness: Harness): Promise<FakeLeader> {
-  const leader = leadBehindSnapshot(harness);
+  const leader = leadFromSnapshot(harness);
   const response = await harness.time.retryUntil(() => sendSnapshot(harness, leader));
   if (response === undefined)
     throw new Inconclusive('n1 accepts a snapshot', 'it did not respond', 'takes-entries');
@@ -77,7 +77,7 @@ export async function install(harness: Harness): Promise<FakeLeader> {
 /** Makes n2 the leader, and sends the node a snapshot whose last entry has the term `old.term + 1`. */
 export async function installAfter(harness: Harness, old: FakeLeader): Promise<FakeLeader> {
   const lastIncludedTerm = old.term + 1;
-  const leader = leadBehindSnapshot(harness, 'n2', lastIncludedTerm);
+  const leader = leadFromSnapshot(harness, 'n2', lastIncludedTerm);
   await sendChunk(harness, leader, { lastIncludedTerm });
   leader.markMatched(leader.lastIndex);
   return leader;

@@ -19,7 +19,7 @@ interface ReplayOptions {
 }
 
 /** The default number of replays. It is enough to hit most bugs that depend on timing. */
-export const timesUsual = 5;
+export const defaultReplays = 5;
 
 /**
  * Returns the test case that runs a reproducer: the handwritten test case that the reproducer names, or else
@@ -49,7 +49,7 @@ export async function replayReproducer(
 export async function replayOn(
   target: TestTarget,
   scenario: Scenario,
-  { times = timesUsual, signal }: ReplayOptions = {},
+  { times = defaultReplays, signal }: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
   const testCase = testCaseOf(scenario);
   const isHandwritten = scenario.steps[0]?.do === 'question';

@@ -78,7 +78,7 @@ async function outcomeOf<Rule extends CheckName>(
 /** Runs the checks that follow every test case, whichever rule it is about. */
 async function runFinalChecks(harness: Harness): Promise<void> {
   await harness.checkResponses();
-  if (mayContradictLog(harness) && !harness.judge.hasOtherVoters) await compareWithLog(harness);
+  if (mayContradictLog(harness) && !harness.judge.hasChangedVoters) await compareWithLog(harness);
   await harness.requireResponsive();
 }
 

@@ -52,7 +52,7 @@ const notUserCode = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)
  * The stack frame of a pending RPC in MIT 6.5840 code. The lab's labrpc package blocks on a socket rather
  * than a channel, so the goroutine's state alone does not show that it is blocked.
  */
-const courseCall = 'labrpc.(*ClientEnd).Call(';
+const labrpcCallFrame = 'labrpc.(*ClientEnd).Call(';
 
 interface Wait {
   readonly name: string;
@@ -87,7 +87,7 @@ function waitOf(stack: string, isUserCode: (file: string) => boolean): Wait[] {
   for (const { name, state: stateLine, isWaiting, frame } of languages) {
     const state = stateLine.exec(stack)?.[1];
     if (state === undefined) continue;
-    if (!isWaiting.test(state) && !stack.includes(courseCall)) return [];
+    if (!isWaiting.test(state) && !stack.includes(labrpcCallFrame)) return [];
     const [calls = ''] = stack.split('\ncreated by ', 1);
     const own = [...calls.matchAll(frame)].find(([, file = '']) => isUserCode(file));
     return own === undefined ? [] : [{ name, state, location: `${shortened(own[1])}:${own[2]}` }];

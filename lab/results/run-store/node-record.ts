@@ -66,14 +66,14 @@ export function nodeRecord(
     cluster: kind,
     node: nodeOf(choice),
     // Only an adapter's name or path can be stored. An adapter object passed by a Jest test is left out.
-    ...(typeof choice.adapter === 'string' && { speaks: nameOfSystem(choice.adapter) }),
+    ...(typeof choice.adapter === 'string' && { speaks: adapterReference(choice.adapter) }),
     env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
     withheld: entries.map(([name]) => name).filter(isSecret),
   };
 }
 
 /** Makes the path of an adapter file absolute, since a replay may run in another directory. */
-function nameOfSystem(speaks: string): string {
+function adapterReference(speaks: string): string {
   return adapterNames.includes(speaks) ? speaks : resolve(speaks);
 }
 

@@ -25,7 +25,7 @@ export const panelOf = (node: NodeId): string => `acts-${node}`;
  * Renders the page elements that are refreshed on every update: the ring of nodes and the action buttons.
  * @param isDriven whether the page can control the cluster
  */
-export function quickParts(run: LiveRun, isDriven: boolean): Parts {
+export function frequentParts(run: LiveRun, isDriven: boolean): Parts {
   const { moment, progress } = run;
   const buttons = (node: NodeMoment) => (progress.phase === 'faults' ? nodeButtons(run, node) : '');
   return {
@@ -38,7 +38,7 @@ export function quickParts(run: LiveRun, isDriven: boolean): Parts {
  * Renders the page elements that change with every client request, such as the counters. They are refreshed
  * only once per second, to limit the load on the browser.
  */
-export function steadyParts(run: LiveRun): Parts {
+export function perSecondParts(run: LiveRun): Parts {
   const { moment, plan } = run;
   return {
     numbers: numbers(run),

@@ -4,7 +4,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import { escaped } from '../../support/escape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { followHistory } from './history-follower.ts';
-import { quickParts, steadyParts, type Parts } from './live-parts.ts';
+import { frequentParts, perSecondParts, type Parts } from './live-parts.ts';
 import { LiveRun } from './live-run.ts';
 import { outcomeOf } from './outcome.ts';
 import { runOf } from './stored-runs.ts';
@@ -27,7 +27,7 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
   let lastParts: Parts = {};
-  /** The run time, in whole seconds, at which `steadyParts` was last rendered. */
+  /** The run time, in whole seconds, at which `perSecondParts` was last rendered. */
   let atSecond = -1;
   let isFollowing = false;
 
@@ -50,9 +50,9 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
         isOver = stored?.state.kind !== 'running';
         await catchUp();
         const second = Math.floor(run.nowNs / 1e9);
-        const steady = second > atSecond || isOver ? steadyParts(run) : {};
+        const steady = second > atSecond || isOver ? perSecondParts(run) : {};
         atSecond = second;
-        show({ ...quickParts(run, isDriven), ...steady, outcome: outcomeOf(store, stored) });
+        show({ ...frequentParts(run, isDriven), ...steady, outcome: outcomeOf(store, stored) });
       } catch (error) {
         isOver = true;
         show({ outcome: escaped(messageOf(error)) });

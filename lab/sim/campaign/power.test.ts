@@ -65,7 +65,7 @@ test('writes the seconds until each catch as JSON', () => {
   });
 });
 
-test('every mutant in `unseenBy` and in the measured figures exists', () => {
+test('every mutant in `unobservableMutants` and in the measured figures exists', () => {
   const names = mutants.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(Object.keys(unobservableMutants)));
   expect(names).toEqual(expect.arrayContaining(measuredPower.map(([name]) => name)));

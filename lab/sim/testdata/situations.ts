@@ -9,7 +9,7 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutant, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './bug-reports/open-raft.ts';
+import { ExtensibleRaft } from './bug-reports/extensible-raft.ts';
 
 const leaseMs = 250;
 const longestStepMs = 20;
@@ -78,7 +78,7 @@ class BootstrapsItself extends Raft {
 }
 
 /** A faulty node that resets its election timer on every vote request, even one that it rejects. */
-class WaitsForCandidates extends OpenRaft {
+class WaitsForCandidates extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
     if (input.kind === 'message' && input.message.kind === 'vote-request') this.state.electionElapsed = 0;
@@ -86,7 +86,7 @@ class WaitsForCandidates extends OpenRaft {
 }
 
 /** A faulty node that clears its vote whenever it becomes a follower, even within the same term. */
-class ClearsVoteAsFollower extends OpenRaft {
+class ClearsVoteAsFollower extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { role, term } = this.state;
     super.step(input, nowMs);
@@ -99,7 +99,7 @@ class ClearsVoteAsFollower extends OpenRaft {
  * A faulty candidate that sends 0 as its last log term when its log is fully compacted. It should send the
  * term of its snapshot.
  */
-class IgnoresSnapshotTerm extends OpenRaft {
+class IgnoresSnapshotTerm extends ExtensibleRaft {
   override takeEffects(): Effects {
     return withMessages(super.takeEffects(), ({ to, message }) => ({
       to,

@@ -6,8 +6,8 @@ import { requestedPlan } from './requested-plan.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
 const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: generatedKinds, rate: 100 };
-const all = { namesKinds: false, hasTimeOption: true };
-const named = { namesKinds: true, hasTimeOption: true };
+const all = { hasNemesisOption: false, hasTimeOption: true };
+const named = { hasNemesisOption: true, hasTimeOption: true };
 const kindsIn = ({ schedule }: Plan) => new Set(schedule.map(({ fault }) => fault.kind));
 const needsOf = ({ coverage }: Plan) => coverage.map(({ name }) => name);
 

@@ -10,7 +10,7 @@ import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 
 interface Request {
   /** Whether the user listed fault kinds explicitly instead of using `all`. */
-  readonly namesKinds: boolean;
+  readonly hasNemesisOption: boolean;
   readonly hasTimeOption: boolean;
 }
 
@@ -22,12 +22,12 @@ interface Request {
  */
 export function requestedPlan(
   wanted: PlanOptions,
-  { namesKinds, hasTimeOption }: Request,
+  { hasNemesisOption, hasTimeOption }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
-  if (namesKinds) rejectImpossible(wanted);
+  if (hasNemesisOption) rejectImpossible(wanted);
   const options = { ...wanted, durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs(wanted) };
   const bestEffort = generatePlan({ ...options, requiredKinds: [] });
-  const isRequired = namesKinds || bestEffort.schedule.length === 0;
+  const isRequired = hasNemesisOption || bestEffort.schedule.length === 0;
   const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
   const notes: string[] = [];
   if (options.durationMs > wanted.durationMs)

@@ -125,7 +125,7 @@ export class Player {
    */
   async frame(tookMs) {
     if (!this.isPlaying) return false;
-    const pace = this.#isWorthSeeing() ? slow : quick;
+    const pace = this.#playsSlowly() ? slow : quick;
     const toNs = this.atNs + inNs((Math.min(tookMs, frameMsMax) / 1_000) * pace * this.factor);
     const next = this.steps.find(({ atNs }) => atNs > this.atNs);
     const stopNs = next?.atNs ?? (this.isGenerated ? this.endNs : Infinity);
@@ -145,7 +145,7 @@ export class Player {
     else await this.#serialized(() => this.experiment.runTo(untilNs));
   }
 
-  #isWorthSeeing() {
+  #playsSlowly() {
     const { nodes, transmissions } = this.moment;
     return (
       transmissions.some(({ topic }) => topic !== 'heartbeat') ||

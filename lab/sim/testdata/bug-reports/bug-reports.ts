@@ -3,12 +3,12 @@
  * conformance test case.
  */
 import { responses } from './responses.ts';
-import { handovers } from './transfers.ts';
+import { transferBugs } from './transfers.ts';
 import { interrupted } from './interrupted.ts';
-import { latecomers } from './lagging-nodes.ts';
+import { laggingNodeBugs } from './lagging-nodes.ts';
 import { logs } from './logs.ts';
 import { restarts } from './restarts.ts';
 import { state } from './state.ts';
 import { terms } from './terms.ts';
 
-export const bugReports = { ...state, ...interrupted, ...logs, ...terms, ...responses, ...handovers, ...restarts, ...latecomers };
+export const bugReports = { ...state, ...interrupted, ...logs, ...terms, ...responses, ...transferBugs, ...restarts, ...laggingNodeBugs };

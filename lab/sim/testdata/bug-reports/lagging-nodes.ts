@@ -5,9 +5,9 @@ import type { LogIndex } from '@raft-lab/node/core/ids.ts';
 import type { Progress } from '@raft-lab/node/core/progress.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
-class DiesOfMiddleChunks extends OpenRaft {
+class DiesOfMiddleChunks extends ExtensibleRaft {
   #hasBegun = false;
 
   override step(input: Input, nowMs?: number): void {
@@ -19,7 +19,7 @@ class DiesOfMiddleChunks extends OpenRaft {
   }
 }
 
-class TakesOldConfigurationForRemoval extends OpenRaft {
+class TakesOldConfigurationForRemoval extends ExtensibleRaft {
   #hasLeft = false;
 
   override takeEffects(): Effects {
@@ -31,7 +31,7 @@ class TakesOldConfigurationForRemoval extends OpenRaft {
   }
 }
 
-class JamsItsPipeline extends OpenRaft {
+class JamsItsPipeline extends ExtensibleRaft {
   /**
    * For each peer, the `prevLogIndex` of the latest non-empty append that was sent to it. The key is the
    * peer's `Progress` object, which is replaced at each election, so values from earlier terms are dropped.
@@ -66,7 +66,7 @@ class JamsItsPipeline extends OpenRaft {
   }
 }
 
-class StaysCandidateInSnapshot extends OpenRaft {
+class StaysCandidateInSnapshot extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { role, incoming, term } = this.state;
     const isStuck = role.kind === 'pre-candidate' && incoming !== null;
@@ -74,7 +74,7 @@ class StaysCandidateInSnapshot extends OpenRaft {
   }
 }
 
-export const latecomers: Mutations = {
+export const laggingNodeBugs: Mutations = {
   /**
    * A leader stops replicating to a follower that rejects one of several pipelined appends
    * (hashicorp/raft#612).

@@ -14,10 +14,10 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
 /** Base class for mutants that truncate their log incorrectly. */
-class Cutting extends OpenRaft {
+class Cutting extends ExtensibleRaft {
   /** Truncates the log from index `from`. The removed entries must be uncommitted. */
   protected cut(from: LogIndex): void {
     const { log, durability, role } = this.state;
@@ -36,7 +36,7 @@ const withStatefulRules =
   (rulesOf: (state: () => State) => Partial<Rules>): ChangeParts =>
   () => ({
     createRaft: (options) => {
-      const raft: OpenRaft = new OpenRaft({
+      const raft: ExtensibleRaft = new ExtensibleRaft({
         ...options,
         rules: { ...options.rules, ...rulesOf(() => raft.state) },
       });
@@ -46,7 +46,7 @@ const withStatefulRules =
 
 const messageOf = (input: Input): Message | null => (input.kind === 'message' ? input.message : null);
 
-class ResetsTimerOnPreVote extends OpenRaft {
+class ResetsTimerOnPreVote extends ExtensibleRaft {
   override takeEffects(): Effects {
     const effects = super.takeEffects();
     const sent: readonly Outgoing[] = [...effects.send, ...(effects.append?.then ?? [])];

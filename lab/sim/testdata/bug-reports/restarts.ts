@@ -8,9 +8,9 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { Candidate, RaftOptions, RecoveredState } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
-class CampaignsWithoutSaving extends OpenRaft {
+class CampaignsWithoutSaving extends ExtensibleRaft {
   /** The term and the vote on disk. */
   #saved: HardState = this.state.saved;
 
@@ -85,7 +85,7 @@ class WaitsForWriteToReplay extends Raft {
   }
 }
 
-class ResumesLeadership extends OpenRaft {
+class ResumesLeadership extends ExtensibleRaft {
   constructor(options: RaftOptions) {
     super(options);
     const { state } = this;

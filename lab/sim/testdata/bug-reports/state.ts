@@ -9,7 +9,7 @@ import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { Registers } from '@raft-lab/node/registers/registers.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
 /**
  * A faulty leader that responds to ReadIndex requests with the commit index that it last persisted, for as
@@ -90,7 +90,7 @@ function configurationIn({ index, payload }: Entry): Configuration[] {
  * A faulty node that keeps using an uncommitted configuration after a snapshot has replaced the log that
  * contained it.
  */
-class KeepsReplacedConfiguration extends OpenRaft {
+class KeepsReplacedConfiguration extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { log, configuration: before } = this.state;
     const latest = log.slice(log.base.index + 1, log.lastIndex, Infinity).flatMap(configurationIn).at(-1);

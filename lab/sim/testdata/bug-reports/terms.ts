@@ -9,10 +9,10 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { Sessions } from '@raft-lab/node/registers/sessions.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { overrideRules, rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
 /** A faulty leader that steps down on any append from another leader, even one with a stale term. */
-class YieldsToOldLeaders extends OpenRaft {
+class YieldsToOldLeaders extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
     if (input.kind !== 'message' || this.state.role.kind !== 'leader') return;
@@ -23,7 +23,7 @@ class YieldsToOldLeaders extends OpenRaft {
 }
 
 /** A faulty candidate that goes back to its old term, as a follower, when its previous leader contacts it. */
-class ReturnsToOldLeaders extends OpenRaft {
+class ReturnsToOldLeaders extends ExtensibleRaft {
   #ledTerm: Term = 0;
 
   override step(input: Input, nowMs?: number): void {
@@ -40,7 +40,7 @@ class ReturnsToOldLeaders extends OpenRaft {
  * A faulty leader that adopts the higher term of another leader's heartbeat without stepping down. It steps
  * down only after the next write.
  */
-class LeadsUntilNextWrite extends OpenRaft {
+class LeadsUntilNextWrite extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { state } = this;
     const message = input.kind === 'message' ? input.message : null;
@@ -50,7 +50,7 @@ class LeadsUntilNextWrite extends OpenRaft {
   }
 }
 
-class TakesTermOfSnapshot extends OpenRaft {
+class TakesTermOfSnapshot extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(input, nowMs);
     if (input.kind === 'snapshot-stored' && this.state.restore === input.snapshot)
@@ -62,7 +62,7 @@ class TakesTermOfSnapshot extends OpenRaft {
  * A faulty leader that stops replicating to a learner if the learner does not respond within one election
  * timeout after the election.
  */
-class MissesAbsentLearners extends OpenRaft {
+class MissesAbsentLearners extends ExtensibleRaft {
   #term: Term = 0;
   #learners: readonly NodeId[] = [];
   #ticks = 0;

@@ -2,9 +2,9 @@
 import type { Input } from '@raft-lab/node/core/effects.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.ts';
-import { OpenRaft } from './open-raft.ts';
+import { ExtensibleRaft } from './extensible-raft.ts';
 
-class WritesWhileHandingOver extends OpenRaft {
+class WritesWhileHandingOver extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { role } = this.state;
     const isWrite =
@@ -16,7 +16,7 @@ class WritesWhileHandingOver extends OpenRaft {
   }
 }
 
-class JoinsOpenRound extends OpenRaft {
+class JoinsOpenRound extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { role } = this.state;
     if (input.kind === 'read' && role.kind === 'leader' && role.transfer !== null) {
@@ -30,7 +30,7 @@ class JoinsOpenRound extends OpenRaft {
   }
 }
 
-export const handovers: Mutations = {
+export const transferBugs: Mutations = {
   /**
    * During a transfer, the leader confirms a read with a heartbeat round that it sent before the read arrived
    * (tikv/tikv#4680). Triggered when the responses to that round are delayed.

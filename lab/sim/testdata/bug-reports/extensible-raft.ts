@@ -5,7 +5,7 @@
 import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions, State } from '@raft-lab/node/core/state.ts';
 
-export class OpenRaft extends Raft {
+export class ExtensibleRaft extends Raft {
   readonly state: State;
 
   constructor(options: RaftOptions) {
