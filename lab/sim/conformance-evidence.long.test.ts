@@ -1,6 +1,7 @@
 /**
- * Checks that a conformance test case passes only if it has really observed correct behaviour. It must not
- * pass for a node that does nothing, or on a machine that cannot inject the faults that the test case needs.
+ * Checks that a conformance test case passes only after observing correct behaviour. No test case may pass
+ * for a node that does nothing. Nor may a test case pass if the machine cannot inject the faults that it
+ * needs.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -33,8 +34,8 @@ const namesOf = (results: readonly TestResult[], outcome: TestResult['outcome'])
 const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
 
 /**
- * A defect in the node under test. It is activated only when a test case starts: the harness probes the
- * node's features before that, and would otherwise skip test cases.
+ * A defect in the node under test. The defect stays off until a test case starts. Before that, the harness
+ * probes which features the node supports, and a defect at that stage would make the harness skip test cases.
  */
 interface Defect {
   /** Rewrites each message that the node sends. Returning null drops the message. */

@@ -14,8 +14,8 @@ import { SimCluster } from './world/sim-cluster.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 /**
- * The minimum number of test cases that must pass. The delays make some test cases inconclusive, but if most
- * were inconclusive, the absence of failures would prove nothing.
+ * The minimum number of test cases that must pass. The simulated overload may make a few test cases
+ * inconclusive. Without this minimum, this test would succeed even if all of them were inconclusive.
  */
 const passedMin = 0.9 * allCases.length;
 

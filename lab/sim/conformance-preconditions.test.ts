@@ -1,6 +1,7 @@
 /**
- * Tests what happens when a node does not reach the state that a test case needs as its precondition. If a
- * correct node would have reached that state, the test case fails instead of being inconclusive.
+ * A test case first brings the node into a required state, its precondition. These tests cover nodes that
+ * never reach that state. If a correct node would have reached it, the result must be "failed", not
+ * "inconclusive".
  */
 import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';

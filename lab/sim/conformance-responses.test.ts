@@ -17,8 +17,9 @@ import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
 /**
- * Runs `run` as a test case. It contains no assertions, so only the harness's built-in checks can fail it.
- * Returns the violated rule if the test case failed, and otherwise its outcome.
+ * Runs the function `run` as a test case. `run` contains no assertions, so any failure comes from the
+ * harness's built-in checks. Returns the violated rule if the test case failed, and otherwise the test case's
+ * outcome.
  */
 async function violatedRule(run: (harness: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
   const cases = selectCases('equal-log-gets-vote').map((testCase) => ({ ...testCase, run }));
@@ -90,8 +91,8 @@ class TrustsSuccessor extends Raft {
 }
 
 /**
- * A faulty leader that reports a membership change as done once it is appended, without waiting for it to
- * commit.
+ * A faulty leader that reports a membership change as done as soon as the configuration entry is appended,
+ * before the entry commits.
  */
 class AcknowledgesAppendedChanges extends Raft {
   #pending: number[] = [];

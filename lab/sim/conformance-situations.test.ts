@@ -1,6 +1,6 @@
 /**
- * Some test cases set up a rare situation. Checks that each of them catches a mutant that misbehaves only in
- * that situation.
+ * Some conformance test cases set up a rare situation. For each such test case, this file runs a mutant that
+ * misbehaves only in that situation, and expects the test case to fail.
  */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';

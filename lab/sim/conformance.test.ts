@@ -63,8 +63,8 @@ test('a correct node passes even if vote requests are delayed', async () => {
     run(harness: Harness) {
       const call = harness.peers.call.bind(harness.peers);
       harness.peers.call = async (...args) => {
-        // Delay the vote request as an overloaded machine would, for so long that the node starts its own
-        // elections.
+        // Simulate an overloaded machine: delay the vote request until the node has started elections of its
+        // own.
         if (args[1].type === 'RequestVote') await harness.time.wait(2 * harness.settings.electionMs[1]);
         return call(...args);
       };
@@ -159,8 +159,8 @@ test.each([
 });
 
 /**
- * Returns the named test cases with every wait below one second made a thousand times shorter. To the
- * harness, the node then seems far slower than expected.
+ * Returns the named test cases, changed so that the harness is impatient: every wait below one second is a
+ * thousand times shorter. The node then appears very slow.
  */
 function hurried(names: readonly string[]): readonly TestCase[] {
   return names.flatMap(selectCases).map((testCase) => ({

@@ -11,8 +11,8 @@ test('a reconstructed past state equals the state seen at that time, and log len
     moments = new Moments(cluster.nodes);
     let events = 0;
     cluster.onEvent((event, atNs) => {
-      // Take a sample before the event is recorded. If no other event has this timestamp yet, the current
-      // state is also the state of one nanosecond earlier.
+      // Now and then, sample the cluster's state just before an event is recorded. The test later
+      // reconstructs the state at the same times, and compares it with the samples.
       const last = seen.at(-1);
       events += 1;
       if (events % 397 === 0 && last?.atNs !== atNs - 1) seen.push(moments.at(atNs - 1));

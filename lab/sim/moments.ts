@@ -212,8 +212,8 @@ function change(
 }
 
 /**
- * Starts a new vote tally when a node requests votes or pre-votes. All requests of one election have the same
- * timestamp, so only the first of them resets the tally.
+ * Starts a new vote tally when a node requests votes or pre-votes. A candidate sends its requests to all
+ * peers at the same timestamp, so further requests with that timestamp do not reset the tally.
  */
 function onVoteRequest(
   { id, role, voteRequestNs }: NodeFrame,

@@ -15,10 +15,11 @@ interface InFlight {
 }
 
 /**
- * A received heartbeat, with its two round numbers. A simulated follower responds with the leader's number,
- * `round`. The follower's RPC codec numbers heartbeats in order of arrival instead, and needs that number,
- * `codecRound`, to pair a response with its request. `round` is null for an append without entries, which
- * only the RPC protocol treats as a heartbeat.
+ * A heartbeat that a follower has received. The leader and the follower's RPC codec each number heartbeats in
+ * their own way, so this record maps one number to the other.
+ * - `round` is the leader's number, which the follower repeats in its response. It is null for an empty
+ * append, which only the RPC protocol treats as a heartbeat.
+ * - `codecRound` is the codec's number. The codec needs it to pair the response with the request.
  */
 interface Heartbeat {
   readonly round: number | null;
@@ -102,9 +103,9 @@ export class SimMessageCapture {
       if ('type' in line && message.kind === 'append')
         this.#appends.set(`${from} ${to}`, { id: line.id, term: message.term });
     if (!('matched' in message) || lines.some((line) => 're' in line && line.success !== false)) return lines;
-    // A simulated follower can acknowledge just some of the entries of a request, whereas the RPC protocol
-    // responds only once the follower has all of them. Record such a partial acknowledgement as a response to
-    // the latest AppendEntries request.
+    // A simulated follower can acknowledge just some of the entries of a request. The codec produces no
+    // response in that case, because it waits until all the entries are acknowledged. So build a response
+    // here, addressed to the latest AppendEntries request.
     const append = this.#appends.get(`${to} ${from}`);
     const { term, matched: matchIndex } = message;
     return append?.term === term ? [...lines, { re: append.id, term, success: true, matchIndex }] : lines;
@@ -115,8 +116,8 @@ export class SimMessageCapture {
     if (message.kind !== 'heartbeat-ack') return codec.outgoing(message);
     const heartbeats = this.#heartbeats.get(`${from} ${to}`) ?? [];
     const position = heartbeats.findIndex(({ round }) => round === message.round);
-    // Heartbeats that arrived before the acknowledged one will never get their own response. Pass them
-    // through the codec as well so that it stops waiting for them, but keep only the last response.
+    // The follower will never acknowledge the heartbeats that arrived before this one. Acknowledge them to
+    // the codec anyway, so that the codec forgets them. Return only the response to this heartbeat.
     const responses = heartbeats
       .splice(0, position + 1)
       .map(({ codecRound }) => codec.outgoing({ ...message, round: codecRound }));

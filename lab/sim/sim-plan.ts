@@ -63,8 +63,8 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
   const kinds = generatedKinds
     .filter((kind) => kind !== 'power-cut')
     .filter(() => random.chance(faultChance))
-    // Leave membership changes out of the plan if the simulator already requests random ones
-    // (`churnEveryMs`).
+    // If `churnEveryMs` is set, the simulator makes random membership changes by itself, so the plan needs
+    // none.
     .filter((kind) => kind !== 'membership' || conditions.churnEveryMs === null);
   const plan = generatePlan({
     seed,

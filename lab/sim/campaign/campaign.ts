@@ -67,9 +67,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     undecided: undecided.length,
     wallSeconds: Math.round(wallSeconds * 10) / 10,
     virtualSeconds: Math.round(summaries.reduce((sum, { virtualSeconds }) => sum + virtualSeconds, 0)),
-    /**
-     * The minimum, over all runs, of the number of invoked operations and of the number of successful ones.
-     */
+    /** The fewest operations that any one run invoked, and the fewest that succeeded in any one run. */
     fewestOperations: fewest('operationsBegun'),
     fewestAnswered: fewest('operationsAnswered'),
     /**
@@ -78,9 +76,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
      */
     idleRuns,
     counters,
-    /**
-     * The kinds of event that occurred in no run. Unless this list is empty, the campaign is inconclusive.
-     */
+    /** The kinds of event that occurred in no run. If there are any, the campaign is inconclusive. */
     neverSeen,
     failures: summarize(failed),
     undecidedRuns: summarize(undecided),

@@ -21,8 +21,8 @@ import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';
 const seed = 1;
 
 /**
- * Mutants that violate a safety rule but pass the conformance suite, each with the reason why the suite
- * misses it.
+ * Mutants that pass the conformance suite although they violate a safety rule. Each value explains why the
+ * suite misses the mutant.
  */
 const missedAndUnsafe: Readonly<Record<string, string>> = {
   'applies-before-restoring':
@@ -38,8 +38,8 @@ const missedAndUnsafe: Readonly<Record<string, string>> = {
 };
 
 /**
- * Mutants that violate no safety rule and pass the conformance suite, each with the reason why the suite
- * misses it.
+ * Mutants that pass the conformance suite and violate no safety rule. Each value explains why the suite
+ * misses the mutant.
  */
 const missedButSafe: Readonly<Record<string, string>> = {
   'empty-is-null': 'the bug is in the registers, and `raft-lab doctor` finds it',
@@ -152,8 +152,8 @@ function pageOf(rows: readonly Row[]): string {
 }
 
 /**
- * Returns the Markdown tables that list public bug reports by the test case, invariant or fault combination
- * that targets the bug.
+ * Returns Markdown tables of bugs that were publicly reported in other Raft implementations. Each row links a
+ * test case, invariant or fault combination to the reported bugs that it targets.
  */
 function reportsTable(): readonly Block[] {
   const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
@@ -178,8 +178,9 @@ function reportsTable(): readonly Block[] {
 }
 
 /**
- * Returns whether the mutant's first failure points at its bug: the reported rule or the test case must cite
- * the same section of the Raft paper or thesis as the mutant does.
+ * Returns whether the first failed test case points at the mutant's real bug. This is decided by citations:
+ * the test case, or the rule that it reports, must cite the same section of the Raft paper or thesis as the
+ * mutant.
  */
 function namesItsRule({ mutant, failures: [first] }: Row): boolean {
   if (first === undefined) return false;

@@ -12,8 +12,8 @@ import type { SeedSummary } from './seed-summary.ts';
 import { hasFailed, logMutantResult, Workers, type CampaignOptions } from './workers.ts';
 
 /**
- * The measurement uses seeds that were not used while developing the diagnosis, so that the diagnosis is not
- * tuned to them. A mutant that passes with all of these seeds is left out.
+ * The first seed of the measurement. These seeds were not used while developing the diagnosis, so the
+ * diagnosis is not tuned to them. A mutant that no seed catches is left out of the measurement.
  */
 const firstSeed = 10_001;
 const seeds = 6;
@@ -42,8 +42,8 @@ export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly 
 }
 
 /**
- * Returns the Markdown section on the accuracy of the diagnosis. The held-out mutants are counted separately:
- * they are the fair measure, because their authors did not know how the diagnosis works.
+ * Returns the Markdown section on the accuracy of the diagnosis. Some mutants were written without knowledge
+ * of how the diagnosis works. These held-out mutants are the fair measure, so they are counted separately.
  */
 function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[] {
   const rows = mutants.flatMap((mutant) => {

@@ -1,10 +1,10 @@
 /**
  * Searches for fault plans that make a mutant's bug visible to a black-box test.
  *
- * A first run records the times at which the mutant violates an internal invariant. The search then repeats
- * the run up to such a time, again and again, and continues it with different random faults each time. Once
- * the bug becomes visible in the client history or in a node's status, the fault schedule is shrunk to the
- * steps that are needed to expose it.
+ * 1. Run the mutant, and record the times at which it violates an internal invariant.
+ * 2. Replay the run up to one of those times, and continue with new random faults.
+ * 3. Repeat step 2 until the bug shows in the client history or in a node's status.
+ * 4. Shrink the fault schedule to the steps that are needed to expose the bug.
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { faultTemplates } from '../../formats/plan/generate/fault-templates.ts';
@@ -30,7 +30,7 @@ export interface MinedPlan {
   readonly again: { readonly seeds: number; readonly shown: number };
 }
 
-/** For each seed, the search injects faults after at most this many of the mutant's invariant violations. */
+/** The maximum number of invariant violations per seed that the search tries to expose with random faults. */
 const momentsMax = 3;
 /** Number of random fault schedules that are tried after each violation. */
 const triesPerMoment = 40;

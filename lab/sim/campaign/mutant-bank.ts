@@ -26,8 +26,8 @@ interface Search {
 export interface MutantBank {
   readonly mutants: readonly (Search & { readonly mutant: string })[];
   /**
-   * The control experiment: the reference node, run with every seed up to the highest one that was needed to
-   * catch a mutant. None of these runs should fail.
+   * The control experiment: runs of the correct reference node, none of which should fail. They use every
+   * seed up to the highest seed that was needed to catch a mutant.
    */
   readonly reference: Search | null;
 }

@@ -11,9 +11,9 @@ export const outOfReach: Readonly<Record<string, string>> = {
 };
 
 /**
- * Mutants that a black-box test cannot detect, each with the reason. Their bugs either violate no guarantee
- * that a node gives its clients, or do so only under conditions that do not occur when real nodes are tested.
- * The simulator can still detect them, because its invariants inspect the nodes' internal state.
+ * Mutants that a black-box test cannot detect, each with the reason. Some of these bugs never affect clients.
+ * The others affect clients only under conditions that a test of real nodes does not produce. The simulator
+ * can still detect these bugs, because it inspects the nodes' internal state.
  */
 export const unobservableMutants: Readonly<Record<string, string>> = {
   'is-disturbed': 'an unnecessary election costs a few milliseconds, and the contract does not forbid it',

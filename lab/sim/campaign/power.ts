@@ -1,6 +1,6 @@
 /**
- * Measures which mutants a run with default settings catches when it treats them as black boxes. The
- * reference node is run as a control, and must never fail.
+ * Measures how often a black-box run with default settings catches each mutant. The reference node is run as
+ * a control, and must never fail.
  */
 import type { NamedMutant } from '../../support/mutants.ts';
 import { chanceWithin } from '../../check/notes/chance.ts';
@@ -18,7 +18,7 @@ import {
   type RunRequest,
 } from './workers.ts';
 
-/** The reference node is run with this many times as many seeds as each mutant, to check for false alarms. */
+/** To check for false alarms, the reference node gets this many runs for every run of a single mutant. */
 const referenceRunsPerSeed = 20;
 /**
  * The number of runs that a careful user is assumed to make. The table shows the probability that at least
@@ -44,8 +44,8 @@ export interface Power {
 }
 
 /**
- * Runs every mutant with every seed, except for the runs that the result file already contains. If the
- * measurement is interrupted, mutants with missing runs are left out of the return value.
+ * Runs every mutant with every seed. Runs that are already in the result file are skipped. If the measurement
+ * is interrupted, returns only the mutants whose runs have all finished.
  */
 export async function measurePower(
   runs: CampaignOptions,

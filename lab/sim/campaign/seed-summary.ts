@@ -42,8 +42,8 @@ export async function runSeed({ mutant, ...options }: SeedTask) {
     /** The invariants that were violated. Empty unless `keepGoing` is set. */
     violatedRules: [...violatedRules],
     /**
-     * `cause` is the lab's diagnosis of the failure. `hint` is the diagnosis that it reaches without the
-     * nodes' trace lines.
+     * `cause` is the lab's diagnosis of the failure. `hint` is a second diagnosis, made without the nodes'
+     * trace lines.
      */
     cause,
     hint: hintFrom(properties),

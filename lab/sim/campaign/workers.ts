@@ -58,9 +58,9 @@ export class Workers implements AsyncDisposable {
   constructor(runs: CampaignOptions, tasksMax = Infinity) {
     this.#runs = runs;
     const file = siblingModule(import.meta.url, 'main');
-    // When the lab runs from TypeScript source, a worker must resolve the workspace packages to their source
-    // too. Pass the export condition explicitly, because this process may have got it by other means than
-    // `execArgv`.
+    // When the lab runs from TypeScript source, a worker must load the workspace packages from source too.
+    // The Node option `sourceCondition` makes it do so. Add that option explicitly, because this process's
+    // `execArgv` does not always contain it.
     const execArgv = file.endsWith('.ts') ? [...process.execArgv, sourceCondition] : process.execArgv;
     this.#workers = Array.from(
       { length: Math.min(runs.workers, tasksMax) },

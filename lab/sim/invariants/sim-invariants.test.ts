@@ -154,8 +154,9 @@ describe('the cluster-wide invariants', () => {
     expect(violatedBy(() => disk(null, 0).onSend('n1', vote))).toEqual(['durable-before-said']);
     expect(violatedBy(() => disk('n2', 0).onSend('n1', request))).toEqual(['durable-before-said']);
     expect(violatedBy(() => disk(null, 4).onSend('n1', ack))).toEqual(['durable-before-said']);
-    // Not a violation: the acknowledgement is from term 2, and the disk is already in term 3. A single flush
-    // may have written both the acknowledged entries and their truncation by the new leader.
+    // Not a violation, although the acknowledged entries are not on disk. The acknowledgement is from term 2,
+    // and the disk is already in term 3. The node may have stored the entries, and then truncated them for
+    // the leader of term 3, all in one flush.
     disk(null, 4).onSend('n1', { to: 'n2', message: { ...ack.message, term: 2 } });
   });
 
@@ -234,8 +235,8 @@ describe('an entry on the disks of two of the first three voters, while the conf
     configuration(2, 1, ['n1', 'n2', 'n3', 'n4', 'n5']),
   ];
   /**
-   * Commits the given configuration entries, and then one more entry on a node that has applied its log up to
-   * index `applied`. Returns the invariants that this last commit violates.
+   * Commits the given configuration entries. Then n3, whose applied index is `applied`, commits one more
+   * entry, which only n1 and n2 have stored. Returns the invariants that this last commit violates.
    */
   const commit = (applied: number, ...configurations: readonly Entry[]): readonly InvariantName[] => {
     const index = configurations.length + 1;

@@ -62,7 +62,7 @@ export class Experiment {
   readonly disabledRules = new Set<string>();
   readonly alerts: Alerts = { rule: undefined, client: undefined };
   nowNs = 0;
-  /** When an earlier experiment is being replayed, this holds its actions that are still to be performed. */
+  /** The actions that are still to be performed when an earlier experiment is replayed. */
   readonly #scheduled: TimedAction[];
   /** The error of a failed action. The next call to `runTo` throws it. */
   #failure: Error | undefined;

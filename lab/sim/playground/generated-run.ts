@@ -27,9 +27,9 @@ export async function generatedRun(seed: number, mutant?: string) {
 }
 
 /**
- * Returns the alert that the playground shows if the run failed. The alert appears at the time of the
- * invariant violation or, if no invariant was violated, at the last history event that the failed check cites
- * as evidence.
+ * Returns the alert that the playground shows if the run failed. For an invariant violation, the alert
+ * appears at the time of the violation. For a problem in the client history, the alert appears at the last
+ * event of the evidence.
  */
 function alertsOf({ finding, judgement, history }: SimOutcome, { marks }: Moments): Alerts {
   if (finding === undefined) return { rule: undefined, client: undefined };

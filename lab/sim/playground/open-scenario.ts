@@ -11,7 +11,7 @@ export interface ScenarioRun {
 
 /**
  * The number of seeds to try for a scenario. Some scenarios need a particular election result, such as a
- * split vote, and this many seeds nearly always include one that produces it.
+ * split vote, which only some seeds produce. This many attempts are nearly always enough.
  */
 export const seedsMax = 12;
 

@@ -6,8 +6,8 @@ import { openScenario } from './open-scenario.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 /**
- * The scenarios to render. Each picture covers `lastMs` milliseconds of virtual time. It leaves out the final
- * `omittedMs` milliseconds of the scenario, in which the cluster is idle.
+ * The scenarios to render. Each picture shows `lastMs` milliseconds of virtual time, and ends `omittedMs`
+ * milliseconds before the scenario does. The cluster is idle in the omitted time.
  */
 const pictures = {
   'first-election': { lastMs: 320, omittedMs: 110 },

@@ -153,8 +153,8 @@ class ReusesElectionTimeout extends Raft {
 }
 
 /**
- * How long the node waits for the response to a vote request. This is longer than any election timeout. It
- * expires just before a tick, so that every wait lasts the same number of ticks.
+ * How long the node waits for the response to a vote request. The value is longer than any election timeout.
+ * It is also just short of a whole number of ticks, so that every wait lasts the same number of ticks.
  */
 const voteTimeoutMs = 690;
 

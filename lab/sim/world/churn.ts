@@ -18,14 +18,14 @@ const restoreEveryMs = 50;
 const changeChance = 0.6;
 const transferChance = 0.3;
 /**
- * The minimum number of voters in a configuration that includes the spare machine. The spare machine is an
- * extra node that can lose its disk at any time, so the other voters must be able to form a quorum without
- * it.
+ * A configuration may include the spare machine only if it has at least this many voters. The spare machine
+ * is an extra node that can lose its disk at any time, so the other voters must be able to form a quorum on
+ * their own.
  */
 const votersMinWithSpare = 3;
 /**
- * The probability that a request goes to a random node instead of the leader. Also the probability that a
- * request is immediately followed by a leadership transfer request.
+ * The probability of each of two unusual choices: sending a request to a random node instead of the leader,
+ * and requesting a leadership transfer right after another request.
  */
 const strayChance = 0.15;
 

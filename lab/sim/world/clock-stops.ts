@@ -6,10 +6,10 @@ import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**
- * Wraps a node's Raft core and state machine. Whenever either completes a client request, the virtual clock
- * waits until the client has handled the response.
- * @param incarnation the ID of this start of the node. Commands with this ID were submitted through this
- * node, so a client is waiting for them here.
+ * Wraps a node's Raft core and state machine. Whenever one of them completes a client request, the virtual
+ * clock waits until the client has handled the response.
+ * @param incarnation identifies the node's current process. A command with the same incarnation was submitted
+ * through this process, so applying the command completes a client request.
  */
 export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
   return {

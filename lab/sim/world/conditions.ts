@@ -94,16 +94,16 @@ export const realConditions: Conditions = {
 };
 
 /**
- * A new node should need at most this many AppendEntries requests to receive the entries that follow the last
- * snapshot.
+ * Sets a lower bound on the size of appends: the entries after the last snapshot must fit into this many
+ * AppendEntries requests, so that a new node catches up quickly.
  */
 const appendsToLearnLog = 150;
 
 export function generateConditions(seed: number): Conditions {
   const random = seededRandom(forkSeed(seed, 'conditions'));
   /**
-   * Returns a random fault rate up to `max`. The rate is zero in a third of the runs, so that the other
-   * faults are also tested without this one.
+   * Returns a random rate, up to `max`, for one kind of fault. In a third of the runs the rate is zero, so
+   * that some runs test the other kinds of fault on their own.
    */
   const rate = (max: number): number => (random.chance(1 / 3) ? 0 : randomFraction(random) * max);
   const conditions = {

@@ -180,8 +180,8 @@ export class PeerNetwork {
 
 /**
  * Returns whether the network is allowed to duplicate a message. Raft tolerates duplicates of its own
- * messages, but a forwarded client request must arrive at most once. Otherwise the leader could accept one
- * copy and reject the other, and the client would be told that an accepted write had failed.
+ * messages. A forwarded client request, however, must arrive at most once. With two copies, the leader could
+ * accept one and reject the other, and the client would get an error for a write that took effect.
  */
 function mayDuplicate({ kind }: Message): boolean {
   return kind !== 'forward';

@@ -1,7 +1,7 @@
 /**
- * The tests that every kind of cluster must pass, adapted to virtual time. On real clusters, these tests run
- * a stub process that sends greetings to its peers. The simulator can only run the reference node, so here
- * link faults are observed through elections and client responses.
+ * Runs the tests that every kind of cluster must pass, adapted to virtual time. The versions for real
+ * clusters detect link faults with a stub process that sends messages to its peers. The simulator cannot run
+ * that stub, so these tests detect link faults through elections and client responses.
  */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registers } from '@raft-lab/node/registers/registers.ts';

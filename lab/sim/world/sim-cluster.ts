@@ -53,8 +53,8 @@ export interface SimOptions extends Pick<
 }
 
 /**
- * The number of clock ticks per heartbeat interval. It is low because each tick costs CPU time, but high
- * enough for the nodes to get different election timeouts.
+ * The number of clock ticks per heartbeat interval. Each tick costs CPU time, so the number is small. With
+ * even fewer ticks, the nodes would too often pick the same election timeout.
  */
 const ticksPerHeartbeat = 2;
 /**
@@ -65,8 +65,8 @@ const catchUpMs = 5_000;
 /** A kill that is meant to interrupt a disk write waits at most this long for the node to start one. */
 const killWithinMs = 300;
 /**
- * After the faults stop, the simulator restores the initial voters. These are the timeout and the polling
- * interval for waiting until that is done.
+ * The timeout and the polling interval for waiting until the initial voters are restored, which the simulator
+ * does after the faults stop.
  */
 const restoreTimeoutMs = 2 * catchUpMs;
 const restorePollMs = 20;
@@ -344,7 +344,7 @@ export class SimCluster implements Cluster {
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
     const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
     this.#violation ??= { law: rule, node, message, atNs: this.clock.nowNs() };
-    // The test runner knows only the nodes of the plan, so it is not notified when the spare machine exits.
+    // Do not report an exit of the spare machine to the test runner, which knows only the nodes of the plan.
     // The violation recorded above still fails the run.
     if (!this.nodes.includes(node)) return;
     const exit: NodeExit = { node, code: 1, signal: null, output: this.#node(node).output };

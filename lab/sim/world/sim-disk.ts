@@ -29,8 +29,8 @@ export class SimDisk {
   #crashes = 0;
   #wipes = 0;
   /**
-   * While the disk is stalled, the callbacks that will complete the blocked operations. Undefined if the disk
-   * is not stalled.
+   * The callbacks that complete the blocked operations when a disk stall ends. Undefined if the disk is not
+   * stalled.
    */
   #waiting: (() => void)[] | undefined;
   #failure: DiskFailure | undefined;

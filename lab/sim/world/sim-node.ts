@@ -222,8 +222,9 @@ export class SimNode implements Receiver {
   }
 
   /**
-   * Returns a function that runs `work` only on behalf of the node's `start`-th process. The function defers
-   * `work` while that process is paused, and does nothing once that process has exited.
+   * Binds `work` to one process of this node, identified by its start number. The returned function runs
+   * `work` if that process is running, defers `work` if the process is paused, and does nothing if the
+   * process has exited.
    */
   #later(work: () => void, start = this.#starts): () => void {
     const guarded = (): void => {

@@ -57,8 +57,8 @@ export class VirtualTime implements Clock {
   }
 
   /**
-   * Notifies the clock that the current event has settled a promise. The clock then lets the code that awaits
-   * the promise run before the next event.
+   * Notifies the clock that the current event has settled a promise. The clock then delays the next event
+   * until the promise's continuations have run.
    */
   settled(): void {
     this.#settled = true;
@@ -124,9 +124,10 @@ export class VirtualTime implements Clock {
 const inNode = 'process' in globalThis;
 
 /**
- * Resolves once the microtask queue is empty, at a tenth of the cost of a full event loop iteration. Call it
- * only from a promise continuation: only then does Node drain the microtask queue before it runs `nextTick`
- * callbacks.
+ * Resolves once the microtask queue is empty. This costs a tenth of a full event loop iteration.
+ *
+ * Call this function only from a promise continuation. Anywhere else, Node runs `nextTick` callbacks before
+ * the microtasks, so the result would resolve too early.
  */
 function microtasksDone(): Promise<void> {
   return inNode ? new Promise((resolve) => process.nextTick(resolve)) : nextTurn();

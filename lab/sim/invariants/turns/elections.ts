@@ -96,8 +96,8 @@ export class ElectionChecker {
       return;
     }
     report(checkVoteRequestGetsResponse(node, reaction));
-    // What remains is a refusal in a term that is new to the node. The node cannot have voted in that term,
-    // so the refusal is justified only if the candidate's log is less up to date.
+    // From here on, the node has refused its vote in a term higher than its own. The node cannot have voted
+    // in that term yet, so the only valid reason to refuse is that the candidate's log is less up to date.
     if (response === undefined || isGranted || term <= before.term) return;
     report(
       checkElectionRestriction(node, {

@@ -41,14 +41,14 @@ export class FollowerChecker {
     }
     const { node, before, after, report } = turn;
     const committed = before.status.commitIndex;
-    // When the term changes, the match with the previous leader's log no longer counts. Only the committed
-    // entries, and the entries that this message vouches for, are known to match the new leader's log.
+    // A new term has a new leader, so the match index from the previous term is no longer valid. Start again
+    // from the commit index, because every leader has the committed entries.
     const previous = after.term === before.term ? this.#matchIndex : committed;
     this.#matchIndex = Math.max(previous, committed, matchIndexProvenBy(arrival, after.term));
     if (message.kind !== 'append' && message.kind !== 'heartbeat' && message.kind !== 'read-index-answer')
       return;
-    // If the sender is not the leader of the node's current term, its log may differ from this one. Then only
-    // the entries that are already committed here are known to match.
+    // `#matchIndex` applies only to the leader of the node's current term. If the message is from another
+    // term, only the node's committed entries are known to match the sender's log.
     const matchIndex = termOf(message) === after.term ? this.#matchIndex : committed;
     report(
       checkFollowerCommit(node, {
@@ -62,8 +62,8 @@ export class FollowerChecker {
 }
 
 /**
- * Returns the highest index up to which the received message proves that the follower's log matches the
- * leader's. Returns 0 if the message is not from `term`, or proves nothing.
+ * Returns the index up to which the follower's log matches the leader's, judging by the received message
+ * alone. Returns 0 if the message gives no such information, or is not from `term`.
  */
 function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
   if (arrival === null || termOf(arrival.message) !== term) return 0;

@@ -1,6 +1,6 @@
 /**
- * Checks that a leader commits entries and serves reads only when the responses that it received in its term
- * allow it to.
+ * Checks that a leader commits entries and serves reads only after it has received the necessary responses in
+ * its current term.
  */
 import { isMember } from '@raft-lab/node/core/configuration.ts';
 import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
@@ -29,15 +29,15 @@ export class LeaderChecker {
   /** The tick of the last response from each peer. */
   readonly #lastResponseTicks = new Map<NodeId, number>();
   /**
-   * The tick at which the current configuration took effect. The quorum check counts from here, because the
-   * leader needed responses from different voters before.
+   * The tick at which the current configuration took effect. A voter's silence is measured from this tick at
+   * the earliest, because the leader may not have needed that voter's responses before.
    */
   #configTick = 0;
   /** The latest heartbeat round that the leader has started. */
   #round = 0;
   /**
-   * For each pending read, the latest heartbeat round at the time of its arrival. Only a later round can
-   * confirm the leadership for that read.
+   * Maps each read in progress to the heartbeat round that was current when the read arrived. The leader must
+   * confirm its leadership in a later round before it serves the read.
    */
   readonly #readRounds = new Map<string, number>();
   /**
@@ -55,8 +55,8 @@ export class LeaderChecker {
   }
 
   /**
-   * Records the ticks, responses and reads that the leader has just processed. Not called for the inputs that
-   * made the node leader.
+   * Records the ticks, responses and reads that the leader has just processed. This method is not called for
+   * the batch of inputs in which the node won its election.
    */
   update({ inputs, before }: Turn): void {
     for (const input of inputs) {
@@ -98,8 +98,8 @@ export class LeaderChecker {
   #onMessage(from: NodeId, message: Message, status: RaftStatus): void {
     if (message.kind === 'read-index') {
       const read = remoteReadKey(from, message);
-      // The network may duplicate the request. Keep the round at which the first copy arrived, because the
-      // leader's first response is to that copy.
+      // The network may duplicate the ReadIndex request. Record the heartbeat round only for the first copy,
+      // because the leader responds to that copy first.
       if (!this.#readRounds.has(read)) this.#readRounds.set(read, this.#round);
       return;
     }
@@ -125,8 +125,8 @@ export class LeaderChecker {
   }
 
   /**
-   * Checks that a leader steps down when it loses contact with a quorum. A leader verifies its quorum only
-   * once per maximum election timeout, so it gets two such timeouts to notice the loss.
+   * Checks that a leader steps down after losing contact with a quorum. The leader is allowed two maximum
+   * election timeouts for this, because it checks for a quorum only once per timeout.
    */
   #checkQuorum({ node, after: { status }, report }: Turn, timing: Timing): void {
     const windowTicks = 2 * timing.electionTicksMax;
@@ -147,8 +147,8 @@ export class LeaderChecker {
 
   #checkCommitTerm({ node, before, after, arrival, log, report }: Turn): void {
     const { commitIndex } = after.status;
-    // Votes and vote requests carry the sender's commit index, which the leader may adopt. That is not a
-    // commit by counting replicas, so the entry does not have to be from the current term.
+    // A leader can also learn a higher commit index from a vote or a vote request. The rule that a leader
+    // commits only entries of its own term does not apply then, because the leader did not count replicas.
     const mayBeLearned = arrival !== null && carriesCommittedEntry(arrival.message);
     if (commitIndex === before.status.commitIndex || mayBeLearned) return;
     report(checkCommitInOwnTerm(node, this.term, { index: commitIndex, term: log.termAt(commitIndex) }));

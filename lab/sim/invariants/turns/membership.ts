@@ -98,8 +98,8 @@ function checkTransfer(
 }
 
 /**
- * Checks that the leader notifies each member that it has just removed. A member is exempt if it is missing
- * entries that the leader has already compacted into a snapshot.
+ * Checks that the leader tells each removed member about the removal. The leader may skip a member that is so
+ * far behind that its next entries have been compacted.
  */
 function checkRemovals(
   { node, before, after, outgoing, report }: Turn,

@@ -1,8 +1,8 @@
 /**
  * Checks that a node reacts correctly to its inputs, one turn at a time. A turn is a batch of inputs together
- * with the resulting messages and disk writes. Some bugs show up there long before they corrupt the state of
- * the cluster, if they ever do. The checks follow the Raft literature, and are written independently of the
- * Raft core that they check.
+ * with the resulting messages and disk writes. Checking each turn finds bugs early, before they corrupt the
+ * state of the cluster. The checks follow the Raft literature, and are written independently of the Raft
+ * core.
  */
 import type { Configuration } from '@raft-lab/node/core/configuration.ts';
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
@@ -65,8 +65,8 @@ export class TurnChecker {
 
   /**
    * Checks the messages and disk writes that the node has produced for all inputs since the previous call.
-   * @param snapshotIndex the last index that the node's latest snapshot covers. It may be before the start of
-   * the log.
+   * @param snapshotIndex the last index that the node's latest snapshot covers. This index may be before the
+   * start of the log.
    */
   onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
     const { node, log, timing, report } = this.#options;

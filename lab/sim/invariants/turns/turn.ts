@@ -26,7 +26,10 @@ export interface Arrival {
   readonly message: Message;
   /** The index and term of the last entry in the receiver's log. */
   readonly last: Position;
-  /** The term of the node's entry at the index that the message refers to. Undefined if it has no such entry. */
+  /**
+   * The receiver's term for the log index that the message refers to, such as `prevLogIndex`. Undefined if
+   * the receiver has no entry there.
+   */
   readonly localTerm: Term | undefined;
 }
 

@@ -41,8 +41,8 @@ export function nodePanel({ player, chosen, translate, act, choose, nodes }) {
 }
 
 /**
- * Renders the buttons that cut, slow down or heal one network link. If the link is cut only because a node is
- * isolated, it gets no buttons: the user heals it by reconnecting that node.
+ * Renders the buttons that cut, slow down or heal one network link. A link that is cut only because a node is
+ * isolated gets no buttons. To heal such a link, the user reconnects the node.
  */
 function linkButtons({ player, translate, act, link, isCut }) {
   const name = link.toSorted().join('~');

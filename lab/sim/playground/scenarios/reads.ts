@@ -56,8 +56,8 @@ export const reads: readonly PlaygroundScenario[] = [
     },
     section: 'Raft §8',
     lab: 4,
-    // With a slow disk, followers acknowledge the new leader's heartbeats before they acknowledge its first
-    // entry. The leader can thus confirm a read before it has committed anything.
+    // Slow disks delay the followers' acknowledgements of the new leader's first entry, but not of its
+    // heartbeats. The leader can thus confirm its leadership for a read before it has committed anything.
     setup: { flushMs: 40 },
     script: async (driver) => {
       driver.do({ do: 'break', rule: 'reads-too-early' });

@@ -68,8 +68,8 @@ class ForgetsVoteOnceLed extends Raft {
 }
 
 /**
- * A faulty node that uses the highest last log index that it ever had when it requests or grants votes, even
- * after its log was truncated.
+ * A faulty node that does not lower its last log index when its log is truncated. The node uses the outdated
+ * index when it requests or grants votes.
  */
 class KeepsLastIndex extends Raft {
   readonly #kept: { last: LogIndex };
@@ -361,15 +361,14 @@ class RemembersRefusals extends Refuser {
 
 export const interrupted: Mutations = {
   /**
-   * A node clears its vote when it learns the leader of the term (camunda/camunda#5356). If the leader is
-   * lost between its first heartbeat and its first entry, a late candidate of the same term gets a second
-   * vote.
+   * A node clears its vote when it learns who leads the term (camunda/camunda#5356). Suppose that the leader
+   * crashes after its first heartbeat, before replicating any entry. The node can then vote for a second
+   * candidate in the same term.
    */
   'forgets-vote-once-led': { parts: withCore(ForgetsVoteOnceLed) },
   /**
-   * A node whose log was truncated by a new leader still uses its old last index when it requests or grants
-   * votes (microsoft/CCF#519). It can thus win an election although its log is behind, and committed entries
-   * are lost.
+   * A new leader truncates a node's log, but the node still uses its old last index in elections
+   * (microsoft/CCF#519). The node can thus win with an outdated log, and committed entries are lost.
    */
   'campaigns-with-cut-entries': { parts: withCore(KeepsLastIndex) },
   /**
@@ -380,14 +379,14 @@ export const interrupted: Mutations = {
   'retries-with-new-entries-only': { parts: withCore(RetriesWithNewEntriesOnly) },
   /**
    * A leader advances match indexes only on append responses, and not on heartbeat responses
-   * (camunda/camunda#8324). If the acknowledgements of the last entry are lost, it is not committed until
-   * there is another entry.
+   * (camunda/camunda#8324). If the acknowledgements of the last entry are lost, that entry stays uncommitted
+   * until the leader appends another one.
    */
   'commits-by-append-acks-only': { parts: withCore(CommitsByAppendAcksOnly) },
   /**
-   * A leader counts itself towards the majority of a configuration in which it is not a voter
-   * (RedisLabs/raft#5). If a joint configuration replaces the leader and most new voters are unreachable,
-   * entries commit without a majority of the new voters.
+   * A leader counts itself towards a majority of the new voters, although it is not one of them
+   * (RedisLabs/raft#5). The bug shows in a joint configuration that removes the leader, while most new voters
+   * are unreachable. Entries then commit without a majority of the new voters.
    */
   'commits-with-itself-as-no-voter': {
     parts: overrideRules(({ id }) => ({
@@ -397,9 +396,9 @@ export const interrupted: Mutations = {
     })),
   },
   /**
-   * When a follower replaces conflicting entries, it reports the new entries as durable because the old ones
-   * at the same indexes were (rabbitmq/ra#637). If its disk is slow and it then loses power, a committed
-   * entry is no longer on a majority of the disks.
+   * A follower replaces conflicting entries, and reports the new entries as durable before they are written
+   * (rabbitmq/ra#637). The cause is that the old entries at the same indexes were durable. If the follower
+   * loses power before the write completes, a committed entry is no longer on a majority of the disks.
    */
   'takes-cut-entries-for-written': { parts: withCore(TakesCutEntriesForWritten) },
   /**
@@ -415,8 +414,8 @@ export const interrupted: Mutations = {
   'sticks-to-first-snapshot': { parts: withCore(SticksToFirstSnapshot) },
   /**
    * In a joint configuration, a candidate that belongs only to the old voters does not count its own vote
-   * (scylladb/scylladb#10618). If it needs that vote, and no other node's log is up to date enough to win, no
-   * leader is ever elected.
+   * (scylladb/scylladb#10618). The candidate can then fall one vote short. If all other nodes' logs are too
+   * old to win, no leader is ever elected.
    */
   'denies-itself-its-vote': {
     parts: overrideRules(({ id, rules }) => ({
@@ -437,14 +436,14 @@ export const interrupted: Mutations = {
     }),
   },
   /**
-   * A leader that is deposed while catching up the target of a transfer never clears the transfer
-   * (hashicorp/raft#696). When it is elected again, it rejects all writes.
+   * A leader is deposed in the middle of a leadership transfer, and never clears its transfer state
+   * (hashicorp/raft#696). When that node is elected again, it rejects all writes.
    */
   'remembers-broken-off-transfer': { parts: withCore(RemembersBrokenOffTransfer) },
   /**
-   * A leader caches its rejection of a request, and rejects every retry of it (apache/ratis#1339). For
-   * example, a write with an idempotency key is rejected during a leadership transfer. If the transfer then
-   * fails, retrying the write never succeeds.
+   * A leader caches its rejection of a request, and rejects every retry of that request (apache/ratis#1339).
+   * For example, a write with an idempotency key is rejected during a leadership transfer. If the transfer
+   * then fails, retrying the write never succeeds.
    */
   'remembers-refusals': { parts: withCore(RemembersRefusals) },
 };

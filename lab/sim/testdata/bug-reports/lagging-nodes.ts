@@ -98,8 +98,8 @@ export const laggingNodeBugs: Mutations = {
    */
   'dies-of-a-resumed-snapshot': { parts: withCore(DiesOfMiddleChunks) },
   /**
-   * A voter ignores a snapshot whose configuration lists it as a learner (etcd-io/etcd#10864). The bug shows
-   * when the node has missed the log entry that demoted it.
+   * A voter ignores a snapshot if the snapshot's configuration demotes the voter to a learner
+   * (etcd-io/etcd#10864). The bug shows when the voter has missed the log entry with the demotion.
    */
   'refuses-snapshots-that-demote-it': {
     parts: rewriteIncoming((message, { status }) =>
@@ -107,8 +107,8 @@ export const laggingNodeBugs: Mutations = {
     ),
   },
   /**
-   * A new node applies an old configuration entry that does not list it yet, and concludes that it was
-   * removed (eBay/NuRaft#78).
+   * A new node applies a configuration entry from before it joined. That configuration does not list the
+   * node, so the node concludes that it was removed (eBay/NuRaft#78).
    */
   'takes-an-old-configuration-for-its-removal': { parts: withCore(TakesOldConfigurationForRemoval) },
 };

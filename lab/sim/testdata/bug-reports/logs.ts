@@ -144,13 +144,13 @@ export const logs: Mutations = {
   },
   /**
    * On a conflict, a follower truncates its log back to its commit index instead of to the conflicting entry
-   * (vesoft-inc/nebula#2483). It thus loses entries that are already committed, although it has not learned
-   * that yet.
+   * (vesoft-inc/nebula#2483). The follower's commit index can lag behind the leader's, so the follower can
+   * lose committed entries.
    */
   'cuts-more-than-the-conflict': { parts: withCore(CutsToCommit) },
   /**
-   * A follower that installs a snapshot also discards the matching entries after it (camunda/camunda#6092).
-   * If the snapshot covers only a prefix of its log, it loses entries that it has acknowledged.
+   * A follower that installs a snapshot discards its whole log, even matching entries that come after the
+   * snapshot (camunda/camunda#6092). The follower can thus lose entries that it has acknowledged.
    */
   'cuts-its-log-at-a-snapshot': {
     rules: { isNews: (base, commit) => base.index > commit },

@@ -7,7 +7,10 @@ import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import { keyOf } from './key-of.ts';
 
-/** A faulty node that stays bound by its vote in later terms too, until a leader is elected. */
+/**
+ * A faulty node that does not clear its vote in a new term. The node clears the vote only once a leader is
+ * elected.
+ */
 class KeepsItsVote extends Raft {
   readonly #id: NodeId;
   readonly #vote: { given: NodeId | null };
@@ -38,8 +41,8 @@ class KeepsItsVote extends Raft {
 }
 
 /**
- * A faulty leader: while one ReadIndex request is pending, it gives all later requests the same read index as
- * that one.
+ * A faulty leader that reuses the read index of an unfinished ReadIndex request for all requests that arrive
+ * in the meantime.
  */
 class SharesReadIndex extends Raft {
   #batch: { readonly first: string; readonly index: LogIndex } | null = null;
@@ -76,8 +79,8 @@ class SharesReadIndex extends Raft {
 }
 
 /**
- * A faulty leader that sets a retried request aside if the original, which an earlier leader appended, is not
- * applied yet. It never resumes the retry.
+ * A faulty leader that never responds to some retried requests. If an earlier leader appended the original
+ * request and that entry is not applied yet, this leader sets the retry aside and never resumes it.
  */
 class DefersRetries extends Raft {
   /** Unapplied entries that have an idempotency key. */
@@ -139,13 +142,14 @@ export const responses: Mutations = {
    */
   'keeps-its-vote-until-somebody-leads': { parts: withCore(KeepsItsVote) },
   /**
-   * While one ReadIndex request is pending, the leader gives all later requests the same read index as that
-   * one (tikv/tikv#7995). With concurrent writes, a read on a follower can miss an acknowledged write.
+   * The leader reuses the read index of an unfinished ReadIndex request for all requests that arrive in the
+   * meantime (tikv/tikv#7995). With concurrent writes, a read on a follower can miss an acknowledged write.
    */
   'gives-later-reads-the-index-of-the-first': { parts: withCore(SharesReadIndex) },
   /**
-   * Followers apply leader stickiness even to the target of a leadership transfer, so only the old leader
-   * votes for the target (baidu/braft#262). With five voters, that is not enough to elect it.
+   * Followers reject vote requests while they have a live leader, even requests from the target of a
+   * leadership transfer (baidu/braft#262). Only the old leader votes for the target, which is not enough in a
+   * cluster of five.
    */
   'refuses-the-chosen-successor-as-follower': {
     parts: rewriteIncoming((message, { status }) =>

@@ -63,8 +63,8 @@ function addsVoter({ entries, configuration }: RecoveredState): boolean {
 
 class WaitsForWriteToReplay extends Raft {
   /**
-   * The last log index that was recovered from disk. Set to 0 once the node stops holding back the recovered
-   * entries.
+   * The last log index that was recovered from disk. This mutant delays applying the recovered entries, and
+   * sets this field to 0 once it applies them.
    */
   #recovered: LogIndex;
   #waiting: readonly Entry[] = [];
@@ -101,8 +101,8 @@ class ResumesLeadership extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     super.step(this.#withinLog(input), nowMs);
     const { state } = this;
-    // A candidate that lost overwrites its own vote with the winner's name. Otherwise this mutant would take
-    // that vote as proof that it had been the leader, and would lead after a restart.
+    // After a restart, this mutant treats a vote for itself as proof that it was the leader. A candidate that
+    // lost must therefore overwrite its vote with the winner's name, or it too would resume as leader.
     if (state.role.kind === 'follower' && state.leader !== null && state.votedFor === state.id) {
       state.votedFor = state.leader;
     }

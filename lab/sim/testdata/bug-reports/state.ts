@@ -12,8 +12,8 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { ExtensibleRaft } from './extensible-raft.ts';
 
 /**
- * A faulty leader that responds to ReadIndex requests with the commit index that it last persisted, for as
- * long as that index belongs to an earlier term.
+ * A faulty leader that responds to ReadIndex requests with its persisted commit index, which can be outdated.
+ * The bug lasts until the persisted commit index reaches the leader's own term.
  */
 class ReadsSavedCommit extends Raft {
   #saved: LogIndex;
@@ -64,8 +64,8 @@ class KeepsFirstConfiguration extends Raft {
 }
 
 /**
- * A faulty node that starts with the last configuration in its log, even an uncommitted one, and never
- * reverts to an earlier configuration.
+ * A faulty node that activates the last configuration in its log at startup, even if that entry is
+ * uncommitted. The node never reverts to an earlier configuration.
  */
 class BeginsWithLastConfiguration extends Raft {
   constructor(options: RaftOptions) {
@@ -87,8 +87,8 @@ function configurationIn({ index, payload }: Entry): Configuration[] {
 }
 
 /**
- * A faulty node that keeps using an uncommitted configuration after a snapshot has replaced the log that
- * contained it.
+ * A faulty node that keeps using an uncommitted configuration after a snapshot has replaced the
+ * configuration's log entry.
  */
 class KeepsReplacedConfiguration extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
@@ -171,9 +171,8 @@ class InstallsIndexAlone extends Registers {
 }
 
 export const state: Mutations = {
-  // A new leader correctly waits until it has committed an entry of its own term, but then serves followers'
-  // reads with the older commit index that it last persisted (tikv#9208). This mutant does so until it
-  // persists a commit index of its own term.
+  // A new leader serves followers' reads at its persisted commit index, which can lag behind its real commit
+  // index (tikv#9208). The bug lasts until the persisted commit index reaches the leader's own term.
   'reads-with-the-saved-commit': {
     parts: withCore(ReadsSavedCommit),
   },
@@ -188,18 +187,19 @@ export const state: Mutations = {
   'installs-the-index-alone': {
     parts: () => ({ createRegisters: () => new InstallsIndexAlone() }),
   },
-  // A node starts with the latest configuration in its log although it is uncommitted, and cannot revert when
-  // that entry is truncated (canonical/raft#250).
+  // At startup, a node activates the last configuration entry in its log, even if the entry is uncommitted.
+  // If the entry is later truncated, the node cannot revert to the previous configuration
+  // (canonical/raft#250).
   'begins-with-an-uncommitted-configuration': {
     parts: withCore(BeginsWithLastConfiguration),
   },
-  // An uncommitted configuration stays active after a snapshot replaces its entry
-  // (databendlabs/openraft#1808).
+  // A snapshot replaces a log that contains an uncommitted configuration, but the node keeps using that
+  // configuration (databendlabs/openraft#1808).
   'keeps-a-replaced-configuration': {
     parts: withCore(KeepsReplacedConfiguration),
   },
-  // The target of a transfer requests pre-votes in its old term instead of starting a new term, so a
-  // heartbeat from the old leader makes it a follower again (canonical/raft#203).
+  // The target of a leadership transfer requests pre-votes instead of starting a new term. A heartbeat from
+  // the old leader then turns the target back into a follower (canonical/raft#203).
   'pre-votes-on-transfer': {
     parts: withCore(PreVotesOnTransfer),
   },

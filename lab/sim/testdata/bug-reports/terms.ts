@@ -121,8 +121,8 @@ export const terms: Mutations = {
    */
   'yields-to-old-leaders': { parts: withCore(YieldsToOldLeaders) },
   /**
-   * A candidate goes back to its old term when its previous leader contacts it (vesoft-inc/nebula#685). If
-   * that leader was only slow, it keeps leading while the candidate's new term is already in use.
+   * A candidate goes back to its old term when its previous leader contacts it (vesoft-inc/nebula#685). A
+   * leader that was merely slow thus stays in charge, although an election for a later term has begun.
    */
   'returns-to-old-leaders': { parts: withCore(ReturnsToOldLeaders) },
   /**
@@ -133,14 +133,14 @@ export const terms: Mutations = {
   'leads-until-next-write': { parts: withCore(LeadsUntilNextWrite) },
   /**
    * A follower that installs a snapshot sets its current term to the term of the snapshot's last entry
-   * (jgroups-extras/jgroups-raft#23). Unless new entries follow, its term stays below a term that it has
-   * already used in messages to other nodes.
+   * (jgroups-extras/jgroups-raft#23). The follower's term can thus go backwards, and stays too low until new
+   * entries arrive.
    */
   'takes-the-term-of-a-snapshot': { parts: withCore(TakesTermOfSnapshot) },
   /**
    * A leader ignores responses with a higher term, as if they were stale (uwplse/verdi-raft#29). If a
-   * follower has a higher term from a failed election, the leader never steps down, and the follower rejects
-   * all its requests.
+   * follower has a higher term from a lost election, the follower rejects every request, but the leader never
+   * steps down.
    */
   'ignores-responses-of-later-terms': {
     parts: rewriteIncoming((message, { status }) => {
@@ -167,8 +167,8 @@ export const terms: Mutations = {
     })),
   },
   /**
-   * A leader never replicates to a learner that was down during its election (sofastack/sofa-jraft#385), so
-   * the learner does not catch up when it returns.
+   * If a learner is down while a leader is elected, that leader never replicates to the learner
+   * (sofastack/sofa-jraft#385). The learner therefore does not catch up after restarting.
    */
   'misses-absent-learners': { parts: withCore(MissesAbsentLearners) },
   /**
