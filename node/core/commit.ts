@@ -41,9 +41,10 @@ export function commitTo(state: State, index: LogIndex): void {
 }
 
 /**
- * Makes a committed configuration the active one, unless it is not a valid successor of the current one. The
- * configuration was valid when it was proposed, but another one may have been committed since. All nodes see
- * the same committed entries, so they all make the same decision.
+ * Activates a committed configuration if it is a safe successor of the current one, and otherwise ignores it.
+ *
+ * The check is needed because another configuration may have been committed since this one was proposed. All
+ * nodes see the same committed entries, so they all make the same decision.
  */
 function applyConfiguration(state: State, next: Configuration): void {
   const { configuration } = state;
@@ -89,8 +90,8 @@ function notifyRemovedPeer(state: State, peer: NodeId, progress: Progress): void
 }
 
 /**
- * Marks the waiting reads whose read index is now committed as ready to be served. They will see those
- * entries, because the driver applies committed entries before it serves reads.
+ * Marks each waiting read as ready once its read index is committed. The driver applies committed entries
+ * before it serves reads, so a ready read sees every entry up to its read index.
  */
 export function releaseReads(state: State): void {
   if (state.awaitingCommit.length === 0) return;

@@ -75,9 +75,9 @@ function sameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean 
 }
 
 /**
- * Returns the next configuration on the way from `current`, which must not be joint, to `target`. If at most
- * one voter is added or removed, the result is `target` itself. Otherwise the result is a joint configuration
- * (Raft §6), which `leaveJoint` later turns into `target`.
+ * Returns the next configuration on the way from `current` to `target`. If at most one voter is added or
+ * removed, the result is `target` itself. Otherwise the result is a joint configuration (Raft §6), which
+ * `leaveJoint` later turns into `target`. `current` must not be a joint configuration.
  */
 export function towards(current: Configuration, target: Membership): Configuration {
   const added = target.voters.filter((node) => !current.voters.includes(node));

@@ -61,9 +61,9 @@ export class Durability {
   }
 
   /**
-   * Records that the entries from index `from` onward were deleted. Writes that are already in flight contain
-   * the deleted entries, so their completion must not mark the replacement entries as durable, even if a
-   * replacement has the same index and term.
+   * Records that the entries from index `from` onward were deleted. A disk write that is already in flight
+   * contains the deleted entries, not their replacements. When that write completes, the replacements must
+   * therefore not count as durable, even if they have the same index and term.
    */
   truncated(from: LogIndex): void {
     this.#index = Math.min(this.#index, from - 1);

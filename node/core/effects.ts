@@ -29,7 +29,10 @@ export type Input =
   | { readonly kind: 'snapshot-stored'; readonly snapshot: Snapshot }
   /** The leader's snapshot from `Effects.install` could not be saved, and is discarded. */
   | { readonly kind: 'snapshot-failed' }
-  /** Requests a membership change. It is refused unless `onTopOf` is the current configuration's index. */
+  /**
+   * Requests a membership change. The change is refused unless `onTopOf` equals the log index of the current
+   * configuration.
+   */
   | {
       readonly kind: 'change';
       readonly request: RequestId;

@@ -13,8 +13,8 @@ export function tickElection(state: State): void {
   state.electionElapsed += 1;
   if (state.electionElapsed < state.electionTimeout) return;
   if (mayCampaign(state)) beginPreVote(state);
-  // A node that cannot campaign, such as a learner, still forgets its leader on a timeout, so that it stops
-  // forwarding requests to that leader.
+  // A node that cannot campaign, such as a learner, only forgets the leader when its election timer fires.
+  // The node then stops forwarding requests to that leader.
   else if (state.leader !== null) becomeFollower(state, state.term, null);
 }
 
@@ -22,7 +22,7 @@ function mayCampaign({ rules, configuration, id, incoming }: State): boolean {
   return rules.mayCampaign(configuration, id, incoming?.installing === true);
 }
 
-/** Starts a pre-vote, which checks whether this node could win an election without incrementing the term. */
+/** Starts a pre-vote: without incrementing its term, this node asks whether it could win an election. */
 function beginPreVote(state: State): void {
   dropReads(state);
   state.leader = null;
@@ -69,7 +69,9 @@ function requestVotes(state: State, pre: boolean, transfer: boolean): void {
   }
 }
 
-/** Counts the candidate's own vote once it is persisted, as for any other vote (Raft, figure 2). */
+/**
+ * Counts the candidate's vote for itself. Like any vote, it counts only once it is on disk (Raft, figure 2).
+ */
 export function countOwnVote(state: State): void {
   if (state.role.kind !== 'candidate' || state.durability.term !== state.term) return;
   state.role.votes.set(state.id, true);
@@ -106,7 +108,8 @@ function becomeLeader(state: State): void {
     rounds: [],
     roundsBegun: [],
     hasHandedOver: false,
-    // Until the no-op entry is committed, the log may contain a configuration entry that is still pending.
+    // The log may contain an uncommitted configuration entry from an earlier leader. Allow no new membership
+    // change until this leader's no-op entry is committed.
     lastChange: state.rules.firstChangeAfter(next),
     change: null,
     transfer: null,

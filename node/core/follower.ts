@@ -53,8 +53,8 @@ function onAppend(state: State, follower: Follower, from: NodeId, append: Append
     }
     state.log.append(entry);
   }
-  // An append needs no acknowledgement if it has no entries and does not extend the log prefix that is known
-  // to match the leader's. Such an append only advances the commit index.
+  // Acknowledge the append only if it has entries, or proves that more of the log matches the leader's. Any
+  // other append only advances the commit index.
   if (entries.length > 0 || previous.index > follower.verified) follower.owesAck = true;
   follower.verified = Math.max(follower.verified, state.commit, previous.index + entries.length);
   commitFrom(state, follower, append.commit);
@@ -90,8 +90,8 @@ function commitFrom(state: State, follower: Follower, leaderCommit: LogIndex): v
 }
 
 /**
- * Sends one acknowledgement for all appends received since the last `takeEffects` call. It is sent only after
- * their entries are persisted.
+ * Sends one acknowledgement for all appends received since the last `takeEffects` call. The acknowledgement
+ * is held back until the appended entries are persisted.
  */
 export function acknowledge(state: State, follower: Follower): void {
   if (!follower.owesAck || state.leader === null) return;

@@ -30,7 +30,7 @@ export function leaderReceives(state: State, leader: Leader, from: NodeId, messa
   }
 }
 
-/** Handles an acknowledgement that the peer's log matches the leader's up to `matched`, and is persisted. */
+/** Handles a peer's acknowledgement that it has persisted the leader's entries up to index `matched`. */
 function onMatched(state: State, leader: Leader, progress: Progress, matched: LogIndex): void {
   assert(
     matched <= state.log.lastIndex,
@@ -49,8 +49,8 @@ function onMatched(state: State, leader: Leader, progress: Progress, matched: Lo
 }
 
 /**
- * Handles a rejected append: moves the peer's next index back to just after the last entry at which the logs
- * could still match. `Log.agreesAtMost` has an example.
+ * Handles a rejected append. Finds the last entry at which the two logs could still match, and resumes
+ * sending after that entry. `Log.agreesAtMost` has an example.
  */
 function onAppendReject(state: State, progress: Progress, { rejected, hint }: AppendReject): void {
   if (progress.state === 'snapshot' || rejected <= progress.match) return;
@@ -66,8 +66,9 @@ function onHeartbeatAck(state: State, leader: Leader, progress: Progress, ack: H
   if (progress.state === 'replicate') {
     if (ack.missing) progress.probe(progress.match + 1);
   } else if (progress.awaiting !== null && ack.round > progress.awaiting) {
-    // The peer has acknowledged a heartbeat that was sent after the outstanding probe or snapshot chunk. The
-    // probe or chunk has therefore either been handled or been lost, and the leader can send again.
+    // The leader is waiting for a response to a probe or a snapshot chunk, but the peer has already
+    // acknowledged a later heartbeat. The probe or chunk must have been handled or lost by now, so stop
+    // waiting and allow the next send.
     progress.awaiting = null;
   }
 }

@@ -11,7 +11,7 @@
 import { quorumValue } from './quorum.ts';
 import type { Leader, State } from './state.ts';
 
-/** Number of recent heartbeat rounds whose start time is kept. A lease expires within fewer rounds. */
+/** Number of recent heartbeat rounds whose start time is kept. A lease from an older round has expired. */
 const maxRounds = 64;
 
 /**
@@ -33,8 +33,8 @@ export function confirmedRound(state: State, leader: Leader): number {
 
 /** Whether the leader has a valid lease. */
 export function holdsLease(state: State, leader: Leader): boolean {
-  // After TimeoutNow is sent, the lease no longer prevents an election: the transfer's target can win one
-  // whenever that message arrives, however late.
+  // Once this leader has sent TimeoutNow, its lease is no longer safe. The target of the leadership transfer
+  // can win an election as soon as TimeoutNow arrives, and that message can be delayed for any time.
   if (state.leaseMs === 0 || leader.hasHandedOver) return false;
   const confirmed = confirmedRound(state, leader);
   const begun = leader.roundsBegun.findLast(({ round }) => round <= confirmed);
@@ -42,8 +42,8 @@ export function holdsLease(state: State, leader: Leader): boolean {
 }
 
 /**
- * Whether this node must refuse to vote because a leader could still hold a lease. That includes a lease that
- * this node acknowledged before it restarted.
+ * Whether this node must refuse to vote because a leader could still hold a lease. This also applies just
+ * after a restart, because the node may have acknowledged a heartbeat before it went down.
  */
 export function isBoundByLease({ leaseMs, leaderSilence, timing }: State): boolean {
   return leaseMs > 0 && leaderSilence < timing.electionTicksMin;

@@ -125,9 +125,10 @@ export class Log {
   }
 
   /**
-   * Returns the last index at or below `index` whose term is at most `term`. Another log that has `term` at
-   * `index` cannot match this log beyond the returned index. Skipping whole terms in this way lets leader and
-   * follower find their common prefix in a few messages (Raft §5.3; `findConflictByTerm` in etcd).
+   * Returns the last index at or below `index` whose term is at most `term`. The arguments describe an entry
+   * in another node's log, and the two logs cannot match beyond the returned index. This lets leader and
+   * follower skip whole terms when they search for their common prefix (Raft §5.3; `findConflictByTerm` in
+   * etcd).
    *
    * Example, with the terms of two logs from figure 7, and entries written as index@term:
    *

@@ -13,8 +13,8 @@ export interface VoteRequest {
   readonly pre: boolean;
   readonly last: Position;
   /**
-   * The index and term of the candidate's last committed entry. From this, a voter can learn that a
-   * configuration change in its log has been committed (etcd#12359).
+   * The index and term of the candidate's last committed entry. A voter may have a configuration entry
+   * without knowing that the entry is committed, and can learn that from this field (etcd#12359).
    */
   readonly committed: Position;
   /** True in a leadership transfer. Voters then vote even if they have a live leader (thesis §3.10). */
@@ -46,7 +46,7 @@ export interface Append {
   readonly commit: LogIndex;
 }
 
-/** Acknowledges that the sender's log matches the leader's up to `matched`, and is persisted that far. */
+/** Acknowledges that the follower has persisted the leader's entries up to index `matched`. */
 export interface AppendAck {
   readonly kind: 'append-ack';
   readonly term: Term;
@@ -65,8 +65,8 @@ export interface AppendReject {
 }
 
 /**
- * The leader's periodic heartbeat. An acknowledgement confirms that the receiver still followed this leader
- * when it received this round of heartbeats.
+ * The leader's periodic heartbeat. By acknowledging it, a follower confirms that the sender was still its
+ * leader when the heartbeat arrived.
  */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
@@ -89,8 +89,8 @@ export interface HeartbeatAck {
   readonly term: Term;
   readonly round: number;
   /**
-   * The index up to which the sender's log is persisted and matches the leader's. Repeating it here lets the
-   * leader recover from a lost `AppendAck`.
+   * The index up to which the follower has persisted the leader's entries. `AppendAck` carries the same
+   * index, but that message can be lost.
    */
   readonly matched: LogIndex;
   /** Whether entries that the leader has sent did not arrive. */
@@ -155,8 +155,8 @@ export interface ReadIndex extends Attempt {
 }
 
 /**
- * The leader's response to `ReadIndex`. The reads are linearizable once the requester has applied its log up
- * to `index`, which the leader of `term` has committed.
+ * The leader's response to `ReadIndex`. `index` is a commit index of the leader of `term`. The requester may
+ * serve its reads once it has applied its log up to `index`.
  */
 export interface ReadIndexResponse extends Attempt {
   readonly kind: 'read-index-answer';

@@ -241,7 +241,8 @@ describe('thesis §4.2.1: catching up (testdata/membership-no-catch-up.txt)', ()
 
 describe('thesis §4.1: a node that is unaware of its promotion to voter', () => {
   test('still grants its vote', () => {
-    // n4 has not received the entry that made it a voter, and no candidate can win without its vote.
+    // n4 has been made a voter, but has not received that configuration entry. No candidate can win without
+    // n4's vote.
     const promoted = [
       ...three,
       'add n4',

@@ -4,17 +4,17 @@ import { halves } from './configuration.ts';
 import type { NodeId } from './ids.ts';
 
 /**
- * Returns the highest value v such that a quorum of voters has a value of at least v, or 0 if there are no
- * voters. For match indexes, this is the highest replicated index. For heartbeat rounds, it is the latest
- * round that a quorum has acknowledged.
+ * Returns the highest value that a quorum of voters has reached, or 0 if there are no voters. For example,
+ * match indexes 9, 7 and 4 give 7, the highest index that a majority has stored. The same calculation finds
+ * the latest heartbeat round that a quorum has acknowledged.
  */
 export function quorumValue(configuration: Configuration, valueOf: (voter: NodeId) => number): number {
   let reached = Infinity;
   for (const voters of halves(configuration)) {
     if (voters.length === 0) return 0;
     const values = voters.map(valueOf).sort((a, b) => b - a);
-    // The values are in descending order, so floor(n/2) + 1 voters, the smallest majority, have at least the
-    // value at position floor(n/2).
+    // The values are in descending order, so a majority of the voters has at least the middle value. For
+    // example, with five voters the first three have at least `values[2]`.
     reached = Math.min(reached, values[Math.floor(voters.length / 2)] ?? 0);
   }
   return reached;

@@ -133,8 +133,8 @@ export class Raft {
 }
 
 /**
- * Handles a message that the transport could not send. If it was sent for a client request, that request is
- * refused so that it can be retried. Raft retransmits all other messages by itself.
+ * Handles a message that the transport could not send. If the message was sent on behalf of a client request,
+ * the request is refused, which allows a retry. Raft retransmits all other messages by itself.
  */
 function onUndelivered(state: State, { message }: Outgoing): void {
   if (message.kind === 'forward') state.refused.push({ request: message.attempt, reason: 'not-leader' });

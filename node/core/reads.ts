@@ -17,8 +17,8 @@ import type { Leader, Reader, State } from './state.ts';
  */
 const maxReadRounds = 4;
 /**
- * Maximum number of a follower's pending ReadIndex requests. Above it, the oldest request's reads are
- * refused.
+ * Maximum number of a follower's ReadIndex requests that can await a response. Beyond this limit, the
+ * follower drops the oldest request, and refuses the client reads that were waiting for it.
  */
 const maxPendingReadIndexes = 1_000;
 
@@ -79,7 +79,7 @@ function beginRound(state: State, leader: Leader): void {
   confirmRounds(state, leader);
 }
 
-/** Lets the reads proceed whose heartbeat round a quorum has now acknowledged. */
+/** Releases the reads that were waiting for a heartbeat round, once a quorum has acknowledged that round. */
 function confirmRounds(state: State, leader: Leader): void {
   if (leader.rounds.length === 0) return;
   const confirmed = confirmedRound(state, leader);
@@ -119,8 +119,8 @@ export function onReadIndexResponse(state: State, message: ReadIndexResponse): v
   if (requests === undefined) return;
   state.pendingReadIndexes.delete(message.attempt);
   state.awaitingCommit.push({ index: message.index, requests });
-  // The leader has committed the read index, so this follower can commit up to it, as far as its log is known
-  // to match the leader's.
+  // The read index is also a commit index of the leader. Advance the follower's commit index to it, but only
+  // over entries that are known to match the leader's log.
   if (state.role.kind === 'follower' && message.term === state.term) {
     commitTo(state, Math.min(message.index, state.role.verified));
   }

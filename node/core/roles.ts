@@ -31,8 +31,8 @@ export function becomeFollower(state: State, term: Term, leader: NodeId | null):
     state.term = term;
     state.votedFor = null;
   }
-  // `verified` is the index up to which the log is known to match the leader's, so it holds only within one
-  // term. In a new term, only the committed entries are known to match.
+  // `verified` is the index up to which this log is known to match the leader's. A new term has a new leader,
+  // so only the committed entries are then known to match.
   const verified =
     sameTerm && state.role.kind === 'follower' ? Math.max(state.role.verified, state.commit) : state.commit;
   const follower: Follower = { kind: 'follower', verified, owesAck: false };

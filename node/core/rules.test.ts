@@ -221,7 +221,8 @@ const cases: Readonly<Record<string, Case>> = {
      status`,
     { onlyCorrect: 'n2 follower term 1 leader n1', onlyMutant: 'n2 follower term 2 leader -' },
   ),
-  // n3 saw the removal of n4, but missed that n4 was added again. With n1 down, n4 needs n3's vote to win.
+  // n4 is removed and then added again, but n3 sees only the removal. With n1 down, n4 needs n3's vote to
+  // win.
   'ignores-who-came-back': script(
     `cluster n1 n2 n3 n4
      elect n1

@@ -109,8 +109,8 @@ export const raftRules = {
     base.index > commit && held !== base.term,
 
   /**
-   * A snapshot is sent only to nodes that are members of the snapshot's configuration. Any other node would
-   * conclude from the snapshot that it is not part of the cluster (Raft §7).
+   * A leader sends a snapshot to a node only if the snapshot's configuration lists that node. Otherwise the
+   * node would install the snapshot and conclude that it is not a member of the cluster (Raft §7).
    */
   isFor: isMember,
 };

@@ -90,8 +90,8 @@ function sendSnapshot(state: State, leader: Leader, peer: NodeId, progress: Prog
 
 /**
  * Returns the index up to which the log can be compacted after a snapshot at `index`. The last `keptEntries`
- * entries before the snapshot are retained. While an active peer is receiving a snapshot, the entries after
- * that snapshot are retained too, because the peer needs them next.
+ * entries up to `index` are retained. If an active peer is still receiving an older snapshot, all entries
+ * after the older snapshot are retained too, because the peer needs them next.
  */
 export function compactionLimit(state: State, index: LogIndex): LogIndex {
   let limit = index - state.keptEntries;

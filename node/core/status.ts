@@ -17,9 +17,7 @@ export interface RaftStatus extends Participants {
   readonly leader: NodeId | null;
   readonly commitIndex: LogIndex;
   readonly lastLogIndex: LogIndex;
-  /**
-   * Index of the snapshot that a restart would recover from. It therefore never decreases across a restart.
-   */
+  /** Index of the snapshot that a restart would recover from. A restart therefore never lowers this index. */
   readonly snapshotIndex: LogIndex;
   readonly configIndex: LogIndex;
   readonly electionsStarted: number;
@@ -28,8 +26,8 @@ export interface RaftStatus extends Participants {
 
 export function statusOf(state: State): RaftStatus {
   const { configuration, durability } = state;
-  // Until a new term is persisted, the status reports the old term. It must then hide the new term's leader,
-  // who would otherwise appear to be the leader of the old term.
+  // The status keeps reporting the old term until the new term is persisted. Hide the new leader during that
+  // time, or the status would show it as the leader of the old term.
   const settled = durability.term === state.term;
   return {
     id: state.id,

@@ -10,8 +10,8 @@ import { resetElectionTimer } from './roles.ts';
 import type { State } from './state.ts';
 
 /**
- * Grants or refuses a vote. A node votes even if it is not a voter in its own configuration, because it may
- * not have received the entry that promoted it (thesis §4.1).
+ * Grants or refuses a vote. A node votes even if its configuration does not list it as a voter. The node may
+ * have been promoted by an entry that has not reached it yet (thesis §4.1).
  */
 export function onVoteRequest(state: State, from: NodeId, request: VoteRequest): void {
   const upToDate = state.rules.isUpToDate(request.last, state.log.last);
@@ -55,9 +55,10 @@ export function hearsLeader(state: State): boolean {
 /**
  * Whether the vote request comes from a removed node that has not learned of its removal (thesis §4.2.3).
  *
- * The result is false if the candidate's commit index has reached this node's configuration. Such a candidate
- * knows that it was removed, so it campaigns only because a later change, which this node missed, added it
- * again. It could need this node's vote to win.
+ * A removed node can be added again by a change that this node has missed, and may then need this node's
+ * vote. The candidate's commit index tells the two cases apart. If that index has reached this node's
+ * configuration entry, the candidate knows of the removal, and would not campaign unless it had been added
+ * again.
  */
 export function isFromRemoved({ configuration }: State, from: NodeId, { committed }: VoteRequest): boolean {
   return configuration.removed.includes(from) && committed.index < configuration.index;
@@ -69,7 +70,7 @@ export function committedPosition({ commit, log }: State): Position {
 
 /**
  * Advances the commit index to an entry that another node has committed, if this node's log contains that
- * entry. A node with a long log but an old commit index thereby learns that a configuration change is
+ * entry. This matters when no leader exists: it lets the node learn that a configuration entry in its log is
  * committed (etcd#12359).
  */
 export function learnCommitted(state: State, committed: Position): void {

@@ -42,8 +42,8 @@ export function optional<Value>(format: Format<Value>): Format<Value | null> {
 
 /**
  * A list, encoded as its length followed by its items.
- * @param bytesMin the minimum encoded size of an item. The decoder uses it to reject a corrupt length before
- * that causes a huge allocation.
+ * @param bytesMin the minimum encoded size of an item. It lets the decoder reject a corrupt list length that
+ * could otherwise cause a huge allocation.
  */
 export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<readonly Item[]> {
   return {

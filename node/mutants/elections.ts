@@ -23,8 +23,8 @@ export const elections: Mutations = {
   'heeds-removed': {
     parts: rewriteIncoming((message, { status }) => {
       if (message.kind !== 'vote-request' || message.committed.index >= status.configIndex) return message;
-      // Raise the candidate's commit index, so that the core assumes that the candidate was added again after
-      // its removal, and handles the request.
+      // The core ignores a removed candidate only if the candidate's commit index is too old to include the
+      // removal. Raise that index in the request, so that the core no longer ignores the candidate.
       return { ...message, committed: { index: status.configIndex, term: 0 } };
     }),
   },

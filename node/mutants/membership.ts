@@ -15,7 +15,10 @@ function atOnce(current: Configuration, target: Membership): Configuration {
   return { ...votersOnly(target.voters), learners: [...target.learners].sort(), removed };
 }
 
-/** A leader that refuses commands as long as the target of its leadership transfer is not a voter. */
+/**
+ * A faulty leader that keeps refusing commands after the target of its leadership transfer has stopped being
+ * a voter.
+ */
 class Refuser extends Raft {
   #successor: NodeId | null = null;
   #refused: RequestId[] = [];

@@ -16,8 +16,8 @@ const union = (configuration: Configuration): Configuration => ({
 export const majorityOf = (voters: readonly NodeId[]): number => Math.floor(voters.length / 2) + 1;
 
 /**
- * Builds a `replicatedIndex` rule from `heldIn`, which returns the replicated index for one set of voters. In
- * a joint configuration, the rule takes the lower result of the old and the new voters.
+ * Builds a `replicatedIndex` rule. `heldIn` computes the replicated index for one set of voters. In a joint
+ * configuration, the rule calls `heldIn` for the old and for the new voters, and returns the lower index.
  */
 export const inEachHalf =
   (

@@ -38,7 +38,7 @@ class SendsLate extends Raft {
   }
 }
 
-/** Does not persist the entries that it appends as leader until it steps down. */
+/** A faulty leader that keeps its new entries only in memory, and persists them when it steps down. */
 class SavesAsFollower extends Raft {
   #unsaved: readonly Entry[] = [];
 

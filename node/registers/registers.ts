@@ -13,9 +13,9 @@ import type { OperationResult, SessionLimits } from './sessions.ts';
 import { Sessions } from './sessions.ts';
 
 /**
- * An applied command and its result. The result is `superseded` if a later request of the same client has
- * already been applied. The command is then skipped, and it is unknown whether an earlier copy of it took
- * effect.
+ * An applied command and its result. If a later request of the same client has already been applied, the
+ * command is skipped and the result is `superseded`. In that case it is unknown whether an earlier copy of
+ * the command took effect.
  */
 export interface AppliedCommand {
   readonly command: Command;

@@ -30,7 +30,10 @@ export class ClusterRequests {
     this.#options = options;
   }
 
-  /** Requests a membership change. It is refused unless `onTopOf` is the current configuration's index. */
+  /**
+   * Requests a membership change. The change is refused unless `onTopOf` equals the log index of the current
+   * configuration.
+   */
   change(target: Membership, onTopOf: number): Promise<ChangeOutcome> {
     return new Promise((resolve) => {
       this.#lastNumber += 1;

@@ -1,28 +1,33 @@
 /**
- * Defers commit notifications, the empty appends with which a leader announces a new commit index. A
- * notification is held back until the next message to that peer or the next tick, unless a client of that
- * peer is waiting for it. Deferring saves each follower one wake-up per write, and is safe because Raft
- * tolerates delayed messages.
+ * Defers commit notifications. A commit notification is an empty append that tells a follower the new commit
+ * index. It is sent at once if a client of that follower is waiting for the commit. Otherwise it goes out
+ * with the next message to that follower, or on the next tick.
+ *
+ * Deferring saves each follower one wake-up per write, and is safe because Raft tolerates delayed messages.
  */
 import type { LogIndex, NodeId } from '../core/ids.ts';
 import type { Append, Message, Outgoing } from '../core/messages.ts';
 
 export class CommitNotifications {
-  /** For each peer, the highest log index whose commit a client of that peer is waiting for. */
+  /**
+   * For each peer that forwarded a client command, the log index that must commit before the client gets a
+   * response.
+   */
   readonly #awaited = new Map<NodeId, LogIndex>();
   /** The latest deferred notification for each peer. */
   readonly #waiting = new Map<NodeId, Outgoing>();
 
   /**
-   * Records that a peer forwarded a client command. `lastIndex` is the log's last index after handling it.
+   * Records that a peer forwarded a client command. `lastIndex` is the leader's last log index after it has
+   * handled the command.
    */
   forwarded(peer: NodeId, lastIndex: LogIndex): void {
     this.#awaited.set(peer, lastIndex);
   }
 
   /**
-   * Holds back the commit notifications in `outgoing` that no client is waiting for, and returns the other
-   * messages. A peer that gets one of those messages also gets its deferred notification.
+   * Returns the messages to send now. A commit notification in `outgoing` is held back if no client is
+   * waiting for it. A held notification is released as soon as another message goes to the same peer.
    */
   pass(outgoing: readonly Outgoing[]): readonly Outgoing[] {
     const now: Outgoing[] = [];

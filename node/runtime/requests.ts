@@ -93,8 +93,8 @@ export class Requests {
   }
 
   /**
-   * Responds to the client that is waiting for this applied command, if the client sent it to this node. It
-   * does not matter which leader committed the entry.
+   * Responds to the client that sent this command, if that client is waiting on this node. The response is
+   * the same whichever leader committed the entry.
    */
   applied({ command, answer }: AppliedCommand): void {
     if (command.incarnation !== this.#options.incarnation) return;

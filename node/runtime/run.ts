@@ -10,7 +10,8 @@ import { traced, type TraceLine } from './trace.ts';
 
 const exitCodes = { stopped: 0, failed: 1, usage: 64 } as const;
 /**
- * Time limit for a graceful shutdown. A node must exit within 5 s of SIGTERM, so it then abandons its work.
+ * Time limit for a graceful shutdown. When the limit expires, the node exits without finishing, because it
+ * must exit within 5 s of SIGTERM.
  */
 const stopLimitMs = 4_000;
 /**

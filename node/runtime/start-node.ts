@@ -108,8 +108,9 @@ export async function startNode(
 }
 
 /**
- * Calls `onTick` about every `tickMs`. After this process was stalled, `onTick` is called only once, with the
- * number of missed ticks. A burst of ticks would make the node treat its own stall as a peer's silence.
+ * Calls `onTick` about every `tickMs`. After a stall of this process, `onTick` is called only once, with the
+ * number of missed ticks. Calling it once per missed tick would fire timeouts, as if the peers had been
+ * silent.
  */
 function startTicks(tickMs: number, onTick: (missed: number) => void): Disposable {
   let lastMs = performance.now();

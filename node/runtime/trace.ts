@@ -105,8 +105,8 @@ class Trace {
   }
 
   /**
-   * Traces a leader's last commits when it steps down. Waiting for the next batch of effects would attribute
-   * them to the higher term that deposed the leader.
+   * Traces the entries that a leader committed just before it stepped down. If they were traced later, they
+   * would appear under the new, higher term instead of the leader's own term.
    */
   onStepDown(before: Core['status']): void {
     const lines = this.#statusLines(before, before.term);
@@ -159,13 +159,14 @@ class Trace {
     const { write, installedUpTo: last } = done;
     const { base, hardState, then } = write;
     const term = hardState?.term ?? this.#term;
-    // Skip the entries that a later write truncates, because that truncation has been traced already.
+    // A later disk write may truncate some of these entries. Truncations are traced in advance, so the trace
+    // already shows those entries as deleted. Leave them out.
     const lostFrom = Math.min(...this.#pending.map((later) => later.write.truncateFrom ?? Infinity));
     const entries = write.entries.filter(({ index }) => index < lostFrom);
     const lines: TraceLine[] = [];
     if (base !== null && last !== null) lines.push({ raft: 'install', ...base.position, last });
-    // Order matters: entries of earlier terms are traced before the vote, because the vote was based on them.
-    // Entries of the vote's own term are traced after the vote.
+    // Trace the entries of earlier terms before the vote, because the node had them when it voted. Trace the
+    // entries of the vote's own term after the vote.
     lines.push(...entries.filter((entry) => entry.term < term).map(appended));
     if (hardState !== null && (term !== this.#term || hardState.votedFor !== this.#votedFor)) {
       this.#term = term;
@@ -200,7 +201,8 @@ function appended(entry: Entry): TraceLine {
 const valueLengthMax = 40;
 
 /**
- * Describes an entry's command for the trace, where descriptions are compared to detect differing commands.
+ * Describes an entry's command for the trace. The lab compares these descriptions to detect nodes with
+ * different commands.
  */
 function commandOf({ payload }: Entry): string {
   switch (payload.kind) {

@@ -15,8 +15,8 @@ import { type LogStorage, type OpenedStorage, StorageError, type StorageOptions 
 
 const defaultFileBytesMax = 2 ** 24;
 /**
- * After a compaction, the current log file counts as full at this fraction of the maximum file size. Starting
- * a new file early lets the file with the compacted entries be deleted sooner.
+ * After a compaction, a new log file is started if the current file has reached this fraction of the maximum
+ * file size. The current file cannot be deleted while in use, so switching early frees its space sooner.
  */
 const compactedShare = 1 / 64;
 /** Retry interval for a write that failed because the disk is full. */
@@ -175,8 +175,8 @@ class FileLog implements LogStorage {
     if (this.#file.length >= limit && !(await this.#nextFile())) return;
     if (!compacted) return;
     const { index } = this.#base.position;
-    // Remove files only from the oldest onward. A later file can contain a truncation of entries in an
-    // earlier one, and removing only the later file would bring those entries back.
+    // Remove the oldest files first. A newer file can contain a record that truncates entries of an older
+    // file. If only the newer file were removed, recovery would bring those entries back.
     for (let file = this.#fullFiles[0]; file !== undefined; file = this.#fullFiles[0]) {
       if (file.lastIndex > index) break;
       await disk.remove(`${this.#directory}/${fileName(file.number)}`);

@@ -57,9 +57,13 @@ export interface FileContent {
 }
 
 /**
- * Reads the records of a log file. A torn write was never acknowledged, so all of its records are dropped.
- * Entries are therefore never recovered without the commit index that was written with them. A complete
- * record with a bad checksum could have been acknowledged, so it is reported as corruption instead.
+ * Reads the records of a log file.
+ *
+ * A torn write was never acknowledged, so all of its records are dropped, even the intact ones. This keeps
+ * entries and the commit index that was written with them together.
+ *
+ * A fully written record with a bad checksum is not dropped, because it may have been acknowledged. It is
+ * reported as corruption.
  * @throws StorageError `damaged`, naming the file and the offset.
  */
 export function readRecords(file: string, bytes: Uint8Array): FileContent {
@@ -92,9 +96,9 @@ export function readRecords(file: string, bytes: Uint8Array): FileContent {
 }
 
 /**
- * Whether the record between the offsets `from` and `to` includes a sector that was never written. In a power
- * loss, a file can grow while only some of its sectors reach the disk, in any order. A missing sector reads
- * as zeros, except for any bytes before `from`, which an earlier write stored.
+ * Whether the record between the offsets `from` and `to` includes a sector that was never written. After a
+ * power loss, any sector of the last write can be missing, and then reads as zeros. Bytes before `from` are
+ * not checked, because they can belong to an earlier write.
  */
 function hasMissingSector(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to;) {

@@ -12,10 +12,13 @@ import type { NodeStatus } from '../runtime/node-status.ts';
 import type { Address } from '../transport/transport.ts';
 
 /**
- * The port range for test clusters. It lies below the ports that lab runs use, and below the ephemeral range,
- * in which a socket that dials a closed port can connect to itself. It contains no port that `fetch` blocks,
- * such as 6566. Each cluster reserves a block of ports by listening on the block's first port, so that no
- * other cluster takes the ports of a node that is down.
+ * The port range for test clusters. It avoids:
+ * - the ports that lab runs use;
+ * - the ephemeral ports, where a socket that dials a closed port can connect to itself;
+ * - the ports that `fetch` blocks, such as 6566.
+ *
+ * Each cluster reserves a block of ports by listening on the block's first port. Other clusters thus cannot
+ * take a node's ports while the node is down.
  */
 const [lowestPort, highestPort, blockPorts] = [6_720, 10_064, 16];
 const portTries = 50;

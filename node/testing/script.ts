@@ -126,9 +126,9 @@ export class ScriptedCluster {
   }
 
   /**
-   * Makes node `id` campaign. First ticks the other nodes (those in `named`, or all if it is empty) until
-   * they are willing to vote, but not so long that they campaign themselves. Then ticks `id` until it
-   * campaigns.
+   * Makes node `id` campaign. The other nodes first get enough ticks for leader stickiness to expire, but too
+   * few to start an election. Then `id` gets ticks until it campaigns.
+   * @param named the other nodes to tick. An empty list means all of them.
    */
   #campaign(id: NodeId, named: readonly NodeId[]): void {
     for (const [other, { raft }] of this.#nodes) {

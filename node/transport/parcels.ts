@@ -26,8 +26,8 @@ import { messageFormat } from './messages.ts';
 export interface Greeting {
   readonly from: NodeId;
   /**
-   * The sender's incarnation. Within one incarnation, a connection replaces those with a lower `connection`
-   * number.
+   * Identifies the sender's process, and changes at each restart. If one process opens several connections,
+   * the receiver keeps the one with the highest `connection` number.
    */
   readonly incarnation: number;
   readonly connection: number;

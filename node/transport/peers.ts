@@ -1,7 +1,7 @@
 /**
  * The connection handling that both peer protocols share: an outgoing link to each peer, and one listener for
- * incoming connections. The number of connections that have not identified themselves is limited, so that
- * they cannot lock out real peers.
+ * incoming connections. An incoming connection must identify its peer. Only a limited number of unidentified
+ * connections stay open, so that they cannot lock out real peers.
  */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';

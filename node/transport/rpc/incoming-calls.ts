@@ -18,8 +18,8 @@ export class IncomingCalls {
   /** The requests that have no response yet, in order of arrival. */
   #openRequests: OpenRequest[] = [];
   /**
-   * Counts the requests. The count is passed to the core as a message's `round` or `attempt`, and the core
-   * echoes it, so that the core's response can be matched to exactly one request.
+   * Numbers the incoming requests. The core receives a request's number as `round` or `attempt`, and repeats
+   * the number in its response. That identifies the request to which the response belongs.
    */
   #requestCount = 0;
 
@@ -99,9 +99,9 @@ export class IncomingCalls {
       case 'vote': {
         const { pre, granted, committed, voterTerm } = message;
         const response = { voteGranted: granted, committed };
-        // The core responds to every pre-vote request, so a pre-vote completes exactly one request. The core
-        // can ignore a real vote request while it has a live leader, so a real vote also completes the
-        // candidate's earlier vote requests.
+        // The core responds to every pre-vote request, so each pre-vote response completes exactly one
+        // request. Real vote requests differ: the core ignores them while it has a live leader. A real vote
+        // therefore also completes any earlier requests of that candidate that got no response.
         if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
         return this.#settle(term, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;
@@ -127,7 +127,7 @@ export class IncomingCalls {
       case 'heartbeat-ack':
         return this.#settle(term, (open) => {
           if (open.kind !== 'heartbeat' || open.round !== message.round) return false;
-          // `matched` is below the request's `prevLogIndex` if some entries up to there are not durable yet.
+          // `matched` counts only durable entries, so it can be lower than the request's `prevLogIndex`.
           return message.missing ? { success: false } : success(message.matched, open.sent.index);
         });
       case 'snapshot-ack':

@@ -84,15 +84,16 @@ export class OutgoingCalls {
     if (request === undefined) return [];
     this.#openRequests.delete(id);
     const isPreVote = request.kind === 'vote-request' && request.pre;
-    // A response with a higher term makes the request stale, so its other fields are ignored.
+    // The peer is in a higher term, so the request was stale. Report only that term, and ignore the rest of
+    // the response.
     if (term > (isPreVote ? request.term - 1 : request.term)) return [{ kind: 'stale', term }];
     switch (request.kind) {
       case 'vote-request': {
         const { pre } = request;
         const granted = fields.flag('voteGranted');
         const committed = readPosition(fields, 'committed');
-        // A granted vote counts for the term that was requested, even if the voter's response carries the
-        // older term that it had before.
+        // A granted vote counts for the term in the request. The term in the response can be lower, because
+        // some voters respond with the term that they had before the request arrived.
         const votedIn = granted ? request.term : term;
         return [{ kind: 'vote', term: votedIn, voterTerm: term, pre, granted, committed }];
       }
@@ -109,8 +110,8 @@ export class OutgoingCalls {
       }
       case 'heartbeat': {
         const { round, sent } = request;
-        // If the leader had compacted the last entry that it sent, the heartbeat used `prevLogIndex` 0. A
-        // successful response then proves nothing about the peer's log.
+        // A heartbeat normally carries the last sent entry as `prevLogIndex`. If the leader has compacted
+        // that entry, `prevLogIndex` is 0 instead. Every log matches at 0, so success then proves nothing.
         const missing = !fields.flag('success') || (sent.index > 0 && sent.term === 0);
         const matched = missing ? 0 : readMatched(fields, previousOf(request).index);
         return [{ kind: 'heartbeat-ack', term, round, matched, missing }];

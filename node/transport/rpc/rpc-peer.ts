@@ -82,8 +82,8 @@ export class RpcPeer {
    */
   request(socket: Socket, fields: Fields): void {
     if (this.#peerSocket !== socket) {
-      // The peer has reconnected. It uses one connection at a time, so it would never read responses on the
-      // previous connection. Close that connection and forget its requests.
+      // The peer has opened a new connection, and no longer reads responses on the previous one. Close the
+      // previous connection, and forget the requests that arrived on it.
       this.#peerSocket?.destroy();
       this.#peerSocket = socket;
       this.#codec.incomingCalls.ended();
