@@ -1,8 +1,8 @@
 /**
- * Detects nodes that bypass the lab's proxied links, for example because they dial addresses that their peers
- * advertise. Network faults then have no effect, so the run can neither blame the nodes for ignoring a
- * partition nor claim to have tested one. A bypass is proved by a node that has information which cannot have
- * reached it through the proxies.
+ * Detects nodes that talk to each other directly instead of through the lab's proxies. This happens, for
+ * example, if a node dials the address that a peer advertises. The proxies inject the network faults, so
+ * those faults then have no effect. Such a run has not tested partitions, and must not blame the nodes for
+ * ignoring one. A bypass is proved when a node has information that the proxies cannot have delivered.
  */
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
@@ -46,7 +46,8 @@ export function withBypass(bypass: Evidence, results: readonly Result[]): readon
 
 export function findBypass(facts: Facts): Evidence | undefined {
   const flows = valueFlows(facts.operations);
-  // Nodes that were added outside the lab are unknown to it, and may relay messages around a partition.
+  // If the simulator changes the membership, it may add nodes that the history does not show. Those nodes
+  // could relay messages around a partition, so partitions prove nothing in such a run.
   const reaches = facts.plan.othersChangeVoters === true ? [] : connectivityOf(facts, []);
   const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
   const proof =
@@ -67,11 +68,14 @@ interface ValueFlow {
   readonly read: Operation;
 }
 
-/** Returns the reads in which a node returned a value that clients had only sent to other nodes. */
+/**
+ * Returns the reads that prove communication between nodes: one node returned a value, but clients had sent
+ * that value only to other nodes.
+ */
 function valueFlows(operations: readonly Operation[]): ValueFlow[] {
   const writes = Map.groupBy(operations, valueToWrite);
-  // A compare-and-set also sends its expected value to a node, which then knows that value without
-  // replication.
+  // A compare-and-set request contains its expected value. The node that receives the request therefore
+  // learns that value without replication.
   const comparisons = Map.groupBy(operations, ({ invoke }) =>
     invoke.type === 'invoke' && invoke.f === 'cas' ? invoke.value.from : undefined,
   );
@@ -100,8 +104,9 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
   const sent = peerBytesSent(facts);
   if (sent === undefined) return undefined;
   const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
-  // The last byte count was sampled at an unknown time before its event was recorded, but after the previous
-  // `usage` event and after the stop phase began. Only events before that point are certainly covered by it.
+  // The exact time at which the proxies' byte counters were last read is unknown. It is after the previous
+  // `usage` event, and after the start of the stop phase. So only traffic before those events has certainly
+  // been counted.
   const countedAfter =
     facts.history.findLast(
       ({ f, value, index }) => index < sent.index && (f === 'usage' || (f === 'phase' && value === 'stop')),
@@ -159,8 +164,8 @@ function valueAcrossCut(
 }
 
 /**
- * Finds a follower whose commit index kept up with a leader that could not reach it. Unlike `valueAcrossCut`,
- * this detects a bypass even if followers serve no reads.
+ * Finds a follower whose commit index kept up with the leader's, although a partition separated the two
+ * nodes. Unlike `valueAcrossCut`, this detects a bypass even if followers serve no reads.
  */
 function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts): Evidence | undefined {
   let at = 0;
@@ -175,9 +180,10 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
       const [first, last] = [leading[0], leading.at(-1)];
       if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
         continue;
-      // The leader's last log index in its first status during the partition limits the entries that it can
-      // have sent before the partition. The leader's commit index would not be a valid limit, because a new
-      // leader's commit index can be behind a follower's.
+      // Before the partition, the leader can only have sent entries that were in its log. So its last log
+      // index, taken from its first status in the partition, is an upper bound for what the follower can have
+      // received. The leader's commit index is no such bound, because a new leader's commit index can be
+      // behind a follower's.
       const sentMax = first.status.lastLogIndex ?? Infinity;
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;

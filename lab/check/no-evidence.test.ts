@@ -1,4 +1,4 @@
-/** Tests that no property and no sub-check passes on a run that gave it nothing to examine. */
+/** Tests that a check never passes without evidence. This applies to every property and every sub-check. */
 import { describe, expect, test } from '@jest/globals';
 import { features } from '../formats/history/features.ts';
 import { RunBuilder } from './testdata/run-builder.ts';

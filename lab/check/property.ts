@@ -95,8 +95,8 @@ interface OutcomeFields {
 }
 
 /**
- * What a property's check returns: at least one finding, or an outcome. A bare empty list is not allowed,
- * because a pass must come with a count of what was examined.
+ * What a property's check returns: either at least one finding, or a `CheckOutcome`. An empty list of
+ * findings is not enough for a pass, because a pass must also count what was examined.
  */
 export type PropertyOutcome = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
 
@@ -218,8 +218,9 @@ export function overloaded(concern: Concern, summary: string, events: readonly n
 }
 
 /**
- * Returns the finding for a node that missed a time limit of `limitNs`. This is a liveness failure, unless an
- * overloaded machine may have cost the node some of that time, in which case it is inconclusive.
+ * Returns the finding for a node that missed a time limit of `limitNs`. Normally this is a liveness failure.
+ * The finding is inconclusive if an overloaded machine may have caused the delay.
+ *
  * @param measured the interval from the start of the time limit until the node was seen to be late
  */
 export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {

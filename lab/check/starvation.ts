@@ -14,7 +14,10 @@ import { injectedSteps } from './facts/steps.ts';
 import { inconclusive, overloaded, type Finding } from './property.ts';
 import { seconds } from './format.ts';
 
-/** The fraction of the fault phase that may be lost to outages which the plan's faults do not explain. */
+/**
+ * The maximum fraction of the fault phase that may be unexplained outage. An outage is unexplained if the
+ * injected faults do not account for it.
+ */
 const outageShareMax = 1 / 2;
 /**
  * Outages only count once their total exceeds this multiple of the time allowed for a recovery. Otherwise one
@@ -64,8 +67,8 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
 }
 
 /**
- * Returns how many nanoseconds of an outage the plan explains: the longest overlap with one fault, or the
- * time without a running majority if that is longer.
+ * Returns how many nanoseconds of an outage the injected faults explain. This is the larger of two times: the
+ * longest overlap of the outage with a single fault, and the time for which no majority was running.
  */
 function plannedNs(facts: Facts, outage: Span): number {
   const faults = injectedSteps(facts.steps).filter(

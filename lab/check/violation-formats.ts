@@ -9,8 +9,8 @@ import type { Violation } from './invariants/violation.ts';
 const proofLinesMax = 4;
 
 /**
- * Converts a violation to the format of `Evidence.deed`. If trace lines prove the violation, `atNs` and
- * `line` come from the last of them that the violating node printed.
+ * Converts a violation to the format of `Evidence.deed`. If the proof consists of trace lines, `atNs` and
+ * `line` come from the violating node's last line in the proof.
  */
 export function formatDetails({ node, message, atNs, operation, proof }: Violation): {
   readonly node: NodeId;

@@ -32,7 +32,8 @@ export function hintFrom(properties: readonly PropertyResult[]): ReturnType<type
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
-  // Violations in captured messages are sorted by time. Only the earliest can be the cause of the others.
+  // The violations in captured messages are sorted by time. Only the earliest is kept as a possible cause,
+  // because the later ones may be its consequences.
   const firstCaptured = hints.find((hint) => hint.deed !== undefined);
   const candidates = hints.filter((hint) => hint === firstCaptured || hint.deed === undefined);
   // The catalogue of rules lists causes before their consequences, so the first matching rule is chosen.

@@ -15,7 +15,10 @@ export function restoredUpTo({ pollsByNode }: Facts, { node, life, status }: Pol
   return first?.status.snapshotIndex ?? 0;
 }
 
-/** Returns whether most nodes that had applied the entry at `index` no longer had it after a restart. */
+/**
+ * Returns whether restarts lost the entry at `index`. Of the nodes that applied the entry and then restarted,
+ * more than half must have come back without the entry.
+ */
 function isForgotten({ pollsByNode }: Facts, index = Infinity): boolean {
   const kept = [...pollsByNode.values()].flatMap((polls) => {
     const applied = polls.findIndex(({ status }) => (status.appliedIndex ?? 0) >= index);

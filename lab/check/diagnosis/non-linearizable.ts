@@ -1,6 +1,6 @@
 /**
- * Names the rule that explains a history which is not linearizable. If a response misses an earlier write,
- * the node's `/status` shows whether the node had not applied that write yet, or has lost it since.
+ * Names the Raft rule that explains a non-linearizable history. A node's response may miss an earlier write
+ * for two reasons: the node has not applied the write yet, or has lost it. The node's `/status` shows which.
  */
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
@@ -49,8 +49,9 @@ function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRule
     const isDeposed = states.some(({ node }) => isDeposedLeader(facts, node, read));
     return isDeposed ? 'reads-need-round' : 'reads-wait-for-applying';
   }
-  // Blame the snapshot if every node that may have served the read had applied the missed write, and one of
-  // them had restored a snapshot that should contain that write.
+  // An incomplete snapshot is the likely cause if two conditions hold. First, every node that may have served
+  // the read had applied the missed write. Second, one of those nodes had restored a snapshot that covers the
+  // write.
   const all = states.flatMap(({ before }) => before ?? []);
   const hadIt = states.every(({ before }) => (before?.status.appliedIndex ?? 0) >= upTo);
   return hadIt && all.some((poll) => restoredUpTo(facts, poll) >= upTo) ? 'snapshots-are-whole' : undefined;
@@ -60,8 +61,8 @@ function ruleOfStaleResponse(facts: Facts, core: readonly Operation[]): RaftRule
 const statusWindowNs = 3e8;
 
 /**
- * A node whose state may have produced a response, with its statuses just before the request and just after
- * the response.
+ * A node that may have served a read. `before` is the node's status just before the request, and `after` is
+ * its status just after the response.
  */
 interface State {
   readonly node: NodeId;
@@ -85,8 +86,8 @@ function statesServing({ pollsByNode }: Facts, read: Operation): State[] {
 }
 
 /**
- * Returns a log index that is lower than the index of the write's entry: the highest commit index that any
- * node reported before the write started.
+ * Returns a lower bound for the log index of a write: the highest commit index that any node reported before
+ * the write started. The write's entry comes after that index.
  */
 function indexBefore({ polls }: Facts, { startNs }: Operation): number {
   const earlier = polls.filter(({ answeredNs }) => answeredNs < startNs);
@@ -94,8 +95,8 @@ function indexBefore({ polls }: Facts, { startNs }: Operation): number {
 }
 
 /**
- * Returns an upper bound for the index of the write's entry: the last log index of the first leader that was
- * polled after the write completed.
+ * Returns an upper bound for the log index of a write. The bound is the `lastLogIndex` in the first status
+ * that a leader reported after the write completed.
  */
 function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
   let latestTerm = 0;
@@ -108,8 +109,8 @@ function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
 }
 
 /**
- * Returns whether, around the time of the operation, another node was the leader of the latest term and had
- * entries after `index`. If so, the missed write was not lost, and `node` was merely behind.
+ * Returns whether another node led the latest term around the time of the operation, and had entries after
+ * `index`. If so, the cluster had not lost the write that the operation missed. `node` was merely behind.
  */
 function hasNewerLeader(
   { polls }: Facts,

@@ -1,5 +1,5 @@
 /**
- * Picks, among several violations in the traces, the one that concerns the same write as the evidence of a
+ * The nodes' traces may show several violations. This file picks the one that concerns the same write as the
  * failed property. Otherwise the report would show one write as the symptom and another as the cause.
  */
 import { valueToWrite } from '../../formats/history/operations.ts';

@@ -48,8 +48,8 @@ export function requestedChangesOf(history: readonly HistoryEvent[]): RequestedC
 export function committedChanges(goals: readonly RequestedChange[]): CommittedChange[] {
   return goals.flatMap(({ tries }) => {
     const succeeded = tries.find(({ completion }) => completion?.type === 'ok');
-    // An earlier attempt may already have made the change, so compare the configuration before the first
-    // attempt with the one that the successful attempt requested.
+    // An earlier attempt may already have made the change. So the old configuration is taken from the first
+    // attempt, and the new configuration from the successful attempt.
     const { invoke: first } = tries[0] ?? {};
     if (succeeded?.completion === undefined || first === undefined) return [];
     const { to } = succeeded.invoke.value;
@@ -64,9 +64,9 @@ export function committedChanges(goals: readonly RequestedChange[]): CommittedCh
 }
 
 /**
- * Returns the request that caused the change. Normally that is the successful request. But if the change had
- * already been applied by then, the cause is the last request with an unknown outcome. This happens, for
- * example, when a leader removes itself and never responds.
+ * Returns the request that caused a membership change. Normally that is the successful request. But an
+ * earlier request may have made the change without getting a response, for example when a leader removes
+ * itself. In that case, returns the last request with an unknown outcome.
  */
 function causingRequest(tries: readonly ChangeAttempt[], succeeded: ChangeAttempt): ChangeEvent {
   const { from, to } = succeeded.invoke.value;

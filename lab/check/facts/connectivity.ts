@@ -32,9 +32,9 @@ export function connectivityOf(
     conditions.every((what) => one[what] === other[what]);
   return mergePeriods(periods, (period) => period, isSame).map((period) => {
     const { up, starting, possible, silent, fromNs, toNs, endIndex } = period;
-    // No link counts as cut while any fault is being injected or healed, because the proxies may then release
-    // data that another fault is holding back. Toxiproxy forwards a held chunk when its chain of toxics
-    // changes, and the lab recreates a proxy that is stuck.
+    // While any fault is being injected or healed, no link counts as cut, because a proxy may then leak data
+    // that another fault is holding back. There are two causes: Toxiproxy forwards held data when its list of
+    // faults ("toxics") changes, and the lab recreates a proxy that is stuck.
     const faults = activeFaultsOf(period);
     const down = nodes.filter((node) => !up.has(node) && !starting.has(node));
     return {

@@ -1,4 +1,7 @@
-/** Derives from a run's plan and history the data that all properties and reports query (`Facts`). */
+/**
+ * Computes `Facts`: the data about a run that all checks and reports use. It is derived from the run's plan
+ * and history.
+ */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NodeId, Phase } from '../../formats/history/history.ts';
 import { delaysOf, type Delays } from '../../formats/history/delays.ts';
@@ -69,7 +72,10 @@ export interface Facts extends Run, Delays, RunSetup {
   readonly periods: readonly Period[];
   /** The intervals in which no fault was active and every started node was running. */
   readonly calm: readonly Span[];
-  /** The fault-free intervals with a known configuration and no pending change or leadership transfer. */
+  /**
+   * The intervals with no fault, a known configuration, and no membership change or leadership transfer in
+   * progress.
+   */
   readonly settled: readonly StableInterval[];
   /** The configurations that may be in effect at the end of the run. The end-of-run checks use them. */
   readonly finalConfigurations: readonly Membership[];

@@ -7,7 +7,8 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { mergePeriods, type Period, type Span } from './periods.ts';
 
 /**
- * A fault-free interval with a known configuration and no pending membership change or leadership transfer.
+ * An interval with no fault, a known configuration, and no membership change or leadership transfer in
+ * progress.
  */
 export interface StableInterval extends Span {
   readonly configuration: Membership;
@@ -15,7 +16,7 @@ export interface StableInterval extends Span {
   readonly nodes: readonly NodeId[];
 }
 
-/** Returns the fault-free intervals. Membership changes and leadership transfers may be pending in them. */
+/** Returns the fault-free intervals. A membership change or leadership transfer does not count as a fault. */
 export function faultFreeIntervals(periods: readonly Period[]): Span[] {
   return mergePeriods(periods, (period) => (isFaultFree(period) ? {} : undefined));
 }

@@ -28,13 +28,16 @@ interface Conditions {
   readonly down: ReadonlySet<NodeId>;
   /** The nodes that the lab may have started, although the history does not show them as up yet. */
   readonly starting: ReadonlySet<NodeId>;
-  /** The nodes that were paused: a plan step had paused them, and none had resumed or restarted them yet. */
+  /** The nodes that were paused with SIGSTOP, and had not been resumed or restarted yet. */
   readonly paused: ReadonlySet<NodeId>;
   /** The nodes that had sent no bytes to any peer since the start of the run. */
   readonly silent: ReadonlySet<NodeId>;
   /** Whether the lab had isolated a voter from its peers for the reads at the end of the run. */
   readonly isCutOff: boolean;
-  /** The IDs of the pending membership change and leadership transfer requests. */
+  /**
+   * The IDs of the requests for a membership change or leadership transfer that are still waiting for a
+   * response.
+   */
   readonly requests: ReadonlySet<number>;
   /** The configurations that may have been in effect. */
   readonly possible: readonly Membership[];
@@ -80,9 +83,11 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
 }
 
 /**
- * Returns, for each node with a sent-bytes count of zero, the history index up to which it definitely sent
- * nothing to its peers. A count is sampled at an unknown time between the previous `usage` event and the one
- * that reports it, so the index is that of the previous event.
+ * Returns, for each node, the history index up to which the node certainly sent nothing to its peers. Nodes
+ * that never had a byte count of zero are omitted.
+ *
+ * A `usage` event reports byte counts that were read at some time after the previous `usage` event. So a
+ * count of zero proves silence only up to that previous event.
  */
 function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, number> {
   const silentUntil = new Map<NodeId, number>();
@@ -143,8 +148,8 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
 function afterStage(conditions: Conditions, value: NemesisEvent['value']): Conditions {
   const { step, stage, fault, nodes } = value;
   if (!impairsNodes(fault)) {
-    // A membership step starts the spare nodes that it adds right after this event. They may be running
-    // before the history shows them as up, so they count as starting.
+    // Right after this event, a membership step starts the spare nodes that it will add to the cluster. Those
+    // nodes may be running before the history shows them as up, so they count as starting.
     if (fault.kind !== 'membership' || stage !== 'begins') return conditions;
     return { ...conditions, starting: conditions.starting.union(new Set(nodes)) };
   }

@@ -58,9 +58,9 @@ export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])
 }
 
 /**
- * Returns the configuration in a status, but only if the node reports it as committed, since another leader
- * may still overwrite an uncommitted one. Returns undefined for a node that is waiting to be added, which
- * reports no voters.
+ * Returns the configuration in a status, if the node reports that configuration as committed. An uncommitted
+ * configuration is ignored, because another leader may still overwrite it. Also returns undefined if the
+ * status lists no voters, as for a node that is waiting to be added.
  */
 export function committedConfiguration({ voters = [], configIndex, commitIndex }: Status) {
   if (voters.length === 0 || configIndex === undefined || commitIndex === undefined) return undefined;

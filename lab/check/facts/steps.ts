@@ -20,8 +20,8 @@ export interface StepTimes {
 }
 
 /**
- * @param hasDiskFaults false if the cluster could not inject disk faults. Steps that claim to have injected
- * one are then left out.
+ * @param hasDiskFaults false if the cluster could not inject disk faults. Plan steps with a disk fault are
+ * then left out, even if the history records the fault as injected.
  */
 export function stepsOf(
   history: readonly HistoryEvent[],
@@ -39,8 +39,8 @@ export function stepsOf(
     const timeOf = (event: NemesisEvent | undefined): number => event?.time ?? endNs;
     const endsNs = timeOf(at('ends'));
     const killsNodes = fault.kind === 'kill' || fault.kind === 'power-cut';
-    // Two kinds of step count from their first event, because they take effect before they are recorded as
-    // active. A kill aborts the open operations at once, and later requests avoid the dead node. A membership
+    // Normally a fault takes effect when the history records it as active. Two kinds take effect earlier, at
+    // the first event of their plan step. A kill immediately aborts the operations in flight. A membership
     // change or leadership transfer is already complete when it is recorded as active.
     const effectiveFromNs = killsNodes || !impairsNodes(fault) ? first.time : timeOf(active);
     return {

@@ -254,7 +254,7 @@ export const raftRules = {
 
 export type RaftRuleName = keyof typeof raftRules;
 
-/** The names of all rules, in order. If violating one rule can lead to violating another, it comes first. */
+/** The names of all rules. If violating rule A can lead to violating rule B, then A is listed before B. */
 export const raftRuleNames = Object.keys(raftRules) as readonly RaftRuleName[];
 
 /** Returns the rule as a sentence that ends with its source. */

@@ -34,9 +34,9 @@ export function describeVoters({ voters, outgoing }: VoterConfig): string {
 }
 
 /**
- * Describes a missing quorum for an error message: the voters of the first configuration, and which of them
- * were counted ("only n1", "no voter"). Returns undefined if the counted nodes form a quorum in any of the
- * configurations, or if there are no configurations.
+ * Checks whether the counted nodes form a quorum in any of the configurations. If they do, or if `configs` is
+ * empty, returns undefined. Otherwise returns two texts for an error message: the voters of the first
+ * configuration, and the voters that were counted ("only n1", "no voter").
  */
 export function missingQuorum(
   configs: readonly VoterConfig[],

@@ -4,7 +4,8 @@ import { applyOrder } from './apply-order.ts';
 
 test('a warning of the course bridge becomes a note that names the node and the entry', () => {
   const log = '   1.250 s  warning: applyCh delivered entry 7 after index 7\n';
-  // Only logs with free-form lines are passed to the checks, so the warning must count as one.
+  // A node's log is passed to the checks only if it has lines other than trace lines. The warning must count
+  // as such a line.
   expect(hasFreeFormLines(log)).toBe(true);
   const logs = new Map([['n1', '   1.000 s  applyCh is open\n']]);
   expect(applyOrder({ logs })).toBeUndefined();

@@ -7,8 +7,8 @@ import type { Facts } from '../facts/facts.ts';
 const warning = /warning: (applyCh delivered entry \d+ after index \d+)/;
 
 /**
- * Returns a note for the report if a student's raft.go delivered an entry twice or out of order. The lab's
- * state machine skips such an entry, so no response to a client would reveal it.
+ * Returns a note for the report if a student's raft.go delivered an entry on `applyCh` twice or out of order.
+ * The lab's state machine skips such an entry, so clients would never notice the bug.
  */
 export function applyOrder({ logs }: Pick<Facts, 'logs'>): string | undefined {
   for (const [node, log] of logs ?? []) {

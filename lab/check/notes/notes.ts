@@ -23,7 +23,10 @@ function stalledNode(facts: Facts): string | undefined {
   return `${node} stalled at ${seconds(fromNs)}, although no fault was blocking it. It was waiting at: ${waits.join(', ')}.`;
 }
 
-/** The number of election timeouts after which a healed fault no longer explains an election. */
+/**
+ * An election is attributed to a fault if it occurs within this many election timeouts after the fault was
+ * healed.
+ */
 const settledAfterTimeouts = 5;
 /** The number of unexplained elections that triggers the warning. A single one may be due to machine load. */
 const electionsMin = 2;

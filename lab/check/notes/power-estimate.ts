@@ -9,15 +9,15 @@ import { chanceWithin } from './chance.ts';
 import figures from './measured-power.json' with { type: 'json' };
 
 /**
- * For each mutant and seed, the seconds that a default run took to detect the mutant, or null if it did not.
- * `make power` writes these figures.
+ * Measured detection times, written by `make power`. For each mutant (a node with a deliberate bug), it lists
+ * one time per seed: the seconds until a default run detected the bug, or null if the run missed the bug.
  */
 export const measuredPower: readonly (readonly [mutant: string, caughtAfter: readonly (number | null)[]])[] =
   Object.entries(figures);
 const votersMeasured = 5;
 /**
- * The throughput below which the estimate does not apply: a third of the measured runs' request rate. The
- * limit is this low because even a correct cluster loses almost half of its throughput to the faults.
+ * The minimum throughput at which the estimate is valid: a third of the request rate of the measured runs.
+ * The limit is this low because even a correct cluster loses almost half of its throughput to the faults.
  */
 const responsesPerSecondMin = 400 / 3;
 /** The maximum time that the measured runs spent on starting the nodes and on the final checks. */
@@ -38,8 +38,8 @@ export function expectedShown(runs: number, seconds: number): number {
 }
 
 /**
- * Returns the number of runs after which, according to the measurements, another run detects almost nothing
- * new.
+ * Returns how many runs are worthwhile. According to the measurements, further runs detect almost no new
+ * bugs.
  */
 export function worthwhileRuns(): number {
   const measured = Math.min(...measuredPower.map(([, caughtAfter]) => caughtAfter.length));

@@ -32,9 +32,9 @@ export const alive = property('alive', 'safety', (facts) => {
       details: lines,
     };
     if (value.reason !== 'not-ready') return [violation(evidence)];
-    // Time spent waiting for a CPU is not subtracted here, because the lab already extended the limit for it
-    // before giving up on the node. The history can show less than the full limit if its clock stopped while
-    // the lab was stalled, and the finding is then inconclusive.
+    // Ignore CPU waits here, because the lab already extended the time limit by them before giving up on the
+    // node. Stalls of the lab still count: they can leave the node less than the full limit, and the finding
+    // is then inconclusive.
     const limitNs = readyWithinMs * nsPerMs;
     const fromNs = Math.max(time - limitNs, changedNs.get(node) ?? 0);
     return [late({ ...facts, processorWaits: [] }, { fromNs, toNs: time }, limitNs, evidence)];

@@ -127,8 +127,9 @@ function outagesOf(interval: Span, served: readonly number[], graceNs: number): 
 }
 
 /**
- * Returns whether every voter received a request during the outage. The request must be late enough for a
- * leader to have been elected, and early enough to get a response.
+ * Returns whether every voter received a request during the outage. Requests early in the outage do not
+ * count, because an election may still be running. Nor do requests at its very end, which had no time for a
+ * response.
  */
 function everyVoterGotRequest(
   { voters }: ServingInterval,

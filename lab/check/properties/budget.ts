@@ -9,7 +9,10 @@ import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 
-/** The bytes that a node may send per operation: a few hundred times an entry and its acknowledgement. */
+/**
+ * The bytes that a node may send per operation. This is a few hundred times the size of an entry and its
+ * acknowledgement.
+ */
 const bytesPerOperation = 32 * 1_024;
 /** The additional bytes that a node may send per second, for heartbeats, elections and other idle traffic. */
 const bytesPerSecond = 64 * 1_024;

@@ -43,7 +43,8 @@ export const compaction = property('compaction', 'safety', (facts) => {
     reason: 'no node took a snapshot, and no log grew long enough to require one',
     remedy: 'Run longer, or with a higher --rate.',
   };
-  // Only logs with a snapshot count as examined. A short log without one does not show that compaction works.
+  // Count only the logs that have a snapshot as evidence. A log that is short but has no snapshot does not
+  // show that compaction works.
   const logs = finalPolls.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
   const noneBehind = {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
@@ -119,8 +120,8 @@ function mebibytes(bytes: number): number {
 }
 
 /**
- * A node that, when its partition was healed, was missing entries that the other voters had already
- * compacted.
+ * A node that needed a snapshot when its partition was healed, because the other voters had compacted the
+ * entries that it was missing.
  */
 interface LaggingNode {
   readonly node: NodeId;

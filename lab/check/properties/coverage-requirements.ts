@@ -81,9 +81,9 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   if (diskFault !== undefined) return diskFault;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
-    // No deposed leader was seen. That is fine if every leader stepped down before its successor wrote, so
-    // the requirement is skipped. But if the lab stalled, it may have missed one, so the requirement still
-    // applies.
+    // The run never saw an old leader that stayed in office after its successor had written. If every leader
+    // stepped down in time, that cannot happen, so the requirement is skipped. But a stalled lab may have
+    // overlooked such a leader, so after a stall the requirement still applies.
     const faults = phases.get('faults') ?? { fromNs: 0, toNs: Infinity };
     return lagWithin(facts, faults) === undefined
       ? {

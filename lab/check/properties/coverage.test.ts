@@ -28,7 +28,8 @@ describe('coverage', () => {
     expect(seen(150, 160)).toBe(1);
     expect(seen(150, 300)).toBe(1);
     expect(seen(201, 300)).toBeUndefined();
-    // A kill counts from the start of its step, because it aborts operations before it is recorded as active.
+    // A kill counts as active from the start of its plan step, because it aborts operations before the
+    // history records the fault as active.
     expect(seenOf('kill')(50, 105)).toBe(1);
     expect(seenOf('kill')(50, 99)).toBeUndefined();
   });
@@ -246,8 +247,8 @@ describe('coverage', () => {
     expect(checkedWith(['snapshot'])).toEqual(['fault:kill']);
     const without = new RunBuilder(needs('fault:membership')).status(5, 'n1', {}).build();
     expect(coverage(without)).toHaveProperty('notJudged');
-    // If no node ever responded, their features are unknown, so the requirement is missed rather than
-    // skipped.
+    // If no node ever responded, the nodes' features are unknown. The requirement then counts as unmet, not
+    // as skipped.
     expect(coverage(new RunBuilder(needs('fault:membership')).build())).toMatchObject({
       verdict: 'undecided',
     });

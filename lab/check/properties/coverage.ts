@@ -184,8 +184,8 @@ function deposedLeaders({ polls, operations }: Facts): number {
 }
 
 /**
- * Counts the snapshots that each node installed, according to its statuses. If its trace shows more, that
- * count is used, because a node can install a snapshot and go down before the next status poll.
+ * Counts the snapshots that each node installed. The count comes from the node's statuses or from its trace,
+ * whichever shows more. Statuses can miss a snapshot if the node goes down before the next poll.
  */
 function snapshotInstalls({
   history,

@@ -71,8 +71,8 @@ function violationEvidence(
   const core = found.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);
   const explanation = `${capital(found.anomaly)} on key ${key}: ${found.explain(wordingOf(operations, timeText))}`;
-  // An operation that took effect although it was reported as failed was usually retried, so list its
-  // attempts.
+  // In an "aborted read", a write took effect although its response said that it had not. This usually
+  // involves a retry, so list the attempts of the operations.
   const isAborted = found.anomaly === 'aborted read';
   const sent = isAborted ? core.flatMap(describeRetries) : [];
   const rule = ruleOfResponses(facts, core, isAborted);

@@ -34,8 +34,8 @@ export const messages = property('messages', 'safety', (facts) => {
   const responses = [...writeResponses(facts), ...operatorResponses(facts)].filter(
     ({ node }) => !fakePeers.includes(node),
   );
-  // Runs that record their proxy in the history also timestamp messages and history events from the same
-  // origin, so they need no allowance for clock error.
+  // Every run that records its proxy in the history also uses one clock for messages and history events. Such
+  // a run needs no allowance for clock error.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
   const index = MessageIndex.of(captured);
   const { violations, compared } = checkResponses(
@@ -140,8 +140,9 @@ function shutdownsOf({ lives, history }: Facts): readonly NodeEvent[] {
 }
 
 /**
- * Returns the indexes of the committed configurations that the nodes reported. The lower index of two
- * consecutive statuses is used, because a node need not read the fields of one status atomically.
+ * Returns the log indexes of the committed configurations that the nodes reported. A node need not read the
+ * fields of its status atomically, so a single status may be inconsistent. Therefore the lower `configIndex`
+ * of two consecutive statuses is used.
  */
 function reportedConfigurations({ pollsByNode }: Facts): readonly NodeEvent[] {
   return [...pollsByNode.values()].flatMap(successivePolls).flatMap(([{ node, status }, next]) => {

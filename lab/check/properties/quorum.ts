@@ -63,8 +63,8 @@ export const quorum = property('quorum', 'safety', (facts) => {
 });
 
 /**
- * Returns the nodes that could both have received a request sent to `targets`, and have sent an
- * acknowledgement to `responder`, directly or through other nodes.
+ * Returns the nodes that could have acknowledged a request. Such a node is reachable from `targets`, which
+ * received the request, and can itself reach `responder`. Paths through other nodes count.
  */
 function informed(
   connectivity: Connectivity,
@@ -78,8 +78,8 @@ function informed(
 }
 
 /**
- * Returns whether the node's commit index did not rise between its last status before the write and its first
- * status after the response. If so, it acknowledged a write that was not committed.
+ * Returns whether the node acknowledged a write before the write was committed. This is certain if the node's
+ * commit index did not rise between a status before the write and a status after the response.
  */
 function respondedBeforeCommit({ pollsByNode }: Facts, operation: Operation): boolean {
   const polls = pollsByNode.get(nodeOf(operation)) ?? [];
@@ -98,8 +98,8 @@ export function isServedWithoutQuorum(facts: Facts, operation: Operation): boole
 }
 
 /**
- * Returns the nodes that could have acknowledged the operation, or undefined if they form a majority of any
- * possible configuration.
+ * Returns the nodes that could have acknowledged the operation, if they are only a minority. Returns
+ * undefined if they are a majority in at least one configuration that may have been in effect.
  */
 function minorityInformedOf(
   operation: Operation,
@@ -119,7 +119,7 @@ function changesWithoutQuorum(facts: Facts): Check {
   let changes = 0;
   const findings = facts.tries.flatMap(({ invoke, completion }) => {
     const { from, to } = invoke.value;
-    // A leader may accept a request for the current configuration immediately.
+    // A request for the configuration that is already in effect changes nothing, so it needs no quorum.
     if (isSameMembership(from, to)) return [];
     const before = facts.periods.find(({ endIndex }) => endIndex >= invoke.index);
     const [certain, ...others] = before?.possible ?? [];

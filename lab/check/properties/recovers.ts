@@ -59,7 +59,7 @@ export function recoversFrom(
       ),
     ];
   // Measure until the last write ended, because on an overloaded machine the lab keeps writing after the time
-  // limit. A write without a response counts until the end of the run.
+  // limit. A write that never got a response is treated as ending with the run.
   const untilNs = writes.reduce(
     (latest, { endNs }) => Math.max(latest, Math.min(endNs, facts.endNs)),
     limitNs,
@@ -74,8 +74,8 @@ export function recoversFrom(
 }
 
 /**
- * Names the event from which the recovery time limit is measured. In a run without faults, that is not a
- * heal.
+ * Describes the event at which the time limit for recovery starts. Normally this is the healing of the last
+ * fault, but a run may have had no faults.
  */
 function describeStart({ steps }: Facts): string {
   return steps.some(({ fault, struck }) => impairsNodes(fault) && struck !== undefined)

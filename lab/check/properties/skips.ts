@@ -1,5 +1,5 @@
 /**
- * Reasons for skipping a check, with their remedies, that several checks share. Reports group the checks that
+ * The skip reasons that several checks share, each with a remedy for the user. Reports group the checks that
  * were skipped for the same reason.
  */
 import type { Skip } from '../../support/check-outcome.ts';
@@ -38,8 +38,8 @@ export function withoutChanges({ goals, polls, features }: Facts): Skip | undefi
 }
 
 /**
- * Returns why a check was skipped that needs a particular kind of membership change. `reason` is used unless
- * the run requested no membership change at all.
+ * Returns the skip reason for a check that needs a particular kind of membership change. If the run requested
+ * no membership change at all, the result says so. Otherwise the result is `reason`.
  */
 export function withoutChange(facts: Facts, reason: string): Skip {
   return withoutChanges(facts) ?? { reason, remedy: 'Run longer, or add such a change to the plan.' };

@@ -1,8 +1,8 @@
 /**
  * Checks the cluster-wide invariants (Raft, figure 3) in the simulator, which can see every log, disk and
- * message. The checks are incremental: each simulation step is checked in time proportional to what it
- * changed. For example, log matching is checked by induction: an index and a term must identify one entry and
- * the term of its predecessor.
+ * message. The checks are incremental, so they look only at what each simulation step changed. For example,
+ * log matching never compares whole logs. It only checks that entries with the same index and term have the
+ * same content and the same preceding term. The rest follows by induction.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { FirstEntries } from '../first-entries.ts';
@@ -86,7 +86,7 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
   readonly #initialConfig: CommittedConfig<Config>;
   /** The committed configurations after the initial one, in order. */
   readonly #configs: CommittedConfig<Config>[] = [];
-  /** The configuration that the node now being simulated was using at the start of its current step. */
+  /** The configuration that the currently simulated node was using when this simulation step started. */
   #stepConfig: CommittedConfig<Config>;
 
   constructor(options: Options<Entry, Config>) {
@@ -163,12 +163,12 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
   }
 
   /**
-   * Called before a node applies the committed entries after `lastApplied`. Determines the configuration in
-   * which the node counted their replicas, which is the last one that it has applied.
+   * Called before a node applies the committed entries after `lastApplied`. Determines which configuration
+   * the node used to count the replicas of those entries: the last configuration that the node has applied.
    *
-   * That can be the second-latest committed configuration, because a new leader may not know yet that the
-   * latest is committed. This is safe, since the quorums of the two intersect. It cannot be an older one,
-   * because a node that appends a configuration knows that the previous one is committed.
+   * A new leader may not know yet that the latest configuration is committed, and may still use the previous
+   * one. This is safe, because the quorums of the two intersect. The leader cannot be two configurations
+   * behind: a node that appends a configuration knows that the previous one is committed.
    */
   beforeApplying(lastApplied: number): void {
     this.#stepConfig = this.#latestConfig;
@@ -226,9 +226,9 @@ export class ClusterChecker<Entry extends Position, Config extends VoterConfig> 
   onAcknowledgementSent(node: NodeId, term: number, index: number): void {
     const { diskOf, report } = this.#options;
     const { hardState, lastIndex } = diskOf(node);
-    // An acknowledgement for an earlier term is not checked, because one flush may both store the entry and
-    // truncate it again. The entry is then missing from the disk, although the node did have it and took it
-    // into account in every vote since.
+    // Skip an acknowledgement for an earlier term. A later leader may have overwritten the entry, and a
+    // single flush may have covered both the append and the truncation. The entry is then missing from the
+    // disk, although the node behaved correctly.
     if (term < hardState.term) return;
     report(
       checkPersistedBeforeSent(node, { kind: 'acknowledgement', index, lastOnDisk: { index: lastIndex } }),

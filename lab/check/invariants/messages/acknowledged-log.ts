@@ -1,7 +1,7 @@
 /**
- * Tracks the entries that a node must have in its log, according to the captured messages. An entry that the
- * node acknowledged, or replicated as the leader, stays in its log until a later leader overwrites it. The
- * node's votes and vote requests must be consistent with that entry.
+ * Tracks the entries that a node must have in its log, according to the captured messages. These are the
+ * entries that the node acknowledged as a follower or replicated as the leader. Only a later leader may
+ * overwrite them. The node's votes and vote requests are checked against the last of these entries.
  */
 import type { AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
@@ -43,8 +43,8 @@ export class AcknowledgedLog {
   /** Records that the node acknowledged a request up to `matchIndex`. */
   acknowledges(request: AppendEntries, matchIndex: number, incarnation: number): void {
     const lastIndex = request.prevLogIndex + request.entries.length;
-    // Ignore a response that covers only some of the entries, or that was captured after a later leader
-    // contacted the node and possibly overwrote them.
+    // Ignore a response that covers only some of the entries. Also ignore it if a later leader has already
+    // contacted the node, because that leader may have overwritten the entries.
     if (request.term >= this.#leaderTerm && matchIndex >= lastIndex)
       this.#store(request, lastIndex, incarnation, false);
   }

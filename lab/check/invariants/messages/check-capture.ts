@@ -14,8 +14,8 @@ export interface NodeEvent {
   readonly node: NodeId;
   readonly timeNs: number;
   /**
-   * The index of the committed configuration that the node reported. The node cannot use an earlier
-   * configuration until it restarts. If this is undefined, the event means that the node's process stopped.
+   * The log index of a committed configuration that the node reported. Until the node restarts, it cannot go
+   * back to an earlier configuration. Undefined if this event records that the node's process stopped.
    */
   readonly configIndex?: number;
   /** Whether the lab wiped the disk of the stopped node. */
@@ -36,9 +36,11 @@ const soundAfterGap: ReadonlySet<RaftRuleName> = new Set([
 ]);
 
 /**
- * Replays the messages, and returns the first violation of each rule by each node, in order of time.
+ * Replays the captured messages, and returns the first violation of each rule by each node, in order of time.
+ *
  * @param events what the lab observed about the nodes, sorted by time
- * @param complete an index of all of `lines`, in which the replay looks up configurations that are sent later
+ * @param complete an index of all of `lines`. The replay needs it to look ahead, because a leader can use a
+ * configuration before sending it.
  */
 export function checkCapture(
   lines: readonly MessageLine[],
@@ -76,8 +78,8 @@ function checkMessage(index: MessageIndex, message: IndexedMessage): readonly Vi
   const { from, request } = exchange;
   const { type, term } = request;
   const violations = [...checkSender(index, message), ...checkAgainstCommits(index.commits, from, request)];
-  // Two leaders in one term are only reported after a gap in the capture. In a complete capture, counting the
-  // votes has already shown which of the two was not elected.
+  // Check for two leaders in one term only if the message capture has a gap. Without a gap, the check that
+  // counts the votes has already reported the leader that was not elected.
   if (type !== 'AppendEntries' || !index.hasGap) return violations;
   const secondLeader = checkOneLeaderPerTerm(from, term, index.commits.firstLeaderOf(term) ?? from);
   return secondLeader === undefined ? violations : [...violations, secondLeader];
@@ -95,8 +97,8 @@ function applyEvent(
 }
 
 /**
- * Returns the number of entries that every log starts with. The vote requests before the first leader's first
- * message reveal it, because no other entries exist yet.
+ * Returns the number of entries that every log starts with. No node can append entries before the first
+ * leader is elected, so this is the `lastLogIndex` in the earliest vote requests.
  */
 function countInitialEntries({ messages }: MessageIndex): number {
   let count = 0;

@@ -127,8 +127,9 @@ function checkAppendEntries(
 }
 
 /**
- * Checks a commit index that earlier messages do not show to be committed. Either no quorum has the entry, or
- * the leader committed an entry of an earlier term by counting replicas.
+ * Checks a leader that announces a commit index which the earlier messages do not justify. There are two
+ * possible violations: no quorum has the entry, or the leader committed an entry of an earlier term by
+ * counting replicas.
  */
 function checkNewCommit(
   leader: NodeState,
@@ -148,8 +149,8 @@ function checkCandidateLog(candidate: NodeState, request: RequestVote): Violatio
     incarnation,
     snapshot: { lastEntry },
   } = candidate;
-  // Only an entry from a leader of an earlier term counts. The candidate may have acknowledged an entry from
-  // the leader of this term after it sent the vote request.
+  // Ignore an entry that came from a leader of the vote request's term or later. The candidate may have
+  // received that entry after sending the vote request.
   if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
   if (mayBeUnpersisted(lastEntry, incarnation)) return undefined;
   const facts: CandidateLog = {
@@ -175,7 +176,8 @@ function checkResponse(
 ): Results {
   if (before === undefined) return [];
   const responder = index.node(to);
-  // If the disk was wiped since the request, skip the response: it may date from before or after the wipe.
+  // Skip the response if the responder's disk was wiped after the request, because it is unknown whether the
+  // response was sent before or after the wipe.
   if (before.diskWipes !== responder.snapshot.diskWipes) return [];
   const hasRestarted = before.term.incarnation !== responder.incarnation;
   const termResult = checkTermNeverDecreases(to, {

@@ -89,7 +89,8 @@ test('reports nothing if the entry or some messages were not captured', () => {
   expect(rulesOfWrite([...messages.slice(0, 4), { time: 20 * ms, unheard: 'another protocol' }], {})).toEqual(
     [],
   );
-  // The capture truncated the command, so its last word could also have been c1-10.
+  // The message capture truncated the command. The value at its end reads c1-1, but could be the start of
+  // c1-10.
   const cut = JSON.parse(JSON.stringify(messages).replaceAll('c1-1\\"}', 'c1-1')) as MessageLine[];
   expect(rulesOfWrite(cut, {})).toEqual([]);
 });
@@ -145,7 +146,8 @@ test('reports a leadership transfer that succeeds although its target starts no 
   expect(rulesOf([...messages, election('n2', 45)], response)).toEqual([]);
   expect(rulesOf(messages, response)).toEqual(['done-when-said']);
   expect(rulesOf([...messages, election('n3', 45)], response)).toEqual(['done-when-said']);
-  // The target is the first node to start an election, so it may do so shortly after the response.
+  // The transfer target may start its election shortly after the response, provided that no other node does
+  // so first.
   expect(rulesOf([...messages, election('n2', 60)], response)).toEqual([]);
   expect(rulesOf([...messages, election('n3', 55), election('n2', 60)], response)).toEqual([
     'done-when-said',

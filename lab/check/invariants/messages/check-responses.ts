@@ -34,7 +34,10 @@ interface TimedResponse {
 
 export interface WriteResponse extends WriteRequest, TimedResponse {
   readonly outcome: 'ok' | 'fail' | 'info';
-  /** When a compare-and-set first expected this value. From then on, the value may appear in other commands too. */
+  /**
+   * The time at which a compare-and-set first used this value as its expected value. From then on, a log
+   * entry that contains the value may be that compare-and-set instead of this write.
+   */
   readonly comparedNs?: number;
 }
 
@@ -50,7 +53,10 @@ interface ChangeResponse extends TimedResponse {
 
 export type OperatorResponse = TransferResponse | ChangeResponse;
 
-/** The maximum error of a message timestamp, if the history's clock had to be estimated to compute it. */
+/**
+ * The maximum difference between message timestamps and history timestamps, if the offset between their
+ * clocks had to be estimated.
+ */
 const estimatedClockErrorNs = 1e6;
 
 interface Capture {
@@ -108,7 +114,10 @@ export function checkResponses(
   };
 }
 
-/** Returns the pending writes whose outcome the node can report, because it has learned that their indexes are committed. */
+/**
+ * Returns the writes in `pending` that the node could respond to, because it knows that their log indexes are
+ * committed.
+ */
 export function writesWithKnownOutcome(
   { entries, timeline }: MessageIndex,
   pending: readonly WriteRequest[],
@@ -123,8 +132,8 @@ export function writesWithKnownOutcome(
 }
 
 /**
- * Returns the entries that this request can have created. An entry that was sent before the request is
- * excluded, unless the request may be a retry.
+ * Returns the log entries that may have resulted from this client request. Entries that a leader sent before
+ * the request are excluded, unless the request may be a retry.
  */
 function createdBy(
   { sentNs, request }: WriteRequest,

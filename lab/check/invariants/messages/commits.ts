@@ -34,7 +34,8 @@ export class Commits {
   }
 
   /**
-   * Returns the entry at this index that was first reported as committed, by a leader that had also sent it.
+   * Returns the committed entry at this index. An entry is known once a leader has both sent it and announced
+   * it as committed. If leaders disagree, the first such entry is returned.
    */
   entryAt(index: number): CommittedEntry | undefined {
     return this.#entries.get(index);

@@ -10,8 +10,9 @@ interface LoggedVoterConfig extends VoterConfig {
 interface SentConfiguration {
   readonly config: LoggedVoterConfig;
   /**
-   * The index in `MessageIndex.messages` from which a leader may already be using the configuration. A leader
-   * can use a configuration before it sends it, so this is the first message with the previous configuration.
+   * The position in `MessageIndex.messages` from which a leader may be using this configuration. A leader can
+   * use a configuration before sending it. So this is the position at which the previous configuration was
+   * first sent.
    */
   readonly usableFrom: number;
 }

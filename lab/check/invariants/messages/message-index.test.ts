@@ -4,8 +4,8 @@ import type { AppendEntries } from '../../../formats/history/rpc.ts';
 import { MessageIndex } from './message-index.ts';
 
 /**
- * Returns an AppendEntries request from the leader of `term`. It has one entry for each of `terms`, and they
- * follow the entry `previous`.
+ * Returns an AppendEntries request from the leader of `term`. `terms` lists the terms of the request's
+ * entries, and `previous` is the log entry that precedes them.
  */
 function append(
   id: number,

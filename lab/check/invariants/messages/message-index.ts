@@ -65,8 +65,8 @@ export class MessageIndex {
   readonly messages: IndexedMessage[] = [];
   readonly commits: Commits;
   readonly configurations = new Configurations();
-  // `exchanges`, `entries` and `timeline` are not updated after the first gap in the capture, because their
-  // users draw conclusions from the absence of a message.
+  // `exchanges`, `entries` and `timeline` are not updated after the first gap in the message capture. The
+  // checks that read them assume that a message which was not captured was never sent.
   readonly exchanges: Exchange[] = [];
   readonly entries = new Entries();
   readonly timeline = new Timeline();

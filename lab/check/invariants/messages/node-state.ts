@@ -29,15 +29,16 @@ export interface NodeSnapshot {
   readonly diskWipes: number;
 }
 
-/** What a request reveals about its sender that no earlier message did. */
+/** The new information that a request reveals about its sender, compared with all earlier messages. */
 export interface RequestNews {
   /** Whether the request is the sender's first as the leader of its term. */
   readonly isFirstAsLeader?: boolean;
-  /** Whether its `leaderCommit` is higher than any index that earlier messages show to be committed. */
+  /** Whether the request's `leaderCommit` is higher than every commit index known from earlier messages. */
   readonly advancesCommit?: boolean;
   /**
-   * The configuration entries that the sender created in its term and is sending for the first time.
-   * `previousIndex` is the index of its previous configuration entry in that term, or 0 if there is none.
+   * The configuration entries that the sender created as leader of this term, and is sending for the first
+   * time. `previousIndex` is the log index of the sender's preceding configuration entry in this term, or 0
+   * if there is none.
    */
   readonly newConfigs?: readonly { readonly index: number; readonly previousIndex: number }[];
 }
@@ -48,7 +49,10 @@ export class NodeState {
    * quorums are not checked.
    */
   voterConfigs: readonly (VoterConfig & { readonly index?: number })[];
-  /** Whether the node's vote for itself counts. False while a disk fault prevents it from persisting that vote. */
+  /**
+   * Whether the node's vote for itself counts towards a quorum. False while a disk fault keeps the node from
+   * persisting that vote.
+   */
   hasOwnVote = true;
   /**
    * Whether the node must keep the entries that it replicates as the leader. False if a failing disk may lose
@@ -155,8 +159,8 @@ export class NodeState {
 
   /** @param before the node's state when it received the request, as returned by `receivesRequest` */
   sendsResponse(peer: NodeId, request: Call, response: RpcResponse, before: NodeSnapshot): void {
-    // If the disk was wiped since the request, ignore the response: it may date from before or after the
-    // wipe.
+    // Ignore the response if the node's disk was wiped after the request, because it is unknown whether the
+    // response was sent before or after the wipe.
     if (before.diskWipes !== this.#diskWipes) return;
     if (response.term > this.#term.value)
       this.#term = { value: response.term, incarnation: this.#incarnation };
@@ -174,8 +178,8 @@ export class NodeState {
     const matchIndex = matchIndexIn(request, response);
     if (matchIndex === undefined) return;
     own.matchIndexes.set(peer, Math.max(own.matchIndexes.get(peer) ?? 0, matchIndex));
-    // An earlier incarnation may have sent the request, so the entry is attributed to the one that was the
-    // leader.
+    // The node may have restarted since it sent the request. So record the entry under the incarnation that
+    // was the leader, not under the current incarnation.
     if (request.type === 'AppendEntries' && this.keepsOwnEntries)
       this.#log.replicates(request, matchIndex, own.leaderIncarnation ?? 0);
     this.#commitReplicated(request.term);

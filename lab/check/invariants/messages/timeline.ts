@@ -51,7 +51,7 @@ export class Timeline {
   readonly #leaderships = new Map<number, Leadership>();
   /** The highest term in which each node was a candidate or the leader. */
   readonly #activeTerms: MarksByNode = new Map();
-  /** For each follower, the highest index that it has stored and knows to be committed. */
+  /** For each follower, the highest log index that the follower has stored and knows to be committed. */
   readonly #followerCommits: MarksByNode = new Map();
 
   addRequest(from: NodeId, request: Call, timeNs: number): void {
@@ -92,7 +92,10 @@ export class Timeline {
     });
   }
 
-  /** Returns when a leader that had sent the entry first reported it as committed, or Infinity. */
+  /**
+   * Returns the earliest time at which a leader announced the entry as committed, or Infinity. Only leaders
+   * that sent this entry count.
+   */
   committedNs({ index, leaderTerms }: SentEntry): number {
     return Math.min(
       ...[...leaderTerms].map((term) => reachedNs(this.#leaderships.get(term)?.commitIndex, index)),

@@ -19,7 +19,10 @@ function describeWrite({ value, key }: Write): string {
 interface AcknowledgedWrite extends Write {
   /** The log entry that contains the write. Undefined if the write is in no node's log. */
   readonly entry: Position | undefined;
-  /** False only if the evidence proves that the entry was not committed at the time of the response. */
+  /**
+   * Whether the entry may have been committed at the time of the response. True unless the evidence rules
+   * that out.
+   */
   readonly mayBeCommitted: boolean;
 }
 
@@ -53,7 +56,10 @@ export function checkRejectedWriteNotCommitted(
   );
 }
 
-/** @param waitingClients the clients that have waited `timeoutMs` for a write whose outcome the node knows */
+/**
+ * @param waitingClients the clients that have had no response to a write for `timeoutMs`, although the node
+ * knows the write's outcome
+ */
 export function checkClientsGetResponses(
   node: NodeId,
   waitingClients: number,
@@ -68,8 +74,9 @@ export function checkClientsGetResponses(
 }
 
 /**
- * Checks a leader that is not transferring its leadership to a voter.
- * @param transferTarget the non-voter that it is trying to transfer its leadership to, if any
+ * Checks that a leader accepts commands. Call this only if no leadership transfer to a voter is in progress.
+ *
+ * @param transferTarget the target of a leadership transfer in progress, if that target is not a voter
  */
 export function checkLeaderAcceptsCommands(
   node: NodeId,
@@ -86,8 +93,8 @@ export function checkLeaderAcceptsCommands(
 
 type RetriedWrite =
   /**
-   * A retried command is in the log at both `firstIndex` and `lastIndex`. A response returned its value
-   * instead of the value of the newer write at `missedIndex`.
+   * A retried write is in the log twice, at `firstIndex` and `lastIndex`. A response returned the value of
+   * that write, although a newer write at `missedIndex` had replaced the value.
    */
   | {
       readonly kind: 'duplicate';
@@ -97,7 +104,8 @@ type RetriedWrite =
       readonly missedIndex: number;
     }
   /**
-   * A read. `valueWithDuplicates` is the value that it would return if every retry of a command were applied.
+   * A read. `valueWithDuplicates` is the value that the read would return if the node did not deduplicate
+   * retries.
    */
   | (RegisterRead & { readonly valueWithDuplicates: string | undefined });
 

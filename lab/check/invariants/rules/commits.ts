@@ -198,8 +198,8 @@ export function checkCommittedEntryKept(node: NodeId, facts: CommittedLog): Viol
   switch (facts.kind) {
     case 'truncation': {
       const { fromIndex, committed, log } = facts;
-      // The deleted entry is only the committed one if its term matches. A node can learn that an index is
-      // committed before it has the committed entry on disk.
+      // This is a violation only if the deleted entry had the same term as the committed entry. A node can
+      // learn that an index is committed while its disk still holds an older, conflicting entry there.
       if (fromIndex > committed.index || log.termAt(committed.index) !== committed.term) return undefined;
       return fail(`deleted entry ${fromIndex}, although its commit index was ${committed.index}`);
     }

@@ -10,8 +10,10 @@ const construction = new RegExp(
 );
 
 /**
- * The folders that may name a rule in a violation. Besides this one, these are the handwritten test cases,
- * which name the rule that they test, and the properties, which name a rule only as a hint for the diagnosis.
+ * The folders whose code may name a Raft rule in a violation:
+ * - this folder;
+ * - the handwritten test cases, which name the rule that they test;
+ * - the properties, which name a rule only as a hint for the diagnosis.
  */
 const allowed = /^(check\/invariants\/rules|conformance\/cases|check\/properties)\//;
 

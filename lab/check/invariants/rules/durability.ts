@@ -52,8 +52,8 @@ type SentState =
       readonly onDisk: { readonly term: number; readonly votedFor: NodeId | null };
     }
   /**
-   * The node can only have won its election with a vote from one of `restartedVoters`, but none of them had
-   * that vote on disk after its restart.
+   * The node needed a vote from one of `restartedVoters` to win its election. After restarting, none of those
+   * voters had that vote on disk.
    */
   | { readonly kind: 'lost-vote'; readonly term: number; readonly restartedVoters: readonly NodeId[] }
   /** The node sent a message that requires a completed disk write, although its disk was stalled. */

@@ -47,13 +47,13 @@ interface VoteDecision {
   readonly candidate: NodeId;
   readonly candidateLast: Position;
   /**
-   * The last entry of the voter's log. If the vote was granted, any earlier entry of that log will do.
-   * Undefined if all that is known is that the candidate's log is at least as up to date as the voter's.
+   * The last entry of the voter's log. For a granted vote, the caller may pass an earlier entry instead.
+   * Undefined stands for a log that is no more up to date than the candidate's.
    */
   readonly voterLast: Position | undefined;
   /**
-   * Whether the vote was granted. Pass false only if the up-to-date check is the only possible reason to
-   * refuse.
+   * Whether the vote was granted. Pass false only if the voter had no other reason to refuse than the
+   * candidate's log.
    */
   readonly isGranted: boolean;
 }
@@ -134,8 +134,8 @@ interface VoteReaction {
 }
 
 /**
- * Checks the reaction to a vote request from a candidate that does not know that it was removed. `removedAt`
- * is the log index of the configuration that removed it.
+ * Checks how a voter reacts to a vote request from a removed node, which does not know of its own removal.
+ * `removedAt` is the log index of the configuration that removed the candidate.
  */
 export function checkRemovedCandidateIgnored(
   node: NodeId,
@@ -151,8 +151,8 @@ export function checkRemovedCandidateIgnored(
 }
 
 /**
- * Checks the reaction to a vote request for a later term, which arrived while the voter was in contact with
- * `leader` or was itself that leader.
+ * Checks how a voter reacts to a vote request for a later term while the current leader is alive. When the
+ * request arrived, the voter was in contact with `leader`, or was itself the leader.
  */
 export function checkLeaderStickiness(
   node: NodeId,

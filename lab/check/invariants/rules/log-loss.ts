@@ -6,8 +6,8 @@ import { isUpToDate, type Position } from '../term-log.ts';
 import { describeEntry, describeLog } from './violated.ts';
 
 /**
- * A candidate reports its last log entry in a vote request, and an earlier message proves that it once had
- * `storedEntry`.
+ * A candidate's vote request shows the candidate's last log entry, `claimedLast`. An earlier message proves
+ * that the candidate once had `storedEntry`.
  */
 export interface CandidateLog {
   readonly kind: 'candidate-log';
@@ -21,8 +21,8 @@ export interface CandidateLog {
 }
 
 /**
- * A follower rejects an AppendEntries request that must match its log: either the follower has acknowledged
- * the entry at `prevLogIndex`, or `prevLogIndex` is 0.
+ * A follower rejects an AppendEntries request that should have passed the consistency check. Either the
+ * follower has acknowledged the entry at `prevLogIndex`, or `prevLogIndex` is 0.
  */
 export interface RejectedAppend {
   readonly kind: 'rejected-append';

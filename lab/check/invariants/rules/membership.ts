@@ -93,7 +93,10 @@ export function checkRemovedLeaderStepsDown(
   );
 }
 
-/** Checks a leader that activates the configuration at `index`, which removes `peer`. */
+/**
+ * Checks that a leader notifies `peer` of its removal. `index` is the log index of the configuration that
+ * removes `peer`.
+ */
 export function checkRemovedNodeNotified(
   node: NodeId,
   {

@@ -6,8 +6,8 @@ import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } fr
 import { describeEntry, describeLog, violated } from './violated.ts';
 
 /**
- * An entry in the log of a follower whose current term is `term`, to be compared with the entry that the
- * leader of that term has at the same index.
+ * An entry in a follower's log, to be compared with the leader's entry at the same index. `term` is the
+ * current term of both nodes.
  */
 export interface FollowerEntry {
   readonly term: number;

@@ -30,8 +30,8 @@ export function checkElections(cluster: TracedCluster, report: Report): void {
     );
     return checkElection(leadership, received, cluster) ?? [];
   });
-  // If one leader certainly had no quorum, the same bug probably explains the other invalid elections. So
-  // they are not reported as votes that were lost in a restart.
+  // If one leader certainly had no quorum, the same bug probably explains the other elections with too few
+  // votes. In that case, do not blame those elections on votes that were lost in a restart.
   const certain = invalid.filter(({ rule }) => rule === 'elected-by-quorum');
   for (const violation of certain.length > 0 ? certain : invalid)
     report(violation, violation, violation.proof);

@@ -30,8 +30,8 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   start(traced, line, report) {
     const { node, log, commit } = traced;
     checkTermAndVote(traced, line, report);
-    // If the snapshot is beyond the traced commit index, the node replaced its log with that snapshot just
-    // before it stopped. The old log then cannot be compared with the recovered one.
+    // A snapshot beyond the traced commit index means that the node installed the snapshot just before
+    // stopping. The snapshot replaced the log, so the logs before and after the restart cannot be compared.
     if (line.snapshot > commit) return;
     report(
       checkLogSurvivesRestart(node, {
@@ -71,8 +71,8 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   },
 
   ack({ node, log, term }, line, report) {
-    // An acknowledgement for an earlier term is not checked, because a later leader may have overwritten
-    // those entries by the time it is sent.
+    // Skip an acknowledgement for an earlier term. A later leader may have overwritten the entries before the
+    // acknowledgement was sent.
     if (line.term === term)
       report(
         checkPersistedBeforeSent(node, { kind: 'acknowledgement', index: line.index, lastOnDisk: log.last }),
@@ -85,7 +85,8 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   },
 
   apply({ node, lastApplied, commit }, { index }, report) {
-    // Gaps are allowed, because a node may use a snapshot before it has persisted it and printed `install`.
+    // The applied indexes may have gaps, because a node may start using a snapshot before it prints the
+    // `install` line for that snapshot.
     report(
       checkAppliedInOrder(node, { kind: 'apply', index, commitIndex: commit, lastApplied, allowsGap: true }),
     );

@@ -128,8 +128,8 @@ function checkCommitOfFollower(
   report: Report,
 ): void {
   const { node, term, index: commitIndex } = mark;
-  // A leader prints its `commit` line before it sends the new commit index, so the leaders' traces must cover
-  // every index that a follower commits.
+  // A leader prints its `commit` line before it sends the new commit index to the followers. So every index
+  // that a follower commits must also be committed in some leader's trace.
   const violation = checkFollowerCommit(node, {
     kind: 'commit-index',
     term,

@@ -16,8 +16,8 @@ import type { Report } from './report.ts';
 import type { AppendedCommand, TracedCluster } from './traced-cluster.ts';
 
 /**
- * The fraction of written values that must appear in the traced commands. Below it, the commands evidently do
- * not have the required format, and the responses are not checked.
+ * The minimum fraction of the written values that must appear in the traced commands. If fewer appear, the
+ * node evidently prints its commands in another format, and the responses are not checked.
  */
 const tracedShareMin = 0.9;
 
@@ -35,7 +35,8 @@ export function checkResponses(
   for (const entry of cluster.entries.all()) appended.set(lastWord(entry.command), entry);
   const tracedWrites = writes.filter((write) => appended.has(valueOf(write)));
   if (tracedWrites.length < writes.length * tracedShareMin) return;
-  // Skip values that only some nodes applied, because `committed-never-changes` already reports them.
+  // Skip values at log indexes where the nodes applied different commands. The check for the rule
+  // `committed-never-changes` already reports those.
   const divergent = new Set(cluster.divergentApplies.map(([, { command }]) => lastWord(command)));
   for (const write of writes)
     if (appliedWriteOf(write, applied) === undefined && !divergent.has(valueOf(write)))
@@ -84,15 +85,16 @@ function mayHaveBeenCommitted(entry: Position, { commits, applied, leaderships }
   // If the entry was committed and then lost, the response was correct, and a different rule was violated.
   if (commits.some((commit) => commit.index >= index && (commit.term === term || commit.entryTerm === term)))
     return true;
-  // A later leader may have committed the entry, provided that at least one later leader had it in its log.
+  // A later leader may have committed the entry, unless the entry was missing from the logs of all later
+  // leaders.
   const laterLeaders = leaderships.filter((leadership) => leadership.term > term);
   const isLost = laterLeaders.length > 0 && laterLeaders.every(({ log }) => isMissingFrom(log, entry));
   return !applied.has(index) && !isLost && commits.some((commit) => commit.term > term);
 }
 
 /**
- * Returns whether the entry is certainly missing from the log. That is false for an index that a snapshot
- * covers, because the entry there is unknown.
+ * Returns whether the entry is certainly missing from the log. Returns false if a snapshot covers the entry's
+ * index, because the log's entry at that index is then unknown.
  */
 function isMissingFrom(log: TermLog, { index, term }: Position): boolean {
   return index > log.lastIndex || (log.termAt(index) ?? term) !== term;

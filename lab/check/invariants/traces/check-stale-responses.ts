@@ -119,8 +119,8 @@ function appliedIndexAfter({ line }: TraceEvent): number {
 }
 
 /**
- * Checks a stale read at a follower. The follower may have forwarded the read to the leader, so it is blamed
- * only if the returned value is the one in its own state machine.
+ * Checks a stale read at a follower. The follower may have forwarded the read to the leader. So the follower
+ * is blamed only if its own state machine held the returned value.
  */
 function checkFollowerRead(
   { operation, source, missed }: StaleResponse,
@@ -131,8 +131,8 @@ function checkFollowerRead(
   const { key } = operation;
   const node = nodeOf(operation);
   const last = trace.findLast((event) => event.timeNs < operation.endNs && appliedIndexAfter(event) > 0);
-  // If the trace shows nothing applied yet, the node may have restored an incomplete snapshot that it has not
-  // printed yet, so the cause is uncertain.
+  // The trace shows no applied entry, so the cause is uncertain. For example, the node may have restored an
+  // incomplete snapshot without printing that yet.
   if (last === undefined) return;
   const appliedIndex = appliedIndexAfter(last);
   const violation = checkReadWaitsForApply(node, {

@@ -40,7 +40,7 @@ export interface LogMark extends TracedPosition {
   readonly isLeader: boolean;
   /** The node's active configuration. */
   readonly voterConfig: VoterConfig;
-  /** The configuration that the node had only just left, and may still have used to count replicas. */
+  /** The node's previous configuration. Set only if the node may still have used it to count replicas. */
   readonly previousConfig: VoterConfig | undefined;
 }
 
@@ -62,8 +62,8 @@ export class TracedCluster {
   readonly starts: EventInTerm[] = [];
   readonly leaderships: TracedLeadership[] = [];
   /**
-   * The `commit` lines. Here and in `acknowledgements`, consecutive marks that differ only in their index are
-   * reduced to the one with the highest index.
+   * The `commit` lines. To save space, a run of lines that differ only in their index is stored as one
+   * element, with the highest index. `acknowledgements` is stored in the same way.
    */
   readonly commits: LogMark[] = [];
   readonly acknowledgements: LogMark[] = [];
@@ -153,7 +153,10 @@ export class TracedCluster {
     return this.#leaders.get(term);
   }
 
-  /** Returns the highest index at which the node stored an entry of `term` while it was in that term. */
+  /**
+   * Returns the highest log index at which the node stored an entry of `term`. Entries that the node stored
+   * after moving to a later term do not count.
+   */
   lastAppendedInTerm(node: NodeId, term: number): number {
     return this.#lastAppended.get(term)?.get(node) ?? 0;
   }

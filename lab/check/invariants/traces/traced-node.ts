@@ -18,8 +18,8 @@ export class TracedNode {
   /** The commit index. */
   commit = 0;
   /**
-   * The term of the committed entry at the commit index. Comparing it with the log shows whether the node has
-   * stored that entry yet.
+   * The term of the entry at the commit index. If the node's log has another term at that index, the node has
+   * not stored the committed entry yet.
    */
   commitTerm = 0;
   /**
@@ -125,8 +125,8 @@ export class TracedNode {
   }
 
   #append({ index, term, voters, outgoing = [] }: LineOf<'append'>, event: TraceEvent): void {
-    // If the trace skips some indexes, the earlier entries are unknown, so the log is restarted at this
-    // entry.
+    // If the trace skips some indexes, the entries before this one are unknown. Start a new reconstructed log
+    // here.
     if (index > this.log.lastIndex + 1) this.log = new TermLog({ index: index - 1, term: 0 });
     if (index <= this.log.lastIndex) this.log.truncate(index);
     this.log.append(term);

@@ -20,9 +20,9 @@ export function votersNeverReached(facts: Facts): Check {
   const findings = committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.flatMap((node) => {
       const request = history.find((event) => requestsNode(event, node));
-      // A partition only cuts the links to the nodes that were running when it was injected. A node that
-      // started later might reach the new voter, so the partition must come after the first start of every
-      // other node.
+      // A partition cuts only the links to nodes that were running when the partition was injected. A node
+      // that started later could still reach the new voter. So a partition counts only if all other nodes had
+      // been started before it.
       const othersByNs = Math.max(
         ...[...lives].flatMap(([other, [life]]) =>
           other === node || life === undefined || life.fromNs > toNs ? [] : [life.fromNs],
@@ -56,8 +56,8 @@ function requestsNode(event: HistoryEvent, node: NodeId): boolean {
 }
 
 /**
- * Finds new voters that have not applied the entries committed before they joined, although they have had a
- * long enough fault-free interval to do so.
+ * Finds new voters that failed to catch up. After a long enough fault-free interval, a new voter must have
+ * applied all entries that were committed before it joined.
  */
 export function idleJoiners(facts: Facts): Check {
   const joins = facts.committed.flatMap(({ come: newVoters, toNs }) =>

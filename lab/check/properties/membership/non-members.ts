@@ -71,7 +71,8 @@ function disruption(node: NodeId, interval: StableInterval, facts: Facts): Findi
     rule: 'removed-ignored',
     events: [first, firstOwn, lastOwn, last].map(({ index }) => index).toSorted((a, b) => a - b),
   };
-  // Each stall or CPU wait of the machine excuses one election.
+  // An overloaded machine can cause elections too, so subtract one election for each recorded stall or CPU
+  // wait.
   const delays = delaysWithin(facts, { fromNs: interval.fromNs - settleNs, toNs: interval.toNs });
   if (Math.min(climbed, campaigns) - delays >= electionsMin)
     return { verdict: 'fail', concern: 'liveness', evidence };

@@ -16,8 +16,8 @@ export function stuckChanges(facts: Facts): Check {
   const pending = facts.goals.filter(
     ({ tries }) => !tries.some(({ completion }) => completion?.type === 'ok'),
   );
-  // A node that an earlier change added may still be catching up and block later changes. So the longer limit
-  // applies to all pending changes if any of them adds a voter.
+  // A new voter that is still catching up can block later membership changes. So if any unfinished change
+  // adds a voter, all unfinished changes get the longer time limit, `catchUpMs`.
   const neededNs = Math.max(graceNs(facts), pending.some(addsVoters) ? catchUpMs * nsPerMs : 0);
   const findings = pending.flatMap((goal) => {
     const { fromNs, toNs } = spanOf(goal);

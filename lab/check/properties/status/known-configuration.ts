@@ -1,5 +1,6 @@
 /**
- * Checks that a node never reverts to a configuration older than one it has applied, even through a snapshot.
+ * Checks that a node never goes back to an older configuration after applying a newer one, not even when it
+ * restores a snapshot.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -8,11 +9,12 @@ import { violation, type Check } from '../../property.ts';
 import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../format.ts';
 
-/** Finds, for each node, the first status whose configuration is older than one that the node has applied. */
+/** Finds, for each node, the first status that shows the node going back to an older configuration. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  // Systems behind an adapter are skipped, because they do not list the `snapshot` feature. The lab numbers
-  // their configurations itself, so their `configIndex` is not a log index and cannot be compared with one.
+  // This also skips systems that are tested through an adapter, since they do not list the `snapshot`
+  // feature. For those systems, `configIndex` is a counter kept by the lab, and cannot be compared with log
+  // indexes.
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
   const committed = new Map<number, Poll>();

@@ -20,7 +20,7 @@ interface Peak {
 }
 type Peaks = Map<Field, Peak>;
 
-/** Reports, for each node and status field, the first time that the field decreased when it must not. */
+/** Reports the first forbidden decrease of each status field on each node. */
 export function decreasedFields({ polls, pollsByNode }: Facts): Check {
   return {
     findings: [...pollsByNode.values()].flatMap((nodePolls) => decreasesIn(nodePolls).map(violation)),
@@ -41,8 +41,8 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
   const before = nodePolls.values();
   let earlier = before.next();
 
-  // Status polls can overlap, and each shows some instant between its request and its response. So a status
-  // is only compared with the statuses that had arrived before it was requested.
+  // Status polls can overlap, so responses may arrive out of order. Therefore a status is compared only with
+  // the statuses that had arrived before its own request was sent.
   for (const poll of nodePolls.toSorted((a, b) => a.askedNs - b.askedNs)) {
     while (earlier.done !== true && earlier.value.answeredNs <= poll.askedNs) {
       raise(ever, monotonicAcrossRestarts, earlier.value);
