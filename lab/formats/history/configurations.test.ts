@@ -51,8 +51,8 @@ describe('possible configurations', () => {
     const reported = (configIndex: number, commitIndex: number, voters = four) =>
       possible(requested().status(30, 'n2', { voters, learners: [], configIndex, commitIndex }));
     expect(reported(9, 12)).toEqual([smaller]);
-    // The next three statuses resolve nothing: the configuration is uncommitted, outdated, or has other
-    // voters.
+    // None of the next three statuses shows the outcome of the change. The configuration in them is
+    // uncommitted, outdated, or has other voters.
     expect(reported(9, 8)).toEqual([old, smaller]);
     expect(reported(3, 12)).toEqual([old, smaller]);
     expect(reported(9, 12, five)).toEqual([old, smaller]);

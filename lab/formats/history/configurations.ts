@@ -67,9 +67,9 @@ export class Configurations {
   }
 
   /**
-   * Resolves a change of unknown outcome if this status reports the requested configuration as committed, and
-   * returns whether it did. A change of several voters is never resolved this way, because a status does not
-   * show whether the cluster has left the joint configuration.
+   * Uses a node's status to learn the outcome of a membership change whose outcome was unknown. Returns true
+   * if the status reports the requested configuration as committed. This works only for a change of one
+   * voter, because a status does not show whether the cluster has left a joint configuration.
    */
   #isSettledBy({ voters, learners, configIndex, commitIndex }: Status): boolean {
     if (voters === undefined || configIndex === undefined || commitIndex === undefined) return false;
@@ -84,8 +84,9 @@ export class Configurations {
   }
 
   /**
-   * Records that `configuration` is known to be active, and drops the requests of unknown outcome. They can
-   * no longer take effect, because each was conditional on a configuration that has now been replaced.
+   * Records that `configuration` is known to be active, and drops the requests with an unknown outcome. A
+   * request is valid only for the configuration that it was based on, so those requests can no longer take
+   * effect.
    */
   #settle(configuration: Membership): void {
     this.#base = configuration;

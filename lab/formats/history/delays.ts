@@ -44,8 +44,8 @@ export function delaysOf(history: readonly HistoryEvent[]): Delays {
 }
 
 /**
- * Returns the machine's load during `span`. If a CPU measurement overlaps the span only partly, as much of
- * its waiting time as fits is counted.
+ * Returns the machine's load during `span`. A measurement of CPU waits may overlap the span only partly. Its
+ * waiting time is then counted up to the length of the overlap.
  */
 export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
   return {
@@ -56,9 +56,9 @@ export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
 }
 
 /**
- * Returns whether `span` was certainly long enough for something that takes at most `limitMs` on an idle
- * machine. When the lab stalls, the nodes may stall too, so the whole limit must fit into a stretch without a
- * stall. Time spent waiting for a CPU extends the limit.
+ * Returns whether `span` exceeds the time limit `limitMs`, even after allowing for an overloaded machine.
+ * When the lab stalls, the nodes may stall too, so only a stretch without a stall counts. Time spent waiting
+ * for a CPU is added to the limit.
  */
 export function exceededLimit({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
   const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);

@@ -182,8 +182,8 @@ const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: V
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
   /**
-   * Which proxy the cluster uses, and whether it cannot capture messages or inject disk faults. Written at
-   * most once.
+   * Describes the cluster's setup: its proxy, and the reasons if message capture or disk faults are
+   * unavailable. Written at most once.
    */
   aboutRun('setup', {
     proxy: z
@@ -215,8 +215,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
   /**
-   * The lab wiped a node's disk before adding the node to the cluster, so its earlier votes and entries no
-   * longer count.
+   * The lab wiped a node's disk before adding the node to the cluster. The node is no longer bound by its
+   * earlier votes and acknowledgements.
    */
   aboutNode('emptied', {}),
   /**

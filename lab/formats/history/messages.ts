@@ -23,8 +23,8 @@ const requestLine = z.object({
   lost,
 });
 /**
- * The response to the earlier request whose `id` is `re`. A request can have several responses: a fault can
- * duplicate it, and identical heartbeats are stored only once.
+ * A captured response. `re` is the `id` of its request. A request can have several responses, because a fault
+ * can duplicate the request, and because identical heartbeats are stored only once.
  */
 const responseLine = z.object({ time, re: z.int(), answer: rpcResponseSchema, lost });
 const messageLine = z.union([

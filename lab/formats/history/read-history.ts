@@ -28,8 +28,8 @@ export interface StoredHistory {
 }
 
 /**
- * The part of a history that did not fit in memory. It was checked only for linearizability, while it was
- * read.
+ * The end of a history that was too long to keep in memory. Its events were checked for linearizability as
+ * they were read, and then discarded.
  */
 export interface HistoryTail {
   /** The number of events in the tail. */
@@ -51,7 +51,8 @@ const newline = 0x0a;
 const carriageReturn = 0x0d;
 
 /**
- * @param memoryBytes the memory available. Events that do not fit are only checked for linearizability
+ * @param memoryBytes the memory available for the history. If the history needs more, its later events are
+ * checked only for linearizability and are not returned.
  * @throws LabError `usage` if the file cannot be read, `store` if it has an invalid line
  */
 export async function readHistory(
@@ -120,7 +121,10 @@ class HistoryParser {
     this.#name = name;
   }
 
-  /** Checks linearizability while parsing, because not all events will be loaded. */
+  /**
+   * Turns on a linearizability check during parsing. Used if the history is too long to keep all events in
+   * memory.
+   */
   checkWhileParsing(bytesNeeded: number): void {
     this.#streamingCheck = { monitor: registersMonitor(), bytesNeeded };
   }
@@ -153,7 +157,7 @@ class HistoryParser {
    * @param tail the bytes after the last newline, which are an incomplete line if the writer was interrupted
    */
   end(tail: Buffer): StoredHistory {
-    // If the file has CR line endings, all of its lines are in the tail.
+    // If the file has CR line endings, it contains no newline, so `tail` holds all of its lines.
     const whole = tail.lastIndexOf(carriageReturn) + 1;
     if (whole > 0) this.parseLines(tail.subarray(0, whole));
     const lastLine = tail.subarray(whole).toString();

@@ -35,7 +35,8 @@ test('groups blocked goroutines by their line in user code, longest wait first',
   ].join('\n');
   expect(waitsIn(logOf(stacks))).toEqual([
     '1 goroutine [semacquire, 2 minutes] raft1/election.go:18',
-    // The sender comes before the mutex waiters, because it may hold their lock.
+    // The goroutine that is blocked on a channel send is listed first, because it may hold the mutex that the
+    // others wait for.
     '1 goroutine [chan send] raft1/raft.go:147',
     '2 goroutines [sync.Mutex.Lock] raft1/raft.go:75',
   ]);

@@ -49,8 +49,9 @@ const goPackages =
  */
 const notUserCode = /@v\d|\/vendor\/|\/(?:raft-lab-node|labrpc|labgob|tester\d*)\/|raft-lab-persister\.go$/;
 /**
- * The stack frame of a pending RPC in MIT 6.5840 code. The lab's labrpc package blocks on a socket rather
- * than a channel, so the goroutine's state alone does not show that it is blocked.
+ * The stack frame of a goroutine that is waiting for an RPC response in MIT 6.5840 code. The lab's labrpc
+ * package waits on a socket, not on a channel. So the goroutine's state in the dump does not identify such a
+ * wait.
  */
 const labrpcCallFrame = 'labrpc.(*ClientEnd).Call(';
 

@@ -123,8 +123,8 @@ export function readTrace(log: string, onProblem?: (at: number, problem: string)
     const end = log.indexOf('\n', from);
     const to = end < 0 ? log.length : end;
     at += 1;
-    // Search for the next trace line only after passing the previous one. Searching again from every line
-    // would take quadratic time.
+    // Reuse the offset of the next trace line until the loop has passed it. Searching again from every log
+    // line would take quadratic time.
     if (markOffset < from) markOffset = log.indexOf(mark, from);
     // The log has no more trace lines.
     if (markOffset < 0) break;
@@ -155,8 +155,8 @@ function objectIn(text: string): Record<string, unknown> | undefined {
 const notJson = 'the line is not valid JSON; two threads may have printed at the same time';
 
 /**
- * Returns whether the line that ends at offset `to` is the last one that a node's process printed, in which
- * case its exit may have truncated the line.
+ * Returns whether the line that ends at offset `to` is the last one that a node's process printed. Such a
+ * line may be incomplete, because the process may have exited while printing it.
  */
 function isCutShort(log: string, to: number): boolean {
   const end = log.indexOf('\n', to + 1);

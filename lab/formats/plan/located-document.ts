@@ -41,8 +41,8 @@ const yamlMebibytesMax = 2;
 export const documentMebibytesMax = 64;
 const mebibyte = 2 ** 20;
 /**
- * The maximum nesting depth of brackets that is passed to the parser. A real plan has five levels. The parser
- * itself fails at about a thousand, but would be slow to reject a million.
+ * Documents whose brackets nest deeper than this are rejected without parsing. A real plan has five levels.
+ * The parser would reject such a document too, but only slowly if it has a million levels.
  */
 const openedMax = 10_000;
 

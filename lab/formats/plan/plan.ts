@@ -57,8 +57,8 @@ const diskFailure = z.enum(['full', 'read-only']);
 export type DiskFailure = z.infer<typeof diskFailure>;
 
 /**
- * A fault on a single message between two nodes during the step. The message is a request of the RPC type
- * `of` (`docs/rpc.md`) or, if `answer` is set, the response to one. Pre-vote requests never match.
+ * A fault that affects a single message between two nodes. `of` is the RPC type (`docs/rpc.md`). The fault
+ * hits a request of that type or, if `answer` is set, a response. Pre-vote requests are never affected.
  */
 export const messageEffectSchema = z.strictObject({
   kind: z.literal('message'),
@@ -114,8 +114,8 @@ export const faultSchema = z.discriminatedUnion(
     fault('kill', {}),
     fault('pause', {}),
     /**
-     * Isolates the target until the other nodes have compacted the entries that it is missing, or until the
-     * step ends. It then needs a snapshot to catch up.
+     * Isolates the target so that it needs a snapshot to catch up. The isolation lasts until the other nodes
+     * have compacted the entries that the target is missing, or until the step ends.
      */
     fault('fall-behind', { cut: cutKind }),
     /**
@@ -144,8 +144,8 @@ export const faultSchema = z.discriminatedUnion(
     /** The target's writes do not reach its disk, and its flushes block, until the step ends. */
     fault('stalled-disk', {}),
     /**
-     * The target's disk rejects every write, which the target is allowed to handle by exiting. When the step
-     * ends, the target restarts with a working disk that has only the flushed data, as after a power cut.
+     * The target's disk rejects every write. The target is allowed to exit in response. When the step ends,
+     * the target restarts with a working disk. As after a power cut, that disk has only the flushed data.
      */
     fault('failing-disk', { how: diskFailure }),
     /** A fault on one message that the target sends to one of `others`. */

@@ -35,9 +35,9 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
 }
 
 /**
- * Reports a duration that is too short because it was probably given in seconds, as other tools expect. A run
- * of five milliseconds would test nothing and pass. A file with all fields is exempt, because the lab itself
- * stores very short plans for runs that stopped at a violation.
+ * Reports a duration that is suspiciously short. The user probably gave it in seconds, as other tools expect,
+ * and a run of five milliseconds would pass without testing anything. A file that sets every field is exempt,
+ * because the lab itself stores very short plans for runs that stopped at a violation.
  */
 function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
   const [, electionMax] = electionMs;

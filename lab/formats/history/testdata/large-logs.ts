@@ -6,8 +6,8 @@ import { stacksMark } from '../stacks.ts';
 
 const stamped = (text: string): string => `    1.000 s  ${text}\n`;
 /**
- * Returns a trace line. Its timestamp is 0, because a trace that lags behind the status polls would not be
- * checked against the Raft rules.
+ * Returns a trace line with timestamp 0. With a later timestamp, the trace would seem to lag behind the
+ * node's statuses, and the checker would ignore the trace as unreliable.
  */
 const trace = (raft: string, fields: object): string => `    0.000 s  ${JSON.stringify({ raft, ...fields })}\n`;
 const vote = (term: number): string => trace('vote', { term, vote: 'n2' });

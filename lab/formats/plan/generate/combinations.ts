@@ -36,8 +36,8 @@ const changedBackMs = 700;
 const turns = 7;
 const turnMs: Range = [350, 650];
 /**
- * The latency fault starts this long before the partition, so that it is in effect, and ends this long after
- * it.
+ * The added latency starts this long before the partition, so that the links are already slow when the
+ * partition begins. The latency also ends this long after the partition.
  */
 const slowedWithinMs = 400;
 
@@ -146,9 +146,9 @@ export const unreachableNewNode: FaultTemplate = combination({
 const slowerBy = 3;
 
 /**
- * Makes a deposed leader receive late responses. First the leader's latency is raised gradually, so that no
- * follower times out. Then its outgoing messages are dropped, so the followers elect a new leader while their
- * delayed responses still reach the old one.
+ * Makes a deposed leader receive late responses. First the latency of the leader's links is raised gradually,
+ * so that no follower times out. Then the leader's outgoing messages are dropped. The followers elect a new
+ * leader while their delayed responses are still reaching the old leader.
  */
 export const lateResponses: FaultTemplate = combination({
   name: 'late responses to a deposed leader',
@@ -222,8 +222,8 @@ export const changeWithoutNewMajority: FaultTemplate = combination({
 });
 
 /**
- * The latency of responses to the leader. It keeps a membership change uncommitted for this long, or for
- * twice as long if the change goes through a joint configuration.
+ * The delay that is added to the responses to the leader. A membership change therefore takes at least this
+ * long to commit, or twice as long if it goes through a joint configuration.
  */
 const lateByMs: Range = [130, 160];
 
@@ -279,9 +279,9 @@ export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
   });
 
 /**
- * Tests that followers flush entries before they acknowledge them. The disks of all followers are stalled,
- * and then the power is cut. An entry that a follower acknowledged anyway is lost, because the leader stays
- * down too long to send it again.
+ * Tests that followers flush entries before acknowledging them. The disks of all followers are stalled, and
+ * then the power is cut. If a follower acknowledged an entry without flushing it, the entry is now lost. The
+ * old leader stays down too long to send the entry again.
  */
 export const unflushedEntries: FaultTemplate = combination({
   name: 'entries that no follower has flushed',
@@ -300,10 +300,11 @@ export const unflushedEntries: FaultTemplate = combination({
 });
 
 /**
- * Tests that a leader flushes an entry before it counts itself as a replica. The leader's disk is stalled,
- * and two followers are isolated so that a majority must include the leader. Clients have 400 ms to write.
- * Then the followers that have the entries are isolated instead, and just after that the leader's power is
- * cut. If the other nodes elect it again, the entries that it committed without flushing are lost.
+ * Tests that a leader flushes an entry before counting itself as a replica:
+ * 1. The leader's disk is stalled. Two followers are isolated, so that every majority includes the leader.
+ * 2. Clients write for 400 ms.
+ * 3. The followers that received those writes are isolated instead, and the leader's power is cut.
+ * If the old leader is then elected again, any entries that it committed without flushing are lost.
  */
 export const unflushedLeader: FaultTemplate = combination({
   name: 'entries that the leader has not flushed',
@@ -320,10 +321,10 @@ export const unflushedLeader: FaultTemplate = combination({
 });
 
 /**
- * Tests that nodes flush a vote before they grant it. An election is forced while the disks of all followers
- * are stalled. Nodes that vote anyway forget the vote in the following power cut, and can then elect a second
- * leader in the same term. The power is cut after 650 ms, because two election timeouts of 300 ms are enough
- * for a faulty cluster to elect the first leader.
+ * Tests that nodes flush a vote before granting it. An election is forced while the disks of all followers
+ * are stalled, and then the power is cut. A node that voted without flushing forgets its vote, and can help
+ * elect a second leader in the same term. The power cut comes after 650 ms, which gives a faulty cluster two
+ * election timeouts of 300 ms to elect the first leader.
  */
 export const unflushedVotes: FaultTemplate = combination({
   name: 'unflushed votes',
@@ -340,8 +341,8 @@ export const unflushedVotes: FaultTemplate = combination({
 });
 
 /**
- * Cuts the power while nodes write snapshots and compact their logs. Cuts it again just after they have
- * restarted, while they are overwriting the files that the first power cut left behind.
+ * Cuts the power while the nodes write snapshots and compact their logs. A second power cut follows just
+ * after the restart, while the nodes are overwriting the files that the first one left behind.
  */
 export const unflushedSnapshots: FaultTemplate = combination({
   name: 'power cuts during snapshots',

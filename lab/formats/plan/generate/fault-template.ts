@@ -46,7 +46,8 @@ export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
 /**
- * The maximum number of voters. No cluster has this many followers, so it is also used to target all of them.
+ * The maximum number of voters. As a count of followers it selects all of them, since no cluster has that
+ * many.
  */
 export const votersMax = 15;
 export const everyFollower = `followers:${votersMax}`;

@@ -100,9 +100,9 @@ const lost = (kind: 'lost-answers' | 'lost-requests', generateFault = someNode):
   soft(kind, 1, (random) => ({ kind, target: generateFault(random), cut: random.pick(cuts) }));
 
 /**
- * The duration of the last fault of a long run, which isolates the leader, if possible during a membership
- * change. It exceeds the time limit for recovery, because only a fault that long shows whether the next
- * leader completes the change.
+ * A long run ends by isolating the leader for this long, if possible during a membership change. The duration
+ * exceeds the time limit for recovery. A shorter isolation would not show whether the next leader completes
+ * the change.
  */
 const longCutMs = 6_500;
 export const longCuts: readonly FaultTemplate[] = [

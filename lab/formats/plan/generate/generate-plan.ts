@@ -25,9 +25,9 @@ export interface PlanOptions {
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
   /**
-   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
-   * default is none, unless a different election timeout is set. Then it is all of `kinds` that the cluster
-   * size allows.
+   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. By
+   * default, no kind is listed here. With a non-default election timeout, the default is every one of `kinds`
+   * that the cluster size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
 }
@@ -139,8 +139,8 @@ export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPr
  */
 const electionsNeeded = 3;
 /**
- * The number of snapshot installations that a run must observe. It is lower if fewer nodes fall behind or
- * join.
+ * The number of snapshot installations that a run must observe. Fewer are required if the plan makes fewer
+ * nodes fall behind or join.
  */
 const installsNeeded = 2;
 /** The minimum throughput for a run to count as a test. Any working cluster is far above it. */
@@ -156,8 +156,8 @@ function coverageNeeds(
   const kinds = new Set(
     [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
   );
-  // A membership change that is combined with other faults is not required to succeed, since they can prevent
-  // it.
+  // Require a membership change to succeed only if it runs alone. Other faults at the same time can prevent
+  // the change.
   const alone = scheduled
     .filter(({ template }) => template.combination === undefined)
     .flatMap(({ steps }) => steps);

@@ -15,9 +15,10 @@ interface Request {
 }
 
 /**
- * Returns the plan, and warnings for the user. Every fault kind that the user named must occur for the run to
- * pass. If the user chose `all`, only the kinds that fit are required, but a run too short for any fault
- * cannot pass.
+ * Returns the plan, and warnings for the user. If the user named fault kinds, each must occur for the run to
+ * pass. If the user chose `all`, only the kinds that the run has time for are required. A run that is too
+ * short for any fault cannot pass.
+ *
  * @throws LabError `usage` if a named kind is impossible with this number of nodes
  */
 export function requestedPlan(

@@ -18,8 +18,8 @@ const lastChangeMs = 4_500;
 /** Runs of at least this length end with a long isolation of the leader, which no other fault overlaps. */
 const longFromMs = 40_000;
 /**
- * The largest `slowdown` at which a one-minute run still has time for combined faults and for the final long
- * isolation of the leader.
+ * Fault durations are multiplied by `slowdown` if the election timeout is long. Up to this factor, a
+ * one-minute run still has time for combined faults and for the final long isolation of the leader.
  */
 const moderateSlowdown = 2;
 
@@ -141,9 +141,10 @@ export function shiftedBy(atMs: number, steps: readonly TemplateStep[]): Templat
 }
 
 /**
- * Schedules the templates of one lane, one after another. In each round, every template that still fits is
- * chosen, in order of priority. The first of them runs first, and the others follow in random order. Rounds
- * repeat until no time is left.
+ * Schedules the fault templates of one lane, in which templates run one after another. It works in rounds,
+ * until no time is left. Each round picks, in order of priority, every template for which there is still
+ * time. The template with the highest priority runs first, and the others follow in random order.
+ *
  * @param reserved the combinations of faults that are already scheduled, which no other template may overlap
  */
 function fillLane(

@@ -13,7 +13,8 @@ function missingKinds(options: PlanOptions): FaultKind[] {
 }
 
 /**
- * Returns the shortest round duration, above the requested one, that has time for every possible fault kind.
+ * Returns a longer duration that has time for every possible fault kind. It is the shortest such duration
+ * that is a round number.
  */
 function sufficientDurationMs(options: PlanOptions): number | undefined {
   const seeds = [options.seed, ...Array.from({ length: seedsTried }, (_, seed) => seed)];
