@@ -2,7 +2,7 @@ import { paletteCss } from './palette.ts';
 import type { Topic } from './moment.ts';
 
 /**
- * Each term's hue is one golden angle after the previous term's, so that consecutive terms look clearly
+ * Consecutive terms are 137.5° (the golden angle) apart on the colour wheel, so that they look clearly
  * different. Red hues are skipped, because red marks a violation.
  */
 const firstHue = 205;

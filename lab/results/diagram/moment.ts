@@ -104,8 +104,8 @@ export interface RoleSpan {
 }
 
 /**
- * A violation to mark in the diagram. `kind` is `rule` if a Raft rule was violated, and `client` if
- * linearizability was.
+ * A violation to mark in the diagram. `kind` is `rule` for a violated Raft rule, and `client` for a
+ * non-linearizable response.
  */
 export interface Mark {
   readonly node: string;

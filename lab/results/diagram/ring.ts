@@ -9,8 +9,8 @@ const centre = { x: width / 2, y: height / 2 + 4 };
 const radius = 172;
 const nodeRadius = 34;
 /**
- * How many pixels to the right of its link a message is shown, so that messages in opposite directions do not
- * overlap.
+ * A message is shown this many pixels to the right of the line between two nodes, so that messages in
+ * opposite directions do not overlap.
  */
 const laneOffset = 7;
 const ballotWidth = 9;

@@ -12,8 +12,7 @@ export interface NodeBand {
 }
 
 /**
- * If two status responses of a node are further apart than this, the timeline leaves the node's role blank
- * between them.
+ * If a node reports no status for longer than this, the timeline leaves the node's role blank for that time.
  */
 const silentAfterNs = 1_500_000_000;
 const shownAfterLastResponseNs = 150_000_000;

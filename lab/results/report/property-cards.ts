@@ -47,8 +47,8 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
   if (failed.length > 0) {
     const why = facts.phases.has('recover') ? '' : ' because the run ended before the cluster was healed';
     const names = undecided.map(({ name }) => escaped(name)).join(', ');
-    // If a property failed, the inconclusive properties are collapsed, because that failure is usually why
-    // they could not be checked.
+    // If any property failed, the inconclusive properties are collapsed, because they are usually a side
+    // effect of the failure.
     const inconclusiveLine = line(
       'undecided',
       `<b>?</b> Inconclusive${why}: ${names}`,

@@ -106,8 +106,8 @@ function reproducerSection({ smallTest: test }: RunInfo): string[] {
 }
 
 /**
- * Renders the legend for the symbols on the steps. It also points out that each node is shown as it last
- * reported, since a follower can otherwise seem to be ahead of its leader.
+ * Renders the legend for the symbols that mark the steps. The legend also explains that each node is shown in
+ * its last reported state. Without that note, readers would wonder why a follower can be ahead of its leader.
  */
 function markLegend({ steps }: Story): string {
   const marks = (['violation', 'symptom'] as const).filter((mark) =>
@@ -154,8 +154,8 @@ function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boo
 }
 
 /**
- * Renders a table of the nodes at this step, with each node's log and its value for the key involved in the
- * failure.
+ * Renders a table of the nodes at this step of the explanation. Each row shows a node's log, and the node's
+ * value for the key on which the failure occurred.
  */
 function storyLogs(
   { steps, key, marked }: Story,

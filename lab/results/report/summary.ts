@@ -97,8 +97,8 @@ export function renderSummary(
       ? [`${paint(badge.style, word)} ${paint('bold', headline(judgement)[language])}`, ...notes, '']
       : renderStory(story)),
     ...failed.flatMap((property, at) => [
-      // If the faulty node's action is unknown, `renderStory` has printed the first evidence summary in its
-      // place. The last argument prevents printing that summary twice.
+      // If it is unknown what the faulty node did, `renderStory` has already printed the summary of the first
+      // piece of evidence. The last argument prevents printing that summary twice.
       ...propertyLines(
         property,
         paint,
@@ -107,8 +107,8 @@ export function renderSummary(
       ),
       '',
     ]),
-    // If a property failed, inconclusive properties are only listed by name, since that failure is often why
-    // they could not be checked.
+    // If any property failed, the inconclusive properties are listed only by name, because they are often a
+    // side effect of the failure.
     ...(failed.length > 0
       ? wrapped(`  ${paint('yellow', '?')} `, names(inconclusive), columns, 4)
       : inconclusive.flatMap((property) => [...propertyLines(property, paint, columns), ''])),

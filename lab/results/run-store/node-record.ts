@@ -28,7 +28,8 @@ export const nodeRecordSchema = z.strictObject({
     }),
     z.strictObject({ kind: z.literal('image'), image: z.string() }),
     /**
-     * The folder of a student's Raft implementation for MIT's course. A replay builds the node from it again.
+     * The folder of a student's Raft implementation for MIT's course. A replay rebuilds the node from this
+     * folder.
      */
     z.strictObject({
       kind: z.literal('course'),

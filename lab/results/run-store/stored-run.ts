@@ -36,8 +36,8 @@ export async function runInto(
   { clusterOptions, ...settings }: StoredRunSettings,
 ): Promise<RunOutcome> {
   const { plan } = settings;
-  // Skip validation for a replay (`pins` is set), because its plan may come from the simulator or from an
-  // earlier release with fewer checks.
+  // Do not validate the plan of a replay, for which `pins` is set. That plan may come from the simulator, or
+  // from an earlier release that validated less strictly.
   if (settings.pins === undefined) requireValidPlan(plan);
   return run({
     ...settings,

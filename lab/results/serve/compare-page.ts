@@ -69,8 +69,8 @@ function namesIn(
 }
 
 /**
- * Renders a property's result as a table cell. The cell includes the evidence, so that the runs are shown as
- * different if both failed the property in different ways.
+ * Renders a property's result as a table cell. The cell includes the evidence, so that two runs which failed
+ * the same property for different reasons do not look identical.
  */
 function propertyOf(results: ResultsExcerpt, wanted: string): string {
   const skip = skipsOf(results).find(({ name }) => name === wanted);

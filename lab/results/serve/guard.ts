@@ -1,6 +1,6 @@
 /**
- * Middleware that rejects requests from other websites, and requests to control the cluster that have no
- * valid token.
+ * Middleware that rejects two kinds of request: those from other websites, and those that try to control the
+ * cluster without a valid token.
  */
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { RequestHandler } from 'express';

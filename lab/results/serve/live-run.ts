@@ -63,7 +63,8 @@ export class LiveRun {
   /**
    * Returns the diagram data for the last `ns` nanoseconds of the run. The end time is rounded down to a
    * whole second, so that the diagram changes only once per second. If the run is shorter than `ns`, the
-   * range is not padded with future time, because a narrow screen shows only the end of the range.
+   * diagram is shorter too. Padding it would leave its right end empty, and a narrow screen shows only that
+   * end.
    */
   recentWindow(ns: number): TimeWindow {
     const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;

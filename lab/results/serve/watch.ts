@@ -44,8 +44,8 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
     let isOver = false;
     while (viewers.size > 0 && !isOver) {
       try {
-        // Check whether the run has finished before reading its history. In the opposite order, its last
-        // events could be missed.
+        // Check whether the run has finished before reading the history. In the opposite order, the run could
+        // write its last events and finish between the two steps, and those events would be missed.
         const stored = await runOf(store, id);
         isOver = stored?.state.kind !== 'running';
         await catchUp();

@@ -33,8 +33,8 @@ const operationsMax = 4;
 const linesMax = 2;
 const stallsMax = 2;
 /**
- * If a node became leader without a quorum, that violation and an election of the node count as the same
- * event if they are less than this far apart.
+ * A violation "became leader without a quorum" and an election of the same node are shown as one step if they
+ * are less than this far apart.
  */
 const sameMomentNs = 5e7;
 
@@ -95,7 +95,8 @@ function firstSentence(text: string): string {
 
 /**
  * Returns the events that the explanation of a failure must include: the client responses that contradict
- * each other, and the rule violation unless it is one of those responses.
+ * each other, and the rule violation. If the violation is itself one of those responses, it is listed only
+ * once.
  */
 function requiredEvents(
   { name, concern }: PropertyResult,
@@ -143,8 +144,8 @@ function requiredEvents(
 }
 
 /**
- * Returns the step that shows a rule violation, unless the violation is a response to a client. If the
- * violation contradicts an earlier vote, a step for that vote comes first.
+ * Returns the step that shows a rule violation. If the violation contradicts an earlier vote, a step for that
+ * vote comes first. Returns no steps if the violation is a response to a client.
  */
 function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
   if (violation?.atNs === undefined || violation.operation !== undefined) return [];
@@ -152,8 +153,8 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
   const sentence = explainViolation(violation);
   const { line, vote } = deed ?? {};
   const title = deed && line && wording.traceEventTitle(deed.node, line);
-  // If the violation shows at a restart, keep the full sentence, which describes the state that the node
-  // recovered. The title alone would only mention the restart.
+  // If the violation is detected when a node restarts, keep the full sentence, which describes the state that
+  // the node recovered. The title alone would only mention the restart.
   const stepText =
     line?.raft === 'start' ? { title: title ?? sentence, sentence } : wording.violation(title, sentence);
   const own: StoryEvent = { atNs, describe: () => stepText, mark: 'violation' };
@@ -227,8 +228,8 @@ function withContext(
   // instead.
   const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
   const isRestart = violation?.deed?.line?.raft === 'start';
-  // If the violation shows at a node's restart, it does not matter which node was leader then, so no election
-  // is added for it.
+  // Each event is normally preceded by the election of the leader at that time. A violation that is detected
+  // when a node restarts needs no such step, because the leader is irrelevant to it.
   const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();
@@ -256,8 +257,9 @@ function withContext(
 }
 
 /**
- * Returns the fault that probably caused the election `next`. This is the last fault between the two
- * elections that affected the old leader or, if there is none, the last fault between them on any node.
+ * Returns the fault that probably caused the election `next`. Only faults since the previous election count.
+ * The last fault that affected the old leader is preferred. If there is none, returns the last fault on any
+ * node.
  */
 function reasonBetween(
   leader: Election,

@@ -74,8 +74,8 @@ function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[
 }
 
 /**
- * The rules whose violation shows in the statuses of a single node, which must then be the faulty one. For
- * other rules, the statuses of two nodes contradict each other, and either node could be faulty.
+ * The rules whose violation is visible in the statuses of a single node, so that the faulty node is known. A
+ * violation of another rule appears as a contradiction between two nodes, and either could be the faulty one.
  */
 const singleNodeRules: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
 

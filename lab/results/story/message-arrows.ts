@@ -104,9 +104,11 @@ function followerEventsIn(
 }
 
 /**
- * Converts a follower's trace event to an arrow, by finding the matching event in the peer's trace. A vote
- * ends at the peer's election, entries start at the peer's append, and an acknowledgement ends at the peer's
- * commit.
+ * Converts a follower's trace event to a message arrow. The other end of the arrow is an event in the peer's
+ * trace:
+ * - a vote ends at the peer's election;
+ * - entries start at the peer's append;
+ * - an acknowledgement ends at the peer's commit.
  *
  * The arrow is vertical if the peer's event is missing, or if the arrow would point backwards in time. The
  * latter can happen because the lab reads some traces later than others.
@@ -121,8 +123,8 @@ function arrowOf(
       .get(`${peer} ${raft} ${term}`)
       ?.find(({ line: peerLine }) => !('index' in peerLine) || peerLine.index >= index)?.timeNs;
   if (line.raft === 'append') {
-    // If the entry is from an earlier term, the leader could first send it when it was elected, so the arrow
-    // starts there.
+    // A leader cannot have sent an entry of an earlier term before being elected. So for such an entry, the
+    // arrow starts at the leader's election.
     const sentNs = Math.min(timeNs, timeOf(line.term === term ? 'append' : 'leader') ?? timeNs);
     return { from: peer, to: node, topic: 'entries', says: `entries up to ${index}`, sentNs, endNs: timeNs };
   }

@@ -6,8 +6,8 @@ import { ticks, timeText } from './view.mjs';
 const bandLabels = { down: 'down', paused: 'paused', learner: 'learner', idle: 'not a member' };
 
 /**
- * For each role, the opacity with which a node's row shows the colour of its term. Roles and states that are
- * not listed have a fixed colour.
+ * A node's row is filled with the colour of the node's term. This table gives the opacity of that colour for
+ * each role. Roles and states that are not listed have a fixed colour.
  */
 const termStrengths = { leader: 1, follower: 0.28, learner: 0.16, idle: 0.06 };
 const bandPx = 18;

@@ -14,10 +14,7 @@ updates.onmessage = ({ data }) => {
 updates.onerror = () =>
   showProblem('The connection to raft-lab was lost. The report is in the folder of the run.');
 
-/**
- * Replaces an element's content. If a replaced child had the keyboard focus, the new child with the same id
- * gets it.
- */
+/** Replaces an element's content, and keeps the keyboard focus on the child with the same id. */
 function put(element, html) {
   if (element === null) return;
   const focused = element.contains(document.activeElement) ? document.activeElement.id : '';
