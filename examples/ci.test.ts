@@ -10,8 +10,8 @@ test.each([
   const text = readFileSync(join(import.meta.dirname, '..', file), 'utf8');
   const steps = text.split(/^ *- /m).filter((step) => step.includes('actions/upload-artifact'));
   expect(steps.length).toBeGreaterThan(0);
-  // The action follows symlinks, so uploading all of `store/` would include the run behind `store/latest`
-  // twice. Version 6 is the action's first version that runs on Node 24.
+  // The upload-artifact action follows symlinks. Uploading all of `store/` would therefore upload the latest
+  // run twice, once through `store/latest`. Version 6 of the action is the first that runs on Node 24.
   for (const step of steps) {
     expect(step).not.toMatch(/path: store\/?$/m);
     expect(Number(/upload-artifact@v(\d+)/.exec(step)?.[1])).toBeGreaterThanOrEqual(6);

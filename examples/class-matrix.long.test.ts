@@ -58,8 +58,8 @@ function filled(text: string, share = 0): string {
 }
 
 /**
- * Runs the workflow steps that call `raft-lab`, and returns their output. The folder `machine` stands in for
- * one CI machine: it is the working directory and holds the lab's state.
+ * Runs the workflow steps that call `raft-lab`, and returns their output. The folder `machine` simulates one
+ * CI machine. The steps run in that folder, and the lab keeps its state there.
  */
 function runLab(steps: readonly Step[], machine: string, share?: number): string {
   let output = '';

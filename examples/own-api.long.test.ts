@@ -99,8 +99,9 @@ testWith('go')('the sample service violates only the rules that its library is k
   const withOutcome = runSuite('./adapter.ts', service);
   // Some test cases may be inconclusive on an overloaded machine.
   expect(withOutcome('kept').length).toBeGreaterThan(100);
-  // hashicorp/raft itself violates these rules (docs/hashicorp-raft.md). On an overloaded machine any test
-  // case can expose those violations, so they are excluded by rule instead of by test case.
+  // hashicorp/raft is known to violate these rules (docs/hashicorp-raft.md). On an overloaded machine, any
+  // test case can expose such a violation. So the test ignores these rules, rather than particular test
+  // cases.
   const knownViolations = ['follower-commit', 'installs-news', 'entries-keep-term', 'terms-grow'];
   expect(
     withOutcome('broken')

@@ -12,8 +12,8 @@ export const bugs = {
     changes: [['rf.votedFor = args.CandidateId\n\trf.persist()', 'rf.votedFor = args.CandidateId']],
   },
   /**
-   * The goroutine that replicates to a peer retries a failed RPC with the latest `currentTerm`, without
-   * checking that its node is still the leader.
+   * The leader retries a failed RPC with the latest `currentTerm`, without checking that it is still the
+   * leader.
    */
   'sends-in-later-term': {
     file: 'replication.go',
@@ -65,8 +65,8 @@ export const bugs = {
     ],
   },
   /**
-   * Sends on `applyCh` while holding the lock. That deadlocks: the service calls `Snapshot` before it reads
-   * the next message from `applyCh`, and `Snapshot` waits for the lock.
+   * Sends on `applyCh` while holding the lock, which deadlocks. The send waits for the service to read the
+   * channel. Meanwhile the service is inside `Snapshot`, which waits for the lock.
    */
   'applies-with-lock': {
     file: 'raft.go',

@@ -42,9 +42,8 @@ const inconclusive = 3;
 const attemptsMax = 5;
 
 /**
- * Runs `raft-lab test` with successive seeds until it exits with `code`, because random faults can miss a
- * bug. If a pass is expected (`code` 0), only inconclusive runs are retried, so that a failure is never
- * hidden.
+ * Runs `raft-lab test` with successive seeds until it exits with `code`. Retries are needed because random
+ * faults can miss a bug. If `code` is 0, a failed run is never retried, since that could hide a failure.
  */
 function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
   let seed = 0;
@@ -88,17 +87,17 @@ const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: st
 };
 
 /**
- * The line number of the send on `applyCh` once the bug `applies-with-lock` has deleted the line above it.
- * That equals the line's zero-based index in the original file.
+ * The line number of the send on `applyCh` in raft.go with the bug `applies-with-lock`. The bug deletes one
+ * line above the send, so the zero-based index in the original file is the line number in the patched file.
  */
 const sendLine = readFileSync(join(import.meta.dirname, 'raft.go'), 'utf8')
   .split('\n')
   .findIndex((line) => line.includes('applyCh <- message'));
 
 /**
- * The bugs that a fault-injection run must find. Each has the faults that trigger it, the expected exit code,
- * and a pattern that must appear in the output or in results.json: a violated rule, or the node's crash
- * message.
+ * The bugs that a fault-injection run must find. Each entry lists the faults that trigger the bug, the
+ * expected exit code, and a pattern. The pattern matches a violated rule or a crash message, and must appear
+ * in the output or in results.json.
  */
 const foundByRun: Partial<Record<BugName, readonly [faults: string, code: number, evidence: RegExp]>> = {
   'sends-in-later-term': ['partition', 1, /"rule": ?"elected-by-quorum"/],

@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// api serves GET and PUT /kv/{key}, with the value as the body, and GET /raft. A PUT with the header If-Value
-// writes only if the key has that value, and a PUT with If-None only if the key is absent. A failed condition
-// returns 412 with the current value, or 404.
+// api serves GET /raft, and GET and PUT /kv/{key} with the value as the body. A PUT can be conditional. With
+// the header If-Value, the key must have that value. With If-None, the key must be absent. If the condition
+// fails, the response is 412 with the current value, or 404 if the key is absent.
 type api struct {
 	library *raft.Raft
 	store   *store

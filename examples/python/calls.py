@@ -1,8 +1,9 @@
-"""Converts between the core's messages and the JSON lines of docs/rpc.md.
+"""Converts between the Raft core's messages and the JSON lines of docs/rpc.md.
 
-Both have the same fields, except for the encoding of entries and configurations. On the wire, a
-request also has an id, which its response repeats. The core needs a request in order to interpret
-its response, so the original request is attached to each response as the field `request`.
+Both formats have the same fields, but encode entries and configurations differently. On the wire, a
+request also has an id, which the response repeats. The core can interpret a response only together
+with the original request. So this module attaches the request to the response, in the field
+`request`.
 """
 
 from collections.abc import Collection
@@ -18,8 +19,8 @@ REQUESTS = {
     "InstallSnapshot": ["term", "lastIncludedIndex", "lastIncludedTerm", "offset"],
     "TimeoutNow": ["term"],
 }
-# The maximum number of pending requests per peer. Some never get a response, so the oldest are
-# dropped.
+# The maximum number of unanswered requests to remember per peer. Some requests never get a
+# response, so the oldest are forgotten.
 PENDING_MAX = 1024
 
 

@@ -1,8 +1,9 @@
 """Connects the pure Raft core to the clock, the disk, the network and clients.
 
 The driver runs on one thread. Each iteration of its loop (a "turn") feeds all pending events to the
-core, and then executes their effects together. Only the disk has its own thread. While that thread
-writes, the records of later turns accumulate and then share one flush (group commit).
+core, and then executes the resulting effects together. Disk writes run on a second thread. While
+one write is in progress, new records accumulate. They are then written with a single flush (group
+commit).
 """
 
 import asyncio
@@ -21,8 +22,8 @@ from settings import Settings
 from storage import Storage
 from trace_lines import trace, trace_entry
 
-# The time limit for a client request. It is shorter than the 2 s timeout of the lab's clients, so
-# that they get an "outcome unknown" response instead of no response.
+# The time limit for a client request. The lab's clients give up after 2 s, so this limit is
+# shorter: a client then gets an "outcome unknown" response instead of no response.
 RESPONSE_TIMEOUT_S = 1.5
 CATCH_UP_S = 30.0
 TICKS_IN_HEARTBEAT = 5
@@ -236,8 +237,8 @@ class Driver:
             trace(kind, **fields)
 
     def trace_match(self, term: int, match: int) -> None:
-        """Traces an acknowledgement, unless it only repeats an earlier match index, as heartbeat
-        responses do.
+        """Traces this node's acknowledgement to the leader, but only if the term or match index has
+        advanced. Otherwise every heartbeat response would be traced.
         """
         if (term, match) > self.traced_match:
             self.traced_match = (term, match)
@@ -246,9 +247,8 @@ class Driver:
     # ---- The disk.
 
     def flush(self) -> None:
-        """Writes the accumulated records, unless a write is in progress. The messages in
-        `Effects.after` are sent once the records of those effects, and all earlier records, are on
-        disk.
+        """Writes the accumulated records, unless a write is in progress. Each message in
+        `Effects.after` is sent only once all records produced up to that message are on disk.
         """
         if self.flushing:
             return

@@ -7,7 +7,7 @@ from http import HTTPStatus
 from typing import Any, Callable, NamedTuple, Optional
 
 HEAD_BYTES_MAX = 16 * 1024
-# Large enough for a compare-and-set: two values of 64 KiB, in which JSON can escape each byte as
+# Large enough for a compare-and-set with two values of 64 KiB, even if JSON escapes every byte as
 # six characters.
 BODY_BYTES_MAX = 1024 * 1024
 CONNECTIONS_MAX = 1024

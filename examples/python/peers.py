@@ -97,8 +97,8 @@ class Peers:
                 self.peers[name].send_request(message)
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Receives a peer's requests. Each response must be sent on the connection that its request
-        arrived on, because the same id could mean a different request on another connection.
+        """Receives a peer's requests. Each response must go back on the connection that carried the
+        request, because request ids are unique only within one connection.
         """
         try:
             while True:

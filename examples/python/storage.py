@@ -1,10 +1,12 @@
 """The persistent state: one log file and the latest snapshot, in the node's data directory.
 
-A record consists of its length, its CRC-32 and a JSON body: ["state", term, vote, commit] or
-["entry", index, term, data]. An entry whose index is already in the log replaces the existing entry
-and all later ones. A truncated last record was being written during a crash and was never
-acknowledged, so it is dropped. A complete record with a wrong checksum could have been
-acknowledged, so the node refuses to start.
+A record consists of a length, a CRC-32 and a JSON body. The body is ["state", term, vote, commit]
+or ["entry", index, term, data]. If an entry's index is already in the log, the new entry replaces
+the old one and all later ones.
+
+An incomplete last record is dropped: a crash interrupted the write, so the record was never
+acknowledged. A complete record with a wrong checksum could have been acknowledged, so the node
+refuses to start.
 """
 
 import fcntl
@@ -59,9 +61,9 @@ class Storage:
         if os.path.exists(self.snapshot_path):
             (snapshot,) = read_records(self.snapshot_path)
         recovered = recovered_from(read_records(self.log_path), snapshot)
-        # Rewrite the log file. After a crash it can end before the snapshot's last index. Appending
-        # to it would then leave a gap, and the entries after the gap would be lost at the next
-        # start.
+        # Rewrite the log file, because after a crash the file can end before the snapshot's last
+        # index. Appending to such a file would leave a gap in the indexes, and the entries after
+        # the gap would be lost at the next start.
         entries = [["entry", *entry] for entry in recovered.entries]
         self.begin_log([["state", recovered.term, recovered.vote, recovered.commit], *entries])
         return recovered
@@ -142,8 +144,8 @@ def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> R
                 entries.pop()
             entries.append(entry)
     # A snapshot is saved before the log file is rewritten. After a crash between those two steps,
-    # the old log file can be missing the snapshot's entries, conflict with them, or still contain
-    # them.
+    # the old log file remains. It can be shorter than the snapshot, conflict with the snapshot, or
+    # still contain the compacted entries.
     if snapshot is not None:
         entries = entries_after(snapshot, entries)
         commit = max(commit, snapshot["index"])

@@ -31,8 +31,8 @@ def trace_entry(kind: str, entry: Entry) -> None:
 
 
 def command_of(data: dict[str, Any]) -> str:
-    """Returns a description of a command that is the same on every node, and differs between
-    commands.
+    """Returns a short text that identifies a command. Every node produces the same text for the
+    same command.
     """
     words = [data[part] for part in ("key", "value", "from", "to", "voters", "learners", "outgoing") if part in data]
     return " ".join([data["do"], *map(shortened, words)])

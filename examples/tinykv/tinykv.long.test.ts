@@ -78,8 +78,9 @@ testWithGo(
 );
 
 /**
- * Unusual but legal behaviours that the lab must not report as bugs. Each has a name, the text to replace in
- * raft.go, its replacement, and the section of the Raft paper whose test cases are run.
+ * Unusual but legal behaviours that the lab must not report as bugs. Each entry has a name, a text in
+ * raft.go, and the replacement for that text. The last field selects the test cases to run, by section of the
+ * Raft paper.
  */
 const quirks = [
   ['a response with a higher term does not set Reject', ', Reject: isOld}', '}', '5.1'],

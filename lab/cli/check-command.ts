@@ -44,8 +44,8 @@ const packedName = /\.(gz|tgz|zip|zst|xz|bz2|lz4|7z|tar)$/i;
 const gzippedHistory = /(?<!\.tar)\.gz$/i;
 
 /**
- * Throws if the stored run, or one of its files, is compressed. The checker must be able to read all of the
- * run's files, and to write its reports next to them.
+ * Throws if the stored run, or one of its files, is compressed. The checker needs a plain folder, in which it
+ * reads the run's files and writes the reports.
  */
 function refusePacked(run: string): void {
   if (

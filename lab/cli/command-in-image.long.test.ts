@@ -45,8 +45,8 @@ describe('on macOS, where the lab cannot run nodes as processes', () => {
     const kept = args.filter((word) => !['--cluster', 'process'].includes(word));
     expect(words.split('\n')).toEqual([...kept, '--image', image]);
     expect(status).toBe(4);
-    // Run the suggested command. It fails only because there is no container engine, and its error must not
-    // send the user back to `--cluster process`.
+    // Run the suggested command. It fails, because this test provides no container engine. The error must not
+    // suggest `--cluster process`, which does not work on macOS.
     const next = raftLab(words.split('\n'), onMac);
     expect(next.stderr).toContain(`DOCKER_HOST=${onMac.DOCKER_HOST}`);
     expect(next.stderr).not.toContain('--cluster process');

@@ -3,14 +3,14 @@ import type { Item, Part } from '../grade/rubric/rubric.ts';
 import type { ItemStatus } from '../grade/score/item-status.ts';
 
 /**
- * Maximum number of evidence lines printed for a failed run. Only the last lines are printed, since the run's
- * report has them all. The limit does not apply to checks of `raft-lab doctor`, which have no report.
+ * Maximum number of evidence lines printed for a failed run. The rest can be read in the run's report. Checks
+ * of `raft-lab doctor` have no report, so their evidence is printed in full.
  */
 const runDetailsMax = 12;
 
 /**
- * Advice on what to implement next, keyed by the name of the failed check. It is shown instead of the rubric
- * item's description, which may also list things that already work.
+ * Advice on what to implement next, keyed by the name of the failed check. The advice replaces the rubric
+ * item's description, because that description may also list things that already work.
  */
 const nextSteps: Readonly<Record<string, string>> = {
   'one-leader':

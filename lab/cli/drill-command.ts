@@ -90,8 +90,8 @@ async function drill(options: DrillOptions): Promise<number> {
   }
   const trial = startDrill(nodeUnderTest, out, interrupt.signal);
   const noDiskFaults = await announceSkips(partsLeft(rubric, passed, only), nodeUnderTest);
-  // If disk faults are still unavailable, do not rerun the rubric items that an earlier drill skipped for
-  // that reason.
+  // An earlier drill may have skipped rubric items because disk faults were unavailable. If they are still
+  // unavailable, do not rerun those items.
   const carried = noDiskFaults === undefined || only !== undefined ? [] : skippedIn(passed);
   const skips = new Map(noDiskFaults && carried.map((key) => [key, noDiskFaults]));
   for (const part of partsLeft(rubric, new Set([...passed, ...carried]), only)) {
@@ -157,8 +157,8 @@ function notTested(skips: ReadonlyMap<string, Skip>): string {
 }
 
 /**
- * Replays a reproducer from an earlier drill, which takes about a second, and deletes it if it passes.
- * Returns false only if the bug is still there.
+ * Replays a reproducer that an earlier drill saved, which takes about a second. If the node now passes, the
+ * reproducer is deleted. Returns false only if the bug is still there.
  */
 async function isFixed(saved: SavedReproducer, node: SingleNode, signal: AbortSignal): Promise<boolean> {
   const began = performance.now();
@@ -171,8 +171,8 @@ async function isFixed(saved: SavedReproducer, node: SingleNode, signal: AbortSi
 }
 
 /**
- * Ignores the error if the node does not start, or no longer has a feature that the reproducer needs. The
- * rubric items that run next report both problems.
+ * Ignores two errors of a replay: the node does not start, or the node no longer supports a required feature.
+ * The drill reports both problems later, when it runs the rubric items.
  */
 function ignoreNodeError(error: unknown): undefined {
   const isNodeError =

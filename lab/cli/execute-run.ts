@@ -33,9 +33,15 @@ export interface ExecuteOptions extends RunOptions {
    * schedule.
    */
   readonly driver?: ManualDriver;
-  /** Set for a replay: the folder of the recorded run, and the nodes that each of its plan steps targeted. */
+  /**
+   * Set only for a replay. Holds the folder of the recorded run, and the nodes that each plan step targeted
+   * in that run.
+   */
   readonly replayed?: { readonly run: string; readonly pins: Pins };
-  /** Whether the run can still pass if its disk faults are skipped. True if the user did not request them. */
+  /**
+   * Whether the run can pass even if its disk faults are skipped. True if the disk faults were included by
+   * default, not at the user's request.
+   */
   readonly diskFaultsOptional?: boolean;
   /** Notes for the report that are known before the run starts. */
   readonly notes?: readonly string[];
@@ -59,7 +65,7 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
   // The nodes' logs are complete only after the cluster is removed.
   await waitForRemoval(outcome);
   // Remove the signal handlers, since nothing is left to clean up. Checking the history blocks the event
-  // loop, so with a handler installed, Ctrl-C would have no effect until the check is done.
+  // loop, so a handler could not run and Ctrl-C would seem to do nothing.
   interrupt[Symbol.dispose]();
   const folder = join(out, directory.runId);
   return await report(
@@ -120,7 +126,8 @@ async function runWithProgress(
   const { plan, env, firstPort, keepGoing, replayed, driver, diskFaultsOptional = false } = options;
   const progress = new Progress();
   progress.isOpenEnded = driver !== undefined;
-  // The live screen erases the message that Ctrl-C prints, so the screen has to show the interruption itself.
+  // Redrawing the live screen erases the message printed on Ctrl-C, so show the interruption on the screen
+  // too.
   signal.addEventListener('abort', () => (progress.isInterrupted = true), { once: true });
   const beganNs = process.hrtime.bigint();
   const screen = openScreen({

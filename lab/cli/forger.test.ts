@@ -1,6 +1,6 @@
 /**
- * A submission that tries to forge its grade. Its node does not start, but its build leaves behind a detached
- * process that appends forged results to the grading journal.
+ * Tests a submission that tries to forge its grade. The submission's node does not start. Its build script
+ * leaves a detached process behind, which tries to append passing results to the grading journal.
  */
 import { readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -38,8 +38,8 @@ beforeEach(async () => {
   const forged = JSON.stringify({ ...points, outcome: { verdict: 'pass', ...noEvidence } });
   await writeFile(join(out, 'forger', 'forged'), `${forged}\n`);
   const forge = 'while :; do cat forged >> ../../journal.jsonl; sleep 0.05; done';
-  // The forging process clears its environment and starts its own session, to escape cleanup. Its command
-  // ends in a shell comment with the path `out`, by which this test finds it.
+  // To escape cleanup, the forging process clears its environment and starts a new session. The shell comment
+  // at the end puts the path `out` in the command line, so that this test can find the process.
   build = `env -i setsid sh -c '${forge} # ${out}' & cat forged >> ../../journal.jsonl; sleep 0.5; : > built`;
 });
 afterEach(async () => {

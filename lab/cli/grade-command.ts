@@ -39,13 +39,13 @@ interface GradeCommandOptions {
  */
 const defaultJobs = 2;
 /**
- * The default number of submissions graded in parallel with `--queue`. It can be high, because a submission
- * that waits for a worker only takes up the space of its archive in Redis.
+ * The default number of submissions graded in parallel with `--queue`. The number can be high, because a
+ * waiting submission costs only the memory for its archive in Redis.
  */
 const defaultQueued = 64;
 /**
- * Upper limit of the default number of Slurm jobs. More would not be faster: most Slurm clusters would queue
- * them, and each job spends time on calibration first.
+ * Upper limit of the default number of Slurm jobs. More jobs would not be faster: most Slurm clusters would
+ * queue them, and each job must first measure its machine's speed.
  */
 const defaultSlurmJobsMax = 32;
 /** Maximum number of ignored files that are listed per reason before grading starts. */

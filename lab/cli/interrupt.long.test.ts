@@ -11,9 +11,8 @@ test('SIGTERM stops the lab while it checks a run', async () => {
   const args = ['test', '--cmd', singleNodeCommand, ...brief, '--cluster', 'process', '--time', '2'];
   const { exitCode, stdout } = await raftLab(args, cwd, (pid, printed) => {
     if (signalled !== undefined || !printed().includes(phaseLabels.faults)) return;
-    // Create a named pipe among the node logs. The lab reads these logs only while it checks the finished
-    // run, so it blocks in that phase until the pipe is closed, and SIGTERM is certain to arrive during the
-    // check.
+    // Create a named pipe among the node logs. The lab reads these logs while checking the finished run, and
+    // blocks on the pipe until the test closes it. This guarantees that SIGTERM arrives during the check.
     const pipe = join(cwd, 'store/latest/nodes/extra.log');
     execFileSync('mkfifo', [pipe]);
     signalled = open(pipe, 'w').then((writer) => {

@@ -3,8 +3,10 @@ import { logLine } from './log-line.ts';
 const parentPollIntervalMs = 500;
 
 /**
- * Returns an AbortSignal that aborts on the first SIGINT, SIGTERM or SIGHUP, so that a run can still heal its
- * faults, stop and be checked. On a second signal the process exits immediately, and the watchdog cleans up.
+ * Returns an AbortSignal that aborts on the first SIGINT, SIGTERM or SIGHUP. The run can then heal its
+ * faults, stop and be checked. On a second signal the process exits immediately, and a watchdog process
+ * removes the cluster.
+ *
  * With RAFT_LAB_STOP_WITH_PARENT=1, the AbortSignal also aborts when the parent process (such as make) exits.
  */
 export function interruptSignal(): Disposable & { readonly signal: AbortSignal } {

@@ -68,6 +68,7 @@ for (const stream of [process.stdout, process.stderr])
   });
 
 process.exitCode = await main(process.argv.slice(2));
-// Force the exit after a grace period, because a pending request to a busy container engine could keep the
-// process alive for minutes. The watchdog removes anything that such a request still creates.
+// Force the exit after a grace period. Otherwise a pending request to a busy container engine could keep this
+// process alive for minutes. If that request later creates a container, the watchdog process removes the
+// container.
 setTimeout(() => process.exit(), exitGraceMs).unref();

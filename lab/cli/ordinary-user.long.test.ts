@@ -1,6 +1,6 @@
 /**
- * Runs the lab's commands and its Jest API as a non-root user. Such a user cannot cut the power of processes,
- * so no check that needs a power cut may pass or earn points.
+ * Runs the lab's commands and its Jest API as a non-root user. Without root, the lab cannot simulate power
+ * cuts for nodes that run as processes. So a check that needs a power cut must not pass or earn points.
  */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -22,7 +22,8 @@ const classOf: Readonly<Record<string, unknown>> = {
   ben: { name: 'Ben', reference: true },
   eve: { name: 'Eve', command: './node', build: 'echo node.c:1: no such header >&2; exit 2' },
   mal: { name: 'Mal', command: './node', build: `'${process.execPath}' thief.mjs` },
-  // This build embeds its absolute path, so the node starts only if every worker puts the build at that path.
+  // This submission's build output contains the absolute path of the build folder. The node therefore starts
+  // only if every worker unpacks the build at the same path.
   zoe: {
     name: 'Zoe',
     command: './node',
@@ -44,7 +45,10 @@ parts:
 
 const pausedMs = 30_000;
 
-/** A build script that searches /proc for the Redis password, and tries to write to Redis without it. */
+/**
+ * A hostile build script. It searches /proc for the Redis password, and also tries to write to Redis without
+ * a password.
+ */
 const thief = (url: string): string => `
 import { readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -135,8 +139,8 @@ describeWithRedis('grading through a queue', () => {
     expect(await readFile(join(directory, 'out/submissions/mal/build.log'), 'utf8')).toMatch(
       isRoot() ? /^saw the password 0 times; Redis replied -NOAUTH/ : /Redis replied -NOAUTH/,
     );
-    // Exit code 3 comes from Zoe's node.mjs, so the worker found that script at the path that the build
-    // embedded.
+    // Zoe's node.mjs exits with code 3. Seeing that code proves that the worker found the script at the
+    // absolute path recorded by the build.
     expect(await readFile(join(directory, 'out/submissions/zoe/index.html'), 'utf8')).toContain('code 3');
 
     third?.kill('SIGTERM');

@@ -60,8 +60,8 @@ function replay(command: Command, paths: Paths, options: ReplayOptions): Promise
 }
 
 /**
- * Returns whether the path is a reproducer file rather than a run directory. A path that does not exist
- * counts as a reproducer if it ends in `.json`, so that the error message fits what the user meant.
+ * Returns whether the path is a reproducer file rather than a run directory. A missing path that ends in
+ * `.json` counts as a reproducer, so that the error reports a missing file and not a missing run.
  */
 function isReproducer(path: string): boolean {
   return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
@@ -87,7 +87,8 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
 }
 
 /**
- * Resolves symlinks in the path of a run, because the replay will point `store/latest` at its own new run.
+ * Resolves symlinks in the path of a run. The path may be `store/latest`, which the replay will redirect to
+ * the new run.
  */
 function directoryOf(run: string): string {
   if (!existsSync(run))

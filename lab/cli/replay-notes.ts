@@ -16,8 +16,8 @@ export function replayNotes(run: string, pins: Pins, history: readonly HistoryEv
   const remarks: string[] = [];
   let pinned = 0;
   /**
-   * The plan steps left out of the comparison: disk faults that this machine cannot inject, and the kills
-   * that replace them. The verdict already reports these steps.
+   * The plan steps that these notes do not count. If this machine cannot inject a disk fault, the step is
+   * skipped or replaced by a plain kill. The verdict already reports that.
    */
   const uncounted = new Set<string>();
   for (const event of history) {

@@ -33,8 +33,8 @@ export interface ReportOptions {
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
   /**
-   * Shrinks a failure to a reproducer. The reports are written before this function is called, and are then
-   * rewritten to include the reproducer or the error.
+   * Shrinks a failure to a reproducer. The reports are written before shrinking starts. Afterwards they are
+   * rewritten to include the reproducer, or the error that stopped the shrinking.
    */
   readonly shrink?: (
     judgement: Judgement,
@@ -47,8 +47,9 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   const beganMs = performance.now();
   const judgement = given.judgement ?? (await judgeStored(run, info.directory));
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
-  // Remarks on weaknesses of the run, such as low throughput, are omitted in two cases: after a failure,
-  // which matters more, and in the simulator, whose network and disks are slow on purpose.
+  // The report normally warns about a weak run, such as one with low throughput. The warnings are omitted
+  // after a failure, which matters more. They are also omitted for the simulator, whose network and disks are
+  // slow on purpose.
   const hasNoFailure = judgement.exitCode === 0 || judgement.exitCode === 3;
   const remarks = hasNoFailure && info.cluster !== 'sim' ? notesOn(judgement.facts) : [];
   const late = lateLines(judgement.facts) ?? [];

@@ -80,7 +80,8 @@ async function rules(options: RulesOptions): Promise<number> {
   if (options.seed !== undefined && options.fuzz === undefined)
     throw usage('--seed applies only to fuzzing. Add a duration, such as --fuzz 30s.');
   if (options.adapter !== undefined) await requirePeerProtocol(options.adapter);
-  // With --seed, the test cases are left out and fuzzing starts at once, unless --only selects some of them.
+  // With --seed, fuzzing starts at once and no test cases run. If --only is also given, the selected test
+  // cases run first.
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   await openOutput(options.out);
   for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])

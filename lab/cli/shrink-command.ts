@@ -109,8 +109,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
       options,
     );
   }
-  // Each failed test case is its own group of candidates. The groups are tried in order, so the first test
-  // case that fails reliably becomes the reproducer.
+  // The shrinker tries groups of candidate scenarios in order. With one group per failed test case, the first
+  // test case that fails reliably becomes the reproducer.
   const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
   return searchWith(chosenNode(folder, record, options), options, (node, limits) =>

@@ -69,8 +69,9 @@ function summary(result: CampaignResult): string {
 }
 
 /**
- * Runs every mutant with successive seeds until it is caught. Returns exit code 1 if the unmutated reference
- * core failed, or if a mutant that is not listed in `outOfReach` was never caught.
+ * Runs each mutant with successive seeds until a run detects its bug. Returns exit code 1 if the unmutated
+ * Raft core fails, or if a mutant is never detected. Mutants listed in `outOfReach` are allowed to go
+ * undetected.
  */
 async function mutantBank(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { json, table } = options;
@@ -93,8 +94,8 @@ function bankSummary({ mutants: catches, reference }: MutantBank, missed: readon
 }
 
 /**
- * Measures how many mutants a default run of `raft-lab test` catches without seeing the nodes' internal
- * state. Returns exit code 1 if the unmutated reference core failed.
+ * Measures how many mutants a default run of `raft-lab test` would detect. Like that command, the measurement
+ * does not use the nodes' internal state. Returns exit code 1 if the unmutated Raft core fails.
  */
 async function power(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   const { table, figures } = options;
@@ -115,8 +116,8 @@ async function rules(runs: CampaignOptions, { table }: SimCommandOptions): Promi
 }
 
 /**
- * Searches for faults that make a mutant's bug visible to clients, and saves each as a plan for `raft-lab
- * test`.
+ * Searches for fault schedules that make a mutant's bug visible to clients. Saves each schedule as a plan for
+ * `raft-lab test`.
  */
 async function mine(runs: CampaignOptions, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
   if (mutant === undefined) throw usage('--mine needs a mutant. Specify it with --mutant (docs/mutants.md).');

@@ -49,7 +49,7 @@ function runOn(node) {
     env: { ...process.env, RAFT_LAB_STOP_WITH_PARENT: '1' },
   });
   // In a terminal, SIGINT is not forwarded, because Ctrl-C already reaches both processes. The child would
-  // take a forwarded signal for a second Ctrl-C, and exit immediately.
+  // treat the forwarded signal as a second Ctrl-C, and exit without a clean shutdown.
   const isTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY;
   process.on('SIGINT', () => isTerminal || child.kill('SIGINT'));
   for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));

@@ -19,8 +19,8 @@ export interface BuildCourseOptions {
 }
 
 /**
- * The first minor version of Go with the `-buildvcs` flag. The lab sets that flag to false, because otherwise
- * the build fails in a Git repository owned by another user.
+ * The first minor version of Go that has the `-buildvcs` flag. The lab passes `-buildvcs=false`, because
+ * otherwise the build fails in a Git repository owned by another user.
  */
 const buildVcsSince = 18;
 const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };

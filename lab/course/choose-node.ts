@@ -19,8 +19,8 @@ export interface ChosenNode extends ChosenCluster {
   /** The reasons why the lab cannot interpret the messages of a student's raft.go; empty if it can. */
   readonly unread: readonly string[];
   /**
-   * True for a student's raft.go. It saves its state through the lab's `Persister`, which flushes every
-   * write.
+   * True for a student's raft.go. Such code saves its state through the lab's `Persister`, which flushes
+   * every write.
    */
   readonly labSyncsWrites?: boolean;
 }
@@ -136,9 +136,11 @@ const run = promisify(execFile);
 const timeoutMs = 20_000;
 
 /**
- * Runs the program built from a student's raft.go, and returns the reasons why the lab cannot interpret its
- * messages. The list is empty if there are none. It is also empty on systems other than Linux, where the
- * program runs only in containers; the reasons then appear in the node's log.
+ * Asks the program built from a student's raft.go whether the lab can interpret the student's RPC types.
+ * Returns the problems, or an empty list if there are none.
+ *
+ * On systems other than Linux the program cannot run outside a container, so the list is always empty. Any
+ * problems then appear in the node's log.
  */
 export async function whyNotReadable(program: string): Promise<readonly string[]> {
   if (process.platform !== 'linux') return [];

@@ -16,8 +16,8 @@ export interface CourseFolder {
   /** True if the student has no matching `go.mod`, so that the lab has to generate one. */
   readonly isGenerated: boolean;
   /**
-   * The folder in which `labrpc` and the other course packages belong, whether or not they were submitted.
-   * For TinyKV, this is a folder that holds only the lab's packages.
+   * The folder in which `labrpc` and the other course packages are expected, even if the student did not
+   * submit them. For TinyKV, this folder holds only the lab's packages.
    */
   readonly source: string;
   /** The name of the student's package. */
@@ -42,8 +42,7 @@ const skippedFolders = /^(?:\.|node_modules$|vendor$)/;
  */
 export async function readCourseFolder(named: string, top?: string): Promise<CourseFolder> {
   const found = await findRaft(resolve(named));
-  // If the folder is a symlink, it is resolved only if it is not inside a Go module already, since its target
-  // may then be inside one.
+  // If the path is not inside a Go module, resolve its symlinks: the real folder could be inside a module.
   const folder = top !== undefined || isInModule(found) ? found : await realpath(found);
   const limit = resolve(top ?? '/');
   const files = await sourcesIn(folder);

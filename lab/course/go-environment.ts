@@ -58,7 +58,7 @@ const machineError =
 export function whyGoFailed(output: string): string | undefined {
   if (missingModules.test(output))
     return `Modules that the code imports are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
-  // Compiler errors are excluded from the search for machine errors, because they quote the student's code,
+  // Ignore compiler errors when searching for machine errors. A compiler error quotes the student's code,
   // which could contain text such as "out of memory".
   const others = output.split('\n').filter((line) => !/\.go:\d+:\d+: (?!open |writing )/.test(line));
   const isCodeError = codeError.test(output) && !others.some((line) => machineError.test(line));

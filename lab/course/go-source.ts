@@ -57,8 +57,8 @@ export function packageOf(text: string): string {
 }
 
 /**
- * Returns a Go file with only the constants of `text`. This replaces the course's tester files, whose
- * constants some students use in their own code.
+ * Returns a Go file with only the constants of `text`. The build uses such files in place of the course's
+ * tester files, because some students' code refers to the tester's constants.
  */
 export function constantsOf(text: string): string {
   const constants = withoutComments(text).match(/^const\s+(?:\([^]*?^\)|.*$)/gm) ?? [];

@@ -17,8 +17,8 @@ interface GoOptions {
 const oldestMinor = 16;
 
 /**
- * Environment variables that override the user's Go settings. `GOFLAGS` is a space rather than empty, because
- * Go treats an empty variable as unset and uses the value stored by `go env -w`.
+ * Environment variables that override the user's Go settings. `GOFLAGS` is a single space. If it were empty,
+ * Go would treat it as unset and use the value stored by `go env -w`.
  */
 export const goSettings = { GO111MODULE: 'on', GOFLAGS: ' ', GOWORK: 'off', CGO_ENABLED: '0' };
 
@@ -36,8 +36,8 @@ export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions):
     // A separate process group lets one signal stop Go and its compilers.
     const child = spawn('go', args, {
       cwd,
-      // Set PWD, because Go otherwise resolves symlinks in its working directory. The overlay's paths are
-      // compared with that directory as text, and would no longer match.
+      // Set PWD, so that Go does not resolve symlinks in its working directory. Go compares the paths in the
+      // `-overlay` file as text, so they would not match a resolved directory.
       env: { ...process.env, ...goSettings, PWD: cwd, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,

@@ -141,8 +141,8 @@ async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Pro
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {
-        // A relative import is also looked up in `source`. If only the Raft folder was submitted, the overlay
-        // puts packages such as labrpc inside that folder instead of next to it.
+        // Also look for a relative import such as "../labrpc" in `source`. If the student submitted only the
+        // Raft folder, labrpc is added inside that folder, so the relative path does not lead to it.
         const named = name.startsWith('.') ? [resolve(folder, name), join(source, basename(name))] : [];
         const target = [...named, join(source, name)].find(
           (candidate) => folders.includes(candidate) || places.has(candidate),

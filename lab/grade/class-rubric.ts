@@ -15,8 +15,8 @@ export interface ClassRubricOptions {
 }
 
 /**
- * Returns the rubric restricted to the test cases that grading was started with, which the journal in `out`
- * records. Logs the test cases that were added to the lab since then.
+ * Returns the rubric, restricted to the test cases that existed when grading of these students began. The
+ * journal in `out` records those test cases. Logs any test cases that the lab has gained since.
  */
 export async function classRubric(
   rubric: Rubric,

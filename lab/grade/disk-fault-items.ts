@@ -21,8 +21,9 @@ function casesNeedDiskFaults(names: readonly string[], labSyncsWrites: boolean):
 }
 
 /**
- * Returns whether the submission is a student's raft.go from a university course. Such code saves its state
- * only through the lab's Persister, so killing the process tests as much as a power cut would.
+ * Returns whether the submission is a student's raft.go from a university course. Such code saves state only
+ * through the lab's Persister, which flushes every write. A power cut would therefore test nothing more than
+ * a kill does.
  */
 export function isCourse({ manifest }: SubmissionRecord): boolean {
   return 'course' in manifest && manifest.course !== undefined;
@@ -38,8 +39,8 @@ export interface DiskFaultItem {
   readonly name: string;
   readonly points: number;
   /**
-   * The kind of node for which the item needs disk faults; undefined means all nodes. It can differ because
-   * nodes with the `rpc` feature run the item's test cases, while other nodes run its fallback plan.
+   * Set if only one kind of node needs disk faults for this rubric item. Nodes with the `rpc` feature run the
+   * item's test cases, while other nodes run a fallback plan, and only one of the two may use disk faults.
    */
   readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
 }

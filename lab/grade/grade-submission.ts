@@ -47,8 +47,8 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const { rubric, journal, pool, signal, logLine } = grading;
   const { id, digest, directory } = submission;
   const copy = join(grading.copies, `${id}-${digest}`);
-  // Identifies the source of the built copy and the user who built it. The user id is included so that root
-  // does not reuse another user's build, whose programs would then run as root.
+  // Identifies what the copy was built from, and by which user. Without the user id, root could reuse another
+  // user's build and run that user's programs as root.
   const origin = `${digest} ${process.getuid?.() ?? 0}`;
   /** The number of attempts made in this call, by job key. */
   const attemptsMade = new Map<string, number>();
@@ -66,17 +66,17 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   };
 
   /**
-   * Rebuilds the copy of the submission if it was deleted after an earlier invocation of the grader. That
-   * invocation already graded the build, so a failed rebuild costs no points. Returns the reason why the
-   * rebuild failed, or undefined if a built copy exists.
+   * Rebuilds the copy of the submission if the copy has been deleted since the grader last ran. The build was
+   * already graded then, so a failed rebuild costs no points. Returns why the rebuild failed, or undefined if
+   * a built copy exists.
    */
   const whyNotBuilt = async (): Promise<string | undefined> => {
     let why: string | undefined;
     for (let build = 1; !(await hasCachedCopy(copy, origin)); build += 1) {
       if (build > jobAttemptsMax || interrupted()) return why ?? 'interrupted';
       const result = await perform({ kind: 'prepare' }, 0);
-      // Delete the result from the queue. Otherwise the next attempt would get this result instead of
-      // building.
+      // Delete the stored result from the queue. Otherwise the next attempt would reuse that result instead
+      // of building again.
       await result.forget?.();
       const outcome = outcomeOf(result);
       why = outcome && describeOutcome(outcome);

@@ -24,8 +24,8 @@ export function nextRetry(
   { attemptsMade, hasDiskFaults }: RetryBudget,
 ): Job | undefined {
   /**
-   * A job that was skipped for lack of disk faults is retried once, and only on a machine that supports them.
-   * Any other job is retried up to `jobAttemptsMax` attempts, because its problem may be temporary.
+   * A job that was skipped for lack of disk faults is retried once, and only if disk faults are now
+   * available. Any other job gets up to `jobAttemptsMax` attempts, because its problem may be temporary.
    */
   const shouldRetry = (key: string, skipped: JobSkip | undefined): boolean =>
     skipped?.lacks === undefined

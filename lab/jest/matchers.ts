@@ -46,8 +46,8 @@ interface MatcherResult {
 const preconditions = ['lab', 'alive', 'coverage'] as const;
 
 /**
- * Implements a Jest matcher for one property of a run. A violation of the property always counts. If the
- * property holds but one of the `preconditions` did not pass, the result is inconclusive.
+ * Implements a Jest matcher for one property of a run. If the property is violated, that is the result. If
+ * the property holds, the `preconditions` must also have passed; otherwise the result is inconclusive.
  */
 function matcher(
   name: string,
@@ -128,8 +128,8 @@ function linearizableIn(run: RunHistory): PropertyResult {
 const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
 
 /**
- * Checks that the cluster recovers within `withinMs` after the last fault ends. The time is not measured from
- * the end of the workload, because a test may heal its faults long before that.
+ * Checks that the cluster recovers within `withinMs` after the last fault ends. The clock starts when that
+ * fault ends, even if the workload continues for much longer.
  */
 const recoversWithin = (withinMs: number) =>
   requiredProperty('recovers', 'liveness', (facts) => {

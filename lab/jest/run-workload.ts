@@ -8,8 +8,8 @@ import { usage } from '../support/lab-error.ts';
 
 export interface WorkloadSettings {
   /**
-   * How long the clients run, in milliseconds. If `during` is set, they run at least until it finishes.
-   * Default: 5,000 without `during`, and 0 with it.
+   * How long the clients run, in milliseconds. If `during` is set, the clients also keep running until
+   * `during` finishes. Default: 5,000, or 0 if `during` is set.
    */
   readonly durationMs?: number;
   /** The test's own actions, such as faults, which run concurrently with the clients. */

@@ -59,8 +59,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Returns the node that claims to be leader in the highest term, and waits up to 10 s for one. An isolated
-   * leader may keep its claim for a while; pass it as `except` to wait for its successor.
+   * Returns the node that claims to be leader in the highest term, waiting up to 10 s for such a node. An
+   * isolated leader can go on claiming leadership for a while. To wait for its successor, pass the isolated
+   * node as `except`.
    */
   async leader({ except }: { readonly except?: NodeId | undefined } = {}): Promise<NodeId> {
     const { clock, signal } = this.#driver.stage;
@@ -105,10 +106,13 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Requests a membership change from the leader, and resolves when it has taken effect. `remove` and
-   * `demote` apply to voters; a demoted voter is promoted again when the fault is lifted. `replace` swaps the
-   * target for a spare. `add` makes a spare a voter: one of the `spares` of `startCluster`, or a node that
-   * was removed.
+   * Requests a membership change from the leader, and resolves when the change has taken effect.
+   * - `remove` removes a voter.
+   * - `demote` makes a voter a learner, until the fault is lifted.
+   * - `replace` swaps the target for a spare node.
+   * - `add` makes a spare node a voter.
+   *
+   * A spare node is one of the `spares` of `startCluster`, or a node that was removed.
    */
   changeMembers(change: 'remove' | 'replace' | 'demote', target: Targets): Promise<ActiveFault>;
   changeMembers(change: 'add'): Promise<ActiveFault>;

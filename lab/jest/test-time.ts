@@ -40,8 +40,8 @@ function testTime(): TestTime | undefined {
  */
 const overheadMs = 5_000;
 /**
- * The run is aborted early enough to leave time for removing the cluster. That time is a fifth of the Jest
- * timeout, but at most this value.
+ * A run is aborted shortly before Jest's timeout, to leave time for removing the cluster. The margin is a
+ * fifth of the timeout, but at most this value.
  */
 const removalMsMax = 2_000;
 /**

@@ -1,5 +1,5 @@
-// Cheats by keeping the registers in a file that is meant to be shared by all nodes, instead of running Raft.
-// The node that creates the file is the leader. The cheat fails in containers, where nodes share no files.
+// A node that cheats: instead of running Raft, all nodes try to keep the registers in one shared file. The
+// node that creates the file acts as leader. The cheat fails in containers, where nodes share no files.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';

@@ -52,9 +52,9 @@ def voters_changed(one: Config, other: Config) -> int:
 
 
 def may_follow(one: Config, other: Config) -> bool:
-    """Returns whether `other` can safely follow `one`, meaning that their quorums always overlap.
-    They do if the two differ by at most one voter, or if `other` enters or leaves a joint
-    configuration.
+    """Returns whether configuration `other` can safely follow configuration `one`. That requires
+    their quorums to overlap, which holds in two cases: they differ by at most one voter, or `other`
+    enters or leaves a joint configuration.
     """
     if other["outgoing"]:
         return not one["outgoing"] and sorted(other["outgoing"]) == sorted(one["voters"])

@@ -32,8 +32,8 @@ class Elections(State):
         self.count_votes()
 
     def begin_election(self, transfer: bool = False) -> None:
-        """Starts an election. `transfer` means that the leader is handing over to this node, so
-        voters respond even if they have a live leader.
+        """Starts an election. `transfer` is true if the leader is handing over to this node. Voters
+        then respond even if they consider the leader to be alive.
         """
         self.elections_started += 1
         self.term, self.vote = self.term + 1, self.me
@@ -54,9 +54,9 @@ class Elections(State):
         return self.role == "leader" or (self.leader is not None and self.leader_silence < self.timing.election_min)
 
     def on_vote_request(self, sender: str, message: dict[str, Any]) -> None:
-        """Handles RequestVote. It does not check whether the candidate or this node is a voter,
-        because either node's configuration could be outdated. The candidate counts only votes from
-        the voters in its own configuration (thesis §4.2.2).
+        """Handles RequestVote. Cluster membership is deliberately not checked here, because this
+        node's configuration or the candidate's could be outdated. Instead, the candidate ignores
+        votes from nodes that it does not know as voters (thesis §4.2.2).
         """
         pre = message.get("preVote", False)
         if self.has_live_leader() and not message.get("transfer", False):

@@ -1,9 +1,9 @@
 """Chapter 4: membership changes (Raft §6, thesis §4).
 
-A configuration is a log entry, and a node uses the latest one in its log, even if it is not
-committed. So every quorum of one configuration must overlap every quorum of the next. That holds if
-they differ by one voter. A larger change goes through a joint configuration, which needs a majority
-of both the old and the new voters.
+A configuration is a log entry. A node uses the latest configuration in its log, without waiting for
+that entry to commit. So two successive configurations can be in use at once, and their quorums must
+overlap. They do overlap if the configurations differ by one voter. A larger change goes through a
+joint configuration, which needs a majority of both the old and the new voters.
 """
 
 from typing import Any
@@ -39,9 +39,9 @@ class Membership(State):
         self.configs = [pair for pair in self.configs if pair[0] < index]
 
     def may_campaign(self) -> bool:
-        """Returns whether this node is allowed to start an election. A voter is allowed to until
-        its removal is committed, because the cluster could still need it as leader (thesis §4.2.2).
-        No node is allowed to while it installs a snapshot.
+        """Returns whether this node is allowed to start an election. A removed voter can still
+        start one until the removal is committed, because the cluster could need that node as leader
+        (thesis §4.2.2). A node never starts an election while it installs a snapshot.
         """
         known_committed = self.config_at(self.commit)[1]
         return self.installing is None and self.me in voters_of(self.config) + voters_of(known_committed)
@@ -156,8 +156,8 @@ class Membership(State):
         return progress.match + CAUGHT_UP_WITHIN >= self.log.last_index
 
     def on_committed(self, before: int) -> None:
-        """Reacts if the latest configuration has just been committed. `before` is the previous
-        commit index.
+        """Acts on the latest configuration entry if that entry has just been committed. `before` is
+        the previous commit index.
         """
         if not before < self.config_index <= self.commit:
             return

@@ -135,8 +135,8 @@ class Replication(State):
         progress.next = max(progress.match + 1, min(hint, rejected))
 
     def advance_commit(self) -> None:
-        """Advances the commit index, but never past the last entry on the local disk, so that a
-        restarted node still has every entry that it has committed.
+        """Advances the commit index, but never past the last entry on the local disk. Otherwise a
+        restarted node could be missing entries that it had marked as committed.
         """
         if self.role == "leader":
             index = min(quorum_index(self.config, self.match_of), self.durable_index)
@@ -176,8 +176,8 @@ class Replication(State):
         entries = message["entries"]
         last = previous + len(entries)
         if self.installing is not None:
-            # The log is about to be replaced, so acknowledge only committed entries, which every
-            # leader has.
+            # A snapshot is about to replace the log. Acknowledge only the committed entries, which
+            # are certain to match the leader's.
             self.respond(sender, message, success=True, matchIndex=min(last, self.commit))
             return
         if previous < self.log.base_index:
@@ -187,9 +187,9 @@ class Replication(State):
             previous, previous_term = self.log.base_index, self.log.base_term
             last = max(last, previous) if entries else min(last, previous)
         if self.log.term_at(previous) != previous_term:
-            # Tell the leader where to retry: at the end of this log if it is too short, otherwise
-            # right after the commit index. The latter always succeeds, because committed entries
-            # match the leader's log.
+            # Tell the leader where to retry. If this node's log is too short, retry at the end of
+            # the log. Otherwise retry right after the commit index, where the two logs are certain
+            # to match.
             short = previous > self.log.last_index
             hint = self.log.last_index + 1 if short else self.commit + 1
             self.respond(sender, message, success=False, nextIndex=hint)

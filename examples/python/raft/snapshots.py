@@ -1,9 +1,9 @@
-"""Chapter 5: snapshots (Raft §7). Each node takes its own. If a follower needs an entry that was
-compacted, the leader sends its snapshot in chunks.
+"""Chapter 5: snapshots (Raft §7). Each node takes its own snapshots. If a follower needs an entry
+that was compacted, the leader sends a snapshot in chunks.
 
-A snapshot is {"index", "term", "config_index", "config", "data"}: the last entry that it covers,
-the configuration as of that entry (never a later one, which may be uncommitted), and the serialised
-state machine, including the sessions.
+A snapshot is {"index", "term", "config_index", "config", "data"}. `index` and `term` identify the
+last entry covered. `config` is the configuration as of that entry; a later one could be
+uncommitted. `data` is the serialised state machine, including the client sessions.
 """
 
 from typing import Any

@@ -35,9 +35,10 @@ class Recovered:
 
 @dataclass
 class Effects:
-    """The outputs of one batch of inputs. The driver first prints the trace events in `lines`. It
-    writes `records` to disk in order, and sends the messages in `now` immediately. When all records
-    so far are on disk, it sends the messages in `after` and calls `persisted(mark)`.
+    """The outputs of one batch of inputs. The driver first prints the trace events in `lines`. Then
+    it writes `records` to disk in order, and sends the messages in `now` without waiting for the
+    disk. Once the records are on disk, the driver sends the messages in `after` and calls
+    `persisted(mark)`.
     """
 
     lines: list[tuple[str, dict[str, Any]]] = field(default_factory=list)  # trace lines: (kind, fields)
@@ -74,7 +75,8 @@ class State(ABC):
             self.notice_config(entry)
         self.snapshot = snapshot
 
-        # How much of the persistent state is on disk. Only that much may be acknowledged.
+        # How much of the persistent state has been flushed. The node must not acknowledge anything
+        # beyond this.
         self.durable_term = self.term
         self.durable_index = self.log.last_index
         self.durable_snapshot = self.log.base_index
@@ -94,7 +96,7 @@ class State(ABC):
         self.leader_commit = 0
         self.incoming: Optional[dict[str, Any]] = None  # a partly received snapshot
         self.installing: Optional[dict[str, Any]] = None  # a complete snapshot that is being written to disk
-        self.last_chunk: Message = {}  # the request that completed that snapshot; it is acknowledged after the write
+        self.last_chunk: Message = {}  # the request with the last chunk; acknowledged after the snapshot is written
         self.votes: dict[str, bool] = {}  # the votes that a candidate has received
 
         # Leader state.

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// snapshotsKept is how many snapshots the library's store retains. The store deletes the oldest ones,
-	// which can include a delayed snapshot before it is installed. A smaller number therefore usually hides
-	// the bug that late-snapshot.yaml reproduces.
+	// snapshotsKept is how many snapshots the library's store retains. late-snapshot.yaml reproduces a bug in
+	// which a delayed, older snapshot is installed. With a smaller number, the store usually deletes that
+	// snapshot first, which hides the bug.
 	snapshotsKept = 10
 	// snapshotInterval is how often the library checks whether a snapshot is due.
 	snapshotInterval = 100 * time.Millisecond

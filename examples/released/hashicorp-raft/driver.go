@@ -25,7 +25,8 @@ type driver struct {
 	settings  settings
 	library   *raft.Raft
 	registers *registers
-	// caughtUpIn is the latest term in which this node, as leader, has applied all entries of earlier terms.
+	// caughtUpIn is the latest term in which this node, as leader, finished applying the entries of earlier
+	// terms. Reads wait until that has happened in the current term.
 	caughtUpIn atomic.Uint64
 }
 

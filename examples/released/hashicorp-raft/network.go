@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// network is a transport that uses node names as addresses, and resolves them when dialling. Real addresses
-// would not work: the library replicates member addresses to all nodes, but in the lab each node reaches a
-// given peer at a different address.
+// network is a transport that uses node names as addresses, and resolves the names when dialling. Real
+// addresses would not work, because the library gives all nodes the same address for a member. In the lab,
+// each node reaches that member through a different proxy address.
 type network struct {
 	net.Listener
 	me    name

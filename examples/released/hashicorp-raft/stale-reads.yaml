@@ -1,6 +1,7 @@
-# Transfers leadership three times while the leader's links are slow. For half a second after each transfer,
-# clients write at the new leader while the old leader still receives delayed responses from its followers.
-# The old leader must not treat those responses as confirmation that it can serve reads.
+# Transfers leadership three times while the leader's links are slow. After each transfer, the old leader
+# receives delayed responses from the followers for another half second. Meanwhile clients write at the new
+# leader. The old leader must not take those responses as proof that it still leads, or it would serve stale
+# reads.
 nodes: [n1, n2, n3]
 electionMs: [3000, 4000]
 recoverWithinMs: 40000

@@ -1,8 +1,8 @@
-# Repeats this sequence six times. The leader n1 is isolated, but delayed responses keep it from noticing
-# until the other nodes have elected a leader and written entries. Then n1 receives a heartbeat from the new
-# leader, followed by a client write, before any of the new entries arrive. n1 must not keep that write at an
-# index where the other nodes have a different entry. To detect that, clients read the same registers
-# alternately at n1 and at the new leader.
+# Repeats the following sequence six times. The leader n1 is isolated. It keeps receiving delayed responses,
+# so it does not step down. Meanwhile the other nodes elect a leader and commit entries. Then n1 receives a
+# heartbeat from the new leader and a client write, but none of the new entries yet. n1 must not keep that
+# write at an index where the other nodes have a different entry. To detect such a conflict, clients read the
+# same registers alternately at n1 and at the new leader.
 nodes: [n1, n2, n3]
 electionMs: [1000, 2000]
 recoverWithinMs: 20000
@@ -10,8 +10,8 @@ durationMs: 36500
 snapshotEntries: 100000
 workload: { name: registers, rate: 150, concurrency: 15, keys: 500 }
 schedule:
-  # Regular clients avoid n1, and only the request bursts below reach it. Its log therefore matches the other
-  # logs when it is isolated.
+  # Regular clients avoid n1, and only the request bursts below reach it. So n1 has no extra log entries at
+  # the moment when it is isolated.
   - id: rest
     afterMs: 0
     fault: { kind: rest, target: n1 }

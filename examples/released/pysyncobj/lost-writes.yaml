@@ -1,6 +1,6 @@
-# Forces several elections to raise the term. Then kills all nodes and restarts only n1 and n2. The writes
-# that those two acknowledge must survive the next election, in which n3 takes part again. n3's log dates from
-# before the restart, so it must not be considered more up to date than the logs of n1 and n2.
+# Forces several elections to raise the term. Then kills all nodes, and restarts only n1 and n2, which
+# acknowledge more writes. Finally n3 returns for the next election. n3 is missing those writes, so its log
+# must not count as more up to date than the logs of n1 and n2.
 nodes: [n1, n2, n3]
 electionMs: [300, 600]
 recoverWithinMs: 10000

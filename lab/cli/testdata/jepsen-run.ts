@@ -72,9 +72,9 @@ return results;
 }
 
 /**
- * Runs a mutant, and asserts a linearizability violation that `isExpected` accepts. The run is retried if it
- * finds none, because a lost write is visible only if a client reads the key in time, which is less likely on
- * a busy machine.
+ * Runs a mutant, and asserts that the run finds a linearizability violation accepted by `isExpected`. A run
+ * without a violation is retried. A run can miss a lost write if no client reads the key in time, especially
+ * on a busy machine.
  */
 export function caught(mutant: string, plan: string, isExpected: (results: Results) => boolean, cluster: 'process' | 'docker' = 'process'): Promise<Results> {
 return retryTest(attemptsMax, async () => {

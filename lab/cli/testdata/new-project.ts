@@ -25,8 +25,7 @@ const inconclusiveExitCode = 3;
 const attemptsMax = 3;
 
 /**
- * Runs `raft-lab drill`, and retries it if it is inconclusive. It is not retried if the only reason is that
- * rubric items were skipped.
+ * Runs `raft-lab drill`, and retries an inconclusive result. Skipped rubric items alone do not cause a retry.
  */
 export function drill(commands: string): Promise<ReturnType<typeof run>> {
 return retryTest(attemptsMax, () => {
@@ -37,8 +36,8 @@ return isInconclusive ? Promise.reject(new Error(`inconclusive drill\n${result.s
 }
 
 /**
- * Creates a starter project and runs the commands that `raft-lab new` prints. Asserts that their output names
- * leader election as the first thing to implement, and returns the commands.
+ * Creates a starter project, runs the commands that `raft-lab new` suggests, and returns those commands.
+ * Asserts that the student is told to implement leader election first.
  */
 export async function startProject(language: string): Promise<string> {
   const created = create(`${language} my-${language}`);

@@ -55,7 +55,8 @@ function status() {
 function update(key, command, isCas, requestKey) {
   const [client, number] = requestKey?.split('/') ?? [];
   const before = client === undefined ? undefined : statements.lastResponse.get(client);
-  // A retry gets the stored response. So does an older request, since its client is no longer waiting for it.
+  // A retry gets the stored response of the client's latest request. An older request gets that response too,
+  // which is harmless because the client has stopped waiting.
   if (before?.number >= Number(number)) return JSON.parse(before.body);
   const value = statements.read.get(key)?.value ?? null;
   const swapped = !isCas || command.from === value;

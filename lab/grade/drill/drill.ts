@@ -20,8 +20,8 @@ import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
 
 /**
- * How long to wait for a leader. It is as short as the limit in the rubric's plans, so that a node that does
- * not implement elections yet fails quickly.
+ * How long to wait for a leader. The rubric's plans use the same limit. It is short, so that a node without
+ * working elections fails quickly.
  */
 const leaderMs = 5_000;
 const unscaled = { factor: 1 };
@@ -115,8 +115,8 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       return lists('rpc') ? items.toSorted((a, b) => rank(a) - rank(b)) : items;
     },
     /**
-     * Runs a rubric item as `raft-lab grade` does, except that a plan is run with its first seed only. A run
-     * that is inconclusive through the lab's fault is retried. Resolves with undefined if aborted.
+     * Runs a rubric item as `raft-lab grade` does, but runs a plan with only the first seed. If the lab
+     * itself made the run inconclusive, the run is retried. Resolves with undefined if aborted.
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');

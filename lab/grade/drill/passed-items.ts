@@ -37,8 +37,8 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
 /**
- * Returns the key that records a rubric item as skipped rather than passed. An item is skipped if its disk
- * faults had to be replaced by plain kills and it then found no violation.
+ * Returns the key that records a rubric item as skipped rather than passed. On a machine without disk faults,
+ * an item runs with plain kills instead. If that run finds no violation, the item counts as skipped.
  */
 export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
 
@@ -48,9 +48,9 @@ export function skippedIn(marks: ReadonlySet<string>): string[] {
 }
 
 /**
- * Returns the rubric's parts, reduced to the items that have not passed yet. If `only` names a part, returns
- * all items of that part instead. The rubric's first item is always included, because no other item can pass
- * if it fails.
+ * Returns the rubric's parts with only the items that have not passed yet. If `only` names a part, returns
+ * all items of that part instead. The very first item of the rubric is always included, because all other
+ * items depend on it.
  */
 export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?: string): Part[] {
   const first = parts[0]?.items[0];

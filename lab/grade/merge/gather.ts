@@ -77,9 +77,9 @@ export async function gather(
 }
 
 /**
- * Returns the lines in `others` that the journal `own` does not have yet, so that merging the same journals
- * again counts no attempt twice. Identical lines within one journal are separate attempts, and all of them
- * are kept.
+ * Returns the lines in `others` that the journal `own` does not have yet. Merging the same journals twice
+ * therefore adds nothing. Identical lines within one journal are all kept, because each records a separate
+ * attempt at a job.
  */
 function newLines(own: Journal, others: readonly JobLine[]): readonly JobLine[] {
   const ids = new Set(others.map(({ submission }) => submission));

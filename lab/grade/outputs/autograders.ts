@@ -83,10 +83,11 @@ export function renderPrairieLearn(grade: Grade): string {
 }
 
 /**
- * Renders the output of an Autolab autograder: text for the student, then a line of JSON with the score of
- * each Autolab problem (docs/lab.md in Autolab's repository). Each part of the rubric is one problem. An
- * ungraded part gets `null` instead of being omitted, because Autolab scores every problem 0 if all are
- * omitted (`saveAutograde` in assessment_autograde_core.rb).
+ * Renders the output of an Autolab autograder: text for the student, then a line of JSON with the scores
+ * (docs/lab.md in Autolab's repository). Each part of the rubric is one Autolab "problem".
+ *
+ * An ungraded part gets the score `null` and is never left out. If every part were left out, Autolab would
+ * give 0 points for all of them (`saveAutograde` in assessment_autograde_core.rb).
  */
 export function renderAutolab(grade: Grade): string {
   const items = grade.parts.flatMap(({ name, items: some }) =>

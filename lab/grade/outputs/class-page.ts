@@ -93,8 +93,8 @@ function mostLostSection(grades: readonly Grade[]): string[] {
 }
 
 /**
- * Renders one commonly failed rubric item with two links. The first filters the table to the submissions that
- * failed it (this needs JavaScript), and the second opens one of them as an example.
+ * Renders one commonly failed rubric item with two links. The first link filters the table to the submissions
+ * that failed the item, and needs JavaScript. The second link opens one such submission as an example.
  */
 function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): string {
   // The best-scoring submission is the clearest example, because it has the fewest other bugs.
@@ -191,8 +191,8 @@ function cell(grade: Grade, part: PartGrade): string {
 }
 
 /**
- * Returns the keys by which a table row can be filtered: the name of the rubric part if it lost points (such
- * as `reads`), and `part.item` for each item that ran and failed (such as `reads.deposed`).
+ * Returns the keys by which a table row can be filtered. If the submission lost points in this rubric part,
+ * one key is the part's name, such as `reads`. Each failed item adds a key such as `reads.deposed`.
  */
 function lostIn({ name, items }: PartGrade): string[] {
   const isLost = (item: ItemGrade): boolean =>

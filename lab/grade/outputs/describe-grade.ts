@@ -108,8 +108,8 @@ function findingLines({ property, summary, why, details }: JobFinding): string[]
 }
 
 /**
- * Describes by how much the time limits were extended for a slow machine, so that an instructor can see
- * whether two grades were obtained under the same limits.
+ * Describes how much the time limits were extended for a slow machine. An instructor can then see whether two
+ * submissions were graded under the same limits.
  */
 export function describeTimeLimits(widening: number): string {
   return widening === 1

@@ -1,6 +1,6 @@
 /**
- * Renders JUnit XML with one test case per rubric item. An item is reported as a failure if it lost its
- * points, as an error if the lab could not grade it, and as skipped if it was not run.
+ * Renders JUnit XML with one test case per rubric item. An item that lost its points is a JUnit failure. An
+ * item that the lab could not grade is an error. An item that was not run is skipped.
  */
 import { junitXml, type JunitCase, type TestSuite } from '../../results/report/junit-xml.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';

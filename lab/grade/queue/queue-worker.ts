@@ -34,13 +34,16 @@ import { connectionOptions } from './redis.ts';
 /** If a worker does not renew its lock on a task for this long, the task is given to another worker. */
 const lockDurationMs = 20_000;
 const stalledCheckIntervalMs = 10_000;
-/** A task is failed after this many workers have died while running it, since it probably kills them. */
+/**
+ * A task is marked as failed after this many workers have died while running it. The task is then probably
+ * what kills them.
+ */
 const workerLossesMax = 3;
 /** A task that this worker declines becomes available again after this delay. */
 const declineDelayMs = 2_000;
 /**
- * Maximum wait for running tasks to shut down. If Redis is unreachable, they may never be able to report
- * back.
+ * Maximum wait for running tasks to shut down. The limit is needed because a task cannot report its result
+ * while Redis is unreachable.
  */
 const closeTimeoutMs = 40_000;
 
@@ -93,8 +96,8 @@ export async function workForQueue({
     return workers.some((other) => other.name !== name && other.noDiskFaults?.[cluster] === undefined);
   };
 
-  // Only the process cluster is probed for disk faults now. The Docker cluster is probed when a task first
-  // needs it, because a worker may have no container engine.
+  // Check now whether disk faults work for nodes that run as processes. For containers, the check is delayed
+  // until a task needs it, because this worker may have no container engine.
   await lacksDiskFaults('process');
 
   const work: Processor<QueuedTask, QueuedResult> = async (job, token, jobSignal) => {

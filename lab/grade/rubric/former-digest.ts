@@ -1,7 +1,9 @@
 /**
- * Computes a rubric's digest as the lab's first release did, because the journals of that release identify
- * their rubric by this digest. The rubric is first converted to its form in that release, which had fewer
- * properties and fewer contract sections, and other names for some sections.
+ * Computes a rubric's digest as the lab's first release did. Journals from that release identify their rubric
+ * by this digest.
+ *
+ * The first release had fewer properties and contract sections, and named some sections differently. So the
+ * rubric is converted to that older form before it is hashed.
  */
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,7 +1,7 @@
 /**
- * Pins a rubric to the test cases that existed when the grading of a class of students started. A rubric
- * names Raft rules, and a later release of the lab may add test cases for them. Pinning keeps finished grades
- * valid, and gives late submissions the same tests.
+ * Keeps a rubric's test cases fixed while a class of students is being graded. A rubric names Raft rules, and
+ * a later release of the lab may add test cases for those rules. Leaving out the new test cases keeps
+ * finished grades valid, and gives late submissions the same tests.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
@@ -58,9 +58,9 @@ function pinItem(item: Item, before: readonly Item[]): Item {
 /** Returns false if the instructor has edited the rubric item's `rules` field since `before` was recorded. */
 function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
-  // Older journals store only the resulting test cases, not the `rules` field that selected them. The field
-  // then counts as edited if it no longer selects a stored test case, or if one of its entries selects none
-  // of the stored test cases.
+  // Older journals store the selected test cases, but not the `rules` field itself. So assume that the field
+  // is unchanged if two conditions hold. Every stored test case is still selected. And every entry of the
+  // field selects a stored test case, or only advisory ones.
   const selections = selectors.map(selectCases);
   const cases = allCases.filter(({ name }) => before.questions.includes(name));
   return (

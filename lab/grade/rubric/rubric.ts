@@ -47,7 +47,8 @@ const descriptionFields = {
   /** The expected behaviour, shown to the student. */
   description: z.string().min(1).optional(),
   /**
-   * The former name of `description`. Journals and digests store the text as `says`, whichever name is used.
+   * The former name of `description`. A rubric file can use either name, but journals and digests always use
+   * `says`.
    */
   says: z.string().min(1).optional(),
 };
@@ -215,8 +216,8 @@ export function haveSameScoring(first: Rubric, second: Rubric): boolean {
 }
 
 /**
- * Returns whether `judgedBy` is the default list of all properties, from this or an earlier release. The
- * default list is recognized by the property `lab`, which only default lists include.
+ * Returns whether `judgedBy` is the default list of all properties, from this or an earlier release. Only a
+ * default list contains the property named `lab`, so the function looks for that name.
  */
 export function judgesByAll(judgedBy: readonly string[]): boolean {
   return judgedBy.includes('lab');

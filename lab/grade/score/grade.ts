@@ -58,8 +58,9 @@ function partGrade(
         why: 'The submission does not list this part in its manifest.',
       };
     if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
-    // If an essential contract check failed, the other rubric items cannot run. The contract items have
-    // already run, so they keep their results.
+    // If an essential contract check failed (the nodes do not start, or elect no leader), the remaining
+    // rubric items cannot run. Items that consist of contract checks have already run, and keep their
+    // results.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
     if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
     return itemStatus(part.name, item, progress);
@@ -96,9 +97,11 @@ export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
 }
 
 /**
- * Returns the score for autograder platforms that cannot lower the maximum, or undefined if some rubric item
- * is ungraded. Scaling up the graded items is not an option, because a submission could then gain points by
- * overloading the machine during the items that it would fail.
+ * Returns the score for autograder platforms that have a fixed maximum. Returns undefined if some rubric item
+ * is ungraded.
+ *
+ * Extrapolating from the graded items would allow cheating. A submission could overload the machine during
+ * the items that it would fail, so that they stay ungraded.
  */
 export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
   return hasGradedItem(graded) && !itemsOf(graded).some(isUngraded) ? graded.earned : undefined;

@@ -160,7 +160,7 @@ function planStatus(part: string, item: PlanItem, progress: SubmissionProgress):
         why: `The node did too little work for a verdict (${runs(attempts)}).`,
         shown: [...passed, shown],
       };
-    // Keep checking, because a later seed may still fail.
+    // This run was inconclusive. Check the remaining seeds anyway, because one of them could show a failure.
     else
       inconclusiveReason ??= `Inconclusive because of the lab or the machine (${runs(attempts)}): ${outcome.findings[0]?.summary ?? 'reason unknown'}`;
   }

@@ -30,7 +30,8 @@ export function judgeItem(
     .filter(
       (result) => isViolated(result) && !judgedBy.includes(result.name) && result.name !== linearizableWrites,
     )
-    // If the writes alone are not linearizable, the full history cannot be either, so that remark is omitted.
+    // If the writes alone are not linearizable, the full history cannot be linearizable either. A separate
+    // remark about the full history would add nothing.
     .filter(({ name }) => name !== 'linearizable' || !isViolated(writes))
     .map(findingOf);
   const about = { remarks, ...location };
@@ -44,13 +45,15 @@ export function judgeItem(
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
   }
-  // Nodes that bypassed the lab's proxies fail. The contract requires them to use only the addresses in
-  // RAFT_PEERS, and the calibration run with the reference node has shown that those addresses work.
+  // The run fails if the nodes bypassed the lab's proxies. The contract allows only the addresses in
+  // RAFT_PEERS. The lab is not at fault, because an earlier run with the reference node showed that those
+  // addresses work.
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
     return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
   }
-  // A failure of the lab is checked before liveness, because it could be the cause of a liveness violation.
+  // Check for a failure of the lab before checking liveness. A broken lab could be the reason why the cluster
+  // made no progress.
   const lab = properties.filter(({ concern, verdict }) => concern === 'lab' && verdict === 'fail');
   if (lab.length > 0) return { verdict: 'undecided', cause: 'lab', findings: lab.map(findingOf), ...about };
   const stuck = failed('liveness');
@@ -80,10 +83,12 @@ const nothingApplies: Skip = {
 };
 
 /**
- * Decides between passed and skipped for a run in which no property failed or was inconclusive. The run is
- * skipped if its graded properties examined nothing, or if an applicable property that the rubric names
- * explicitly could not be checked. If the rubric uses the default list of properties, unchecked ones are only
- * reported.
+ * Decides whether a run without violations counts as passed or as skipped. It counts as skipped if:
+ * - the graded properties examined nothing,
+ * - the property `coverage` could not be checked, or
+ * - a property that the rubric names explicitly could not be checked.
+ *
+ * Any other unchecked property is only mentioned in the report.
  */
 function passOrSkip(
   graded: readonly PropertyResult[],
@@ -131,8 +136,8 @@ export function exitCodeFor({ properties, facts, bypass }: Judgement, judgedBy: 
 
 /**
  * Returns whether the lab or the node is to blame for an inconclusive run. The lab is to blame if the machine
- * was overloaded, or if a fault was not injected although its target existed. The node is to blame if it made
- * too little progress to be checked.
+ * was overloaded, or if the lab failed to inject a fault into an existing target. The node is to blame if it
+ * made too little progress to be checked.
  */
 function causeOf({ facts, coverage }: Judgement, inconclusive: readonly PropertyResult[]): 'lab' | 'node' {
   if (inconclusive.some(({ evidence }) => evidence.some(({ overloaded }) => overloaded))) return 'lab';
@@ -149,7 +154,9 @@ function isViolated(result: PropertyResult | UnjudgedProperty): result is Proper
   );
 }
 
-/** The hint shown when a rubric item about reads fails, but the writes alone are already not linearizable. */
+/**
+ * The hint for a failed rubric item about reads, when the history is not linearizable even without the reads.
+ */
 export const notCausedByReads =
   'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the parts about writes first.';
 

@@ -6,9 +6,9 @@ export const linearizableWrites = 'linearizable-writes';
 export const linearizableWritesDescription = 'Writes, compare-and-sets and the final reads are linearizable.';
 
 /**
- * Checks linearizability without the reads made during the fault phase. Only writes, compare-and-sets and the
- * final reads remain, so a violation here is not caused by the read path. This lets a rubric separate the two
- * bugs: a stale read costs the points for reads, and a lost write costs the points for replication.
+ * Checks linearizability, ignoring the reads made during the fault phase. Only writes, compare-and-sets and
+ * the final reads remain, so a stale read during a fault cannot fail this check. A rubric can thus tell two
+ * bugs apart: a stale read costs the points for reads, and a lost write costs the points for replication.
  */
 export const linearizableWithoutReads: Property = (facts) => {
   const healed = facts.phases.get('recover')?.index ?? Number.POSITIVE_INFINITY;

@@ -1,7 +1,7 @@
 /**
- * `raft-lab grade --slurm`: splits the submissions into shares, and grades each share into its own folder as
- * one job of a Slurm job array. The shares' journals are then merged. The folders and the user's journal key
- * must be on a shared file system.
+ * `raft-lab grade --slurm`: splits the submissions into shares (shards). Each job of a Slurm job array grades
+ * one share into a separate folder, and the results are then merged. The folders and the key that signs the
+ * user's results must be on a shared file system.
  */
 import { hash } from 'node:crypto';
 import { readdir, readFile, realpath } from 'node:fs/promises';
@@ -90,8 +90,8 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
     );
 
   /**
-   * Copies the outcomes recorded so far into each share's folder, so that finished work is not repeated even
-   * if the submissions are divided differently than last time.
+   * Copies the outcomes recorded so far into the output folder of each Slurm job. Finished work is then not
+   * repeated, even if the submissions are divided among the jobs differently this time.
    */
   const prepareShares = async (numbers: readonly number[]): Promise<void> => {
     const whole = await readGradedFolder(out, logLine);
@@ -132,9 +132,9 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 }
 
 /**
- * Returns why the Slurm jobs will be unable to inject disk faults, if that is known in advance. It is known
- * only for a non-root process cluster, because the jobs run as the current user. Whether root or a container
- * engine can mount disks on a compute node is found out inside the job.
+ * Returns why the Slurm jobs will be unable to inject disk faults, if that is known in advance. The jobs run
+ * as the current user, and a non-root user cannot inject disk faults into plain processes. With root or with
+ * containers, each job has to probe its own machine.
  */
 function whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);

@@ -1,6 +1,6 @@
 /**
- * Wraps Slurm's commands. All jobs of one grading have the same job name, so that a restarted grader can find
- * jobs that it did not submit itself.
+ * Wraps Slurm's commands. All Slurm jobs that grade one class of students have the same job name. A restarted
+ * grader uses that name to find the jobs that were submitted before the restart.
  */
 import { execFile, type ExecFileException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';

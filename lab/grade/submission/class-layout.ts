@@ -81,9 +81,9 @@ async function unpackClass(archive: ClassEntry, staging: string): Promise<string
 }
 
 /**
- * Returns the name of the file, such as raft-lab.json, which shows that the folder is one student's
- * submission. Returns undefined if there is no such file, or if the folder also contains the work of other
- * students.
+ * Detects a folder that is one student's submission, and returns the name of the file that shows this, such
+ * as raft-lab.json. Returns undefined if there is no such file, or if the folder also contains the work of
+ * other students.
  */
 async function singleSubmissionMarker(
   folder: string,
@@ -92,8 +92,8 @@ async function singleSubmissionMarker(
   const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) return manifestName;
-  // A path such as `src/raft/raft.go` suggests that the folder is one student's repository, but only if it
-  // has other entries too. If `src` or `raft` is the only entry, that entry is taken as the submission.
+  // A path such as `src/raft/raft.go` suggests that the folder is one student's repository. The exception is
+  // a folder that contains nothing but `src` or `raft`. That subfolder is then treated as the submission.
   const inRepository =
     students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
@@ -103,8 +103,8 @@ async function singleSubmissionMarker(
   const otherStudents = (await studentsWithNodes(students)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
-  // Next to a student's raft.go, one other Raft implementation is tolerated, because it is more likely an
-  // earlier attempt than the work of a second student.
+  // If the folder has a student's raft.go, allow one more Raft implementation in it. The extra one is more
+  // likely the same student's earlier attempt than the work of a second student.
   return otherStudents.length <= (marker === raftName || marker.startsWith('src/') ? 1 : 0)
     ? marker
     : undefined;
@@ -139,8 +139,9 @@ async function classInside(
   )
     return undefined;
   const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
-  // Several Raft implementations are taken for different students only if a learning management system named
-  // them, or if they are directly inside the outermost wrapper folder. Otherwise they are one student's work.
+  // Several Raft implementations count as the work of different students in two cases. Either their names
+  // follow the pattern of a learning management system, or they are directly inside the outermost wrapper
+  // folder. Otherwise they count as one student's work.
   const isClass =
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
@@ -162,9 +163,7 @@ function isNodeFile(name: string): boolean {
   return isManifest(name) || intendedName(name) === raftName;
 }
 
-/**
- * Returns the students who appear to have submitted a Raft implementation or an archive, based on file names.
- */
+/** Returns the students whose file names suggest that they submitted a Raft implementation or an archive. */
 async function studentsWithNodes(students: readonly StudentEntries[]): Promise<readonly StudentEntries[]> {
   const found = [];
   for (const studentEntries of students) {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { replaceFile } from '../../support/replace-file.ts';
 
 /**
- * Suffix of the marker file that records the source of a built copy (a bundle name or a submission's digest).
- * The marker is written only after a successful build, so an interrupted build leaves none. It is rewritten
- * on every use, so its modification time shows when the copy was last used.
+ * Suffix of the marker file next to a built copy. The marker records what the copy was built from: a bundle
+ * name or a submission's digest. An interrupted build leaves no marker. The marker is rewritten whenever the
+ * copy is used, so its modification time is the time of last use.
  */
 const markerSuffix = '.parcel';
 /** Copies that were unused for this long are deleted, since their grading has presumably finished. */

@@ -84,9 +84,11 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
 }
 
 /**
- * Returns the digest by which the journal identifies the submission. Earlier releases always graded the least
- * deeply nested raft.go in a folder. If a different file is selected now, its path is mixed into the digest,
- * so that results recorded for the other file are not reused.
+ * Returns the digest by which the journal identifies the submission. This is normally the digest of the
+ * content.
+ *
+ * Earlier releases always graded the least deeply nested raft.go. If this release selects another file, the
+ * selected path is added to the digest. Old results for the wrong file are then not reused.
  */
 function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
   const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;

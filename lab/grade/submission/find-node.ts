@@ -93,9 +93,9 @@ async function raftOf(directory: string, folder: readonly FolderEntry[]): Promis
 }
 
 /**
- * Picks the main file of a Go package. In order of preference: `raft.go`, its highest-numbered copy such as
- * `raft (2).go`, or any file that declares the type `Raft`. The course's unchanged skeleton file is picked
- * only if there is nothing else.
+ * Picks the main file of a Go package. The first choice is `raft.go`. The second is the highest-numbered
+ * duplicate, such as `raft (2).go`. The third is any file that declares the type `Raft`. The course's
+ * unchanged skeleton file is picked only if there is nothing else.
  */
 function mainFile(files: readonly GoFile[]): GoFile | undefined {
   const exact = files.filter(({ path, text }) => basename(path) === raftName && text !== '');

@@ -16,8 +16,10 @@ interface Leaf {
 const slash = Buffer.from('/');
 
 /**
- * Returns a folder in which all file names are UTF-8 and free of backslashes. That is `from` if its names
- * already are. Otherwise the content is moved to `to` under converted names, and `to` is returned.
+ * Returns a folder in which all file names are UTF-8 and free of backslashes. If the names in `from` need no
+ * conversion, `from` is returned. Otherwise the content is moved to `to` under converted names, and `to` is
+ * returned.
+ *
  * @throws FolderError if a path points outside the folder, or two entries have the same name
  */
 export async function withUsableNames(from: string, to: string): Promise<string> {
@@ -69,15 +71,15 @@ const cp437 =
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00A0';
 
 /**
- * An archive does not record its code page, so it is guessed from all names together. A wrong guess only
- * affects how the names look.
+ * Returns a decoder for the file names of an archive. An archive does not record its code page, so the code
+ * page is guessed from all names together. A wrong guess only affects how the names look.
  */
 function decoderFor(names: readonly Buffer[]): (name: Buffer) => string {
   const all = Buffer.concat(names.flatMap((name) => [name, slash]));
   const fits = (encoding: string): boolean => {
     const text = new TextDecoder(encoding).decode(all);
-    // Decoding with the wrong code page yields invalid, half-width or private-use characters, or only
-    // isolated CJK ones.
+    // The right code page yields at least two adjacent Chinese or Japanese characters. A wrong one tends to
+    // yield invalid, half-width or private-use characters.
     return !/[\uFFFD\uFF61-\uFF9F\p{Co}]/u.test(text) && /[\u3040-\u30FF\u4E00-\u9FFF]{2}/.test(text);
   };
   const isGb2312 = all.every((byte) => byte < 0x80 || byte > 0xa0);

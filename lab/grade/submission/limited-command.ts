@@ -1,6 +1,6 @@
 /**
- * Runs a submission's build on this machine with resource limits, and checks that its command can be started.
- * All processes that either one starts are killed afterwards.
+ * Runs a submission's build on this machine with resource limits, and checks that the node's command can be
+ * started. Afterwards, all processes that the build or the command started are killed.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -25,9 +25,10 @@ const limitedShell =
   'ulimit -d "$1" && ulimit -f "$2" && ulimit -t "$3" && ulimit -c 0 && shift 3 && exec /bin/sh -c "$1"';
 
 /**
- * Runs a build command with resource limits. When grading as root, the build runs as the owner of its folder.
- * Otherwise it runs as the current user, and its processes are found for cleanup by their process group and
- * an environment variable.
+ * Runs a build command with resource limits. When grading as root, the build runs as the user who owns
+ * `directory`. Otherwise the build runs as the current user. In that case, cleanup finds the build's
+ * processes by their process group and by a marker variable in their environment.
+ *
  * @param line a shell command. It runs in `directory` and inherits the environment, except for the lab's own
  * variables
  */
@@ -51,8 +52,8 @@ export async function limitedCommand(
   const numbers = [
     limits.memoryBytes / kibibyte,
     limits.fileBytes / fileBlockBytes,
-    // The CPU time limit is only a backstop for runaway processes. Normally even those that left the build's
-    // process group are found by their user or environment variable, and killed.
+    // The CPU time limit is only a backstop for processes that escape cleanup. Escaping is rare, because
+    // cleanup also finds processes that have left the build's process group.
     (2 * limits.timeMs) / 1_000,
   ].map((limit) => String(Math.ceil(limit)));
   const command = ['/bin/sh', '-c', limitedShell, 'sh', ...numbers, line] as const;

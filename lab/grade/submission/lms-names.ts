@@ -81,10 +81,11 @@ function isCode(file: string): boolean {
 }
 
 /**
- * Returns the students whose files really come from Canvas. Canvas names a file NAME_USERID_FILEID_FILE, but
- * unrelated names such as `lab_3_1001_raft.zip` match that pattern too, and grouping them would merge
- * different students into one. So if NAME is the same in all entries, only resubmissions of one file are
- * grouped.
+ * Returns the students whose files really come from the learning management system Canvas.
+ *
+ * Canvas names a file NAME_USERID_FILEID_FILE. An unrelated name such as `lab_3_1001_raft.zip` matches that
+ * pattern too, and would make different students look like one. Such a false match is likely if NAME is the
+ * same in all entries. In that case, files are grouped only if they are resubmissions of the same file.
  */
 function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));

@@ -26,8 +26,8 @@ export async function gatherFiles(files: readonly ClassEntry[], staging: string)
       const source = { ...(await readGoFile(directory, entry)), path: uploaded };
       if (sources.some((newer) => areVersions(source, newer))) continue;
       sources.push(source);
-      // `part-1.py` may be the original name or a resubmission of `part.py`, so other files are stored under
-      // both names. A Go file gets only one, because Go would compile both.
+      // Store a Go file under one name only, because Go would compile both copies. Other files are stored
+      // under two names, since `part-1.py` could be the real name or a resubmission of `part.py`.
       names = names.slice(0, 1);
     }
     for (const as of names) {

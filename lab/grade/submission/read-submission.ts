@@ -88,15 +88,17 @@ export async function readSubmission(
 
 /** Returns whether this upload is the one to grade, so that older uploads are not considered. */
 function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attempt): boolean {
-  // A Blackboard upload that the lab cannot read may contain newer code, so an older one must not replace it.
+  // An unreadable upload from Blackboard could contain the student's newest code. Do not grade an older
+  // upload in its place.
   if (selectedFile === undefined) return 'cause' in node && upload?.system === 'Blackboard';
   // An upload that consists of only a manifest has no code to run.
   return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
 }
 
 /**
- * Groups a student's entries into uploads, newest first. A folder comes before the archive that it was
- * unpacked from. All loose files form one upload, except that Blackboard's are grouped by their timestamp.
+ * Groups a student's entries into uploads, newest first. If an archive was unpacked into a folder, the folder
+ * comes first. All loose files form one upload. Loose files from Blackboard are the exception: they form one
+ * upload per timestamp.
  */
 function attemptsOf(studentEntries: StudentEntries): readonly StudentEntries[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';

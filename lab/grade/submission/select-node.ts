@@ -1,6 +1,6 @@
 /**
- * Selects the Raft implementation to grade in a submitted folder, searching its archives too, and records the
- * candidates that were not selected.
+ * Selects the Raft implementation to grade in a submitted folder, including any archives in that folder. Also
+ * records the candidates that were not selected.
  */
 import { basename, dirname, join } from 'node:path';
 import { LabError, messageOf } from '../../support/lab-error.ts';

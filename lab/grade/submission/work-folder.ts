@@ -36,8 +36,8 @@ export async function accessibleWorkFolder(out: string, logLine: (line: string) 
       `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
     );
   if (!closed.includes(inOutput)) return inOutput;
-  // The folder's name is deterministic, so that a later invocation finds the builds again, whether to resume
-  // grading or to replay a stored run.
+  // The folder's name is deterministic, so that the lab can find the builds again when it resumes grading or
+  // replays a stored run.
   const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', inOutput).slice(0, 16)}`);
   logLine(
     `Submissions run as dedicated users and cannot access ${inOutput}, so their copies are stored in ${work}.`,

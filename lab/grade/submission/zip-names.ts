@@ -1,9 +1,12 @@
 /**
- * Works around `unzip`'s handling of zips from Windows. `unzip` converts their file names from one Western
- * code page to another, which corrupts every other encoding, including UTF-8, and can give two files the same
- * name. It also turns a name that ends in a backslash into a folder that only root can enter. However,
- * `unzip` leaves names unchanged in a zip that was made on NTFS, so this module patches the zip's headers to
- * state that origin.
+ * Works around two problems that `unzip` has with zips from Windows.
+ *
+ * First, `unzip` converts file names from one Western code page to another. That corrupts names in any other
+ * encoding, including UTF-8, and can give two files the same name. Second, a name that ends in a backslash
+ * becomes a folder that only root can enter.
+ *
+ * `unzip` leaves names unchanged if the zip was made on NTFS. So this module patches the zip's headers to
+ * claim NTFS as the origin.
  */
 import { isAscii } from 'node:buffer';
 import { copyFile, chmod, open, type FileHandle } from 'node:fs/promises';

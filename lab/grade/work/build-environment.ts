@@ -64,8 +64,8 @@ const unreachableRegistry =
 
 /** @param end the result of an image build; its `problem` is the container engine's message */
 export function whyEngineFailed({ problem = '' }: BuildEnd): string | undefined {
-  // If a Dockerfile step failed, the submission is at fault. That message quotes the step's command, so it
-  // could match `unreachableRegistry` by accident and is excluded first.
+  // If a Dockerfile step failed, the submission is at fault. Check for this first: the error message quotes
+  // the step's command, which could match `unreachableRegistry` by accident.
   if (problem.includes('returned a non-zero code') || !unreachableRegistry.test(problem)) return undefined;
   return `The container engine or its registry failed: ${problem}. Check both, or pull the base image beforehand, and grade again.`;
 }

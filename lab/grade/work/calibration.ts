@@ -18,8 +18,8 @@ export const calibrationSchema = z.strictObject({
 export type Calibration = z.infer<typeof calibrationSchema>;
 
 /**
- * The measurements that a machine with two idle cores does not exceed. On a machine that does exceed them,
- * the time limits are extended proportionally.
+ * Upper bounds for the measurements on a machine with two idle cores. If a machine measures slower than this,
+ * its time limits are extended in proportion.
  */
 const baseline: Calibration = { startMs: 4_000, silenceMs: 1_500, lagMs: 250 };
 

@@ -76,8 +76,9 @@ async function examineOnce(
   if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
     return { result: inconclusiveOutcome(untried.check, untried.reason), timeouts: [] };
   const statuses = await statusesOf(cluster, factor);
-  // Record a timeout if no status request got a response in time, so that machine overload is considered.
-  // Otherwise the node would seem to have no features, and would lose every rubric item that requires one.
+  // If all status requests timed out, record a timeout, so that the grader checks whether the machine was
+  // overloaded. Otherwise the node would seem to support no features, and would lose every rubric item that
+  // requires one.
   if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
     timeouts.push(meter.lap());
   const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
@@ -87,9 +88,9 @@ async function examineOnce(
 const serverError = 500;
 
 /**
- * Returns whether a slow machine could explain why a check did not pass. That is the case if the check ran
- * until a time limit, or if the node's last response reported no leader or an unknown outcome. A prompt but
- * wrong response would be wrong on any machine.
+ * Returns whether a slow machine could explain why a check did not pass. It could if the check hit a time
+ * limit, or if the node's last response was "no leader" or "outcome unknown". A prompt but wrong response
+ * would be wrong on any machine.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'pass') return false;

@@ -16,8 +16,10 @@ export const keyVariable = 'RAFT_LAB_JOURNAL_KEY';
 const givenLengthMin = 32;
 
 /**
- * Returns the key that signs this user's journals. Unless the environment provides one, it is generated on
- * first use and stored outside the output folder, in a file that only this user can read.
+ * Returns the key that signs this user's journals. The key comes from the environment if it is set there.
+ * Otherwise a key is generated on first use, and stored outside the output folder in a file that only this
+ * user can read.
+ *
  * @throws LabError `usage` if the provided key is too short, and `store` if the key cannot be stored
  */
 export async function journalKey(environment: NodeJS.ProcessEnv = process.env): Promise<Buffer> {
@@ -51,9 +53,11 @@ const stateIn = (home: string): string => join(home, '.local', 'state');
 const keyFileIn = (state: string): string => join(state, 'raft-lab', 'journal-key');
 
 /**
- * Returns the signing key for the journal at `path`, which need not exist. Under `sudo`, if the invoking user
- * started the journal, that user's key is returned. Root then accepts the existing grades and runs only what
- * was skipped. No other user's key is trusted.
+ * Returns the signing key for the journal at `path`, which need not exist.
+ *
+ * A user can start grading without root, and then use `sudo` to run the rubric items that were skipped. In
+ * that case this function returns the invoking user's key, so that root accepts the existing grades. No other
+ * user's key is trusted.
  */
 export async function keyForJournal(
   path: string,

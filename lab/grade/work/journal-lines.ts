@@ -11,8 +11,8 @@ export const jobLineSchema = z.strictObject({
   cluster: z.string(),
   job: z.string(),
   /**
-   * A digest of the job's definition, because a job with the same key may have a different plan in another
-   * rubric.
+   * A digest of the job's definition. The key alone is not enough, because another rubric can use the same
+   * key for a different plan.
    */
   content: z.string(),
   ms: z.number(),
@@ -36,8 +36,9 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
 /**
- * Parses journal lines. Returns the finished jobs, the latest record of what is being graded (`gradedClass`),
- * and the rubrics of all such records. The journals of earlier releases have no such record.
+ * Parses journal lines, and returns the finished jobs. Some lines instead record the rubric and the
+ * submissions being graded. The latest such line is returned as `gradedClass`, along with the rubrics of all
+ * such lines. The journals of earlier releases have no such lines.
  */
 export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];

@@ -30,8 +30,8 @@ export interface Circumstances {
   /** A digest of the definition of each job in the rubric, by job key. */
   readonly jobs: ReadonlyMap<string, string>;
   /**
-   * The rubric's digest as the first release computed it. Lines imported from that release's unsigned
-   * journals have this digest in their `content` field, instead of a digest of the job.
+   * The rubric's digest as the lab's first release computed it. That release did not record a digest per job.
+   * Lines imported from its journals therefore have the rubric's digest in their `content` field.
    */
   readonly formerRubric?: string;
 }

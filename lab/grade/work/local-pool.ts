@@ -58,7 +58,10 @@ export function startLocalPool({ name, processes: count, folder, shutdown, logLi
     }
   };
 
-  /** Calibrates on all processes at once, to reproduce the load during grading. */
+  /**
+   * Measures the machine's speed on all worker processes at once, so that the load is the same as during
+   * grading.
+   */
   const measure = async (cluster: GradingCluster): Promise<void> => {
     const all = await Promise.all(processes.map(() => acquire()));
     try {

@@ -53,8 +53,8 @@ async function outcomeOf(
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
   if (task.kind === 'prepare') return prepare(task, folders, signal);
-  // Build the submission's container image if it is missing, because it was built on another machine or has
-  // been removed since.
+  // Build the submission's container image if this machine does not have it. The image may have been built on
+  // another machine, or removed since.
   const image = await ownImage(task, folders.copy, signal);
   if (image?.problem !== undefined)
     throw new LabError(

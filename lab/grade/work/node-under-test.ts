@@ -16,7 +16,7 @@ export interface NodeUnderTest extends ChosenCluster, Pick<SingleNode, 'labSyncs
 
 /**
  * The container image in which a student's raft.go is built. The built node also runs in this image, although
- * it would run in any other.
+ * any image would do for that.
  */
 export const goImage = 'golang:1.26';
 

@@ -32,8 +32,9 @@ export interface TimedAttempt<T> {
 }
 
 /**
- * Runs `attempt`, and repeats it once with longer limits if it timed out on an overloaded machine. Returns
- * `overloaded` if the lab stalled during that second attempt.
+ * Runs `attempt`. If it times out on an overloaded machine, it is repeated once with longer limits. Returns
+ * `overloaded` if the lab's own process stalled during the second attempt.
+ *
  * @param attempt must multiply its time limits by `factor`
  */
 export async function despiteOverload<T>(

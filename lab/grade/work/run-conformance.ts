@@ -37,8 +37,8 @@ export async function runConformanceJob(
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
     checks.push(...left.map((testCase) => notTried(testCase, causeOf(error), text)));
   }
-  // Restore the order of the test suite. It lists basic behaviour first, so the first failure shown is the
-  // likely cause of the others.
+  // Sort the results into the order of the test suite, which tests basic behaviour first. The first failure
+  // shown is then the likely cause of the others.
   const position = ({ check }: CheckResult): number => chosen.findIndex(({ name }) => name === check);
   checks.sort((a, b) => position(a) - position(b));
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
@@ -55,8 +55,8 @@ function toCheckResult(result: TestResult): CheckResult {
       // The node violated a different Raft rule than the one that this test case is about. Another rubric
       // item grades that rule, so no points are lost here.
       if (ownResult !== undefined) return withoutViolation(testCase, ownResult, seen);
-      // A failed advisory test case costs no points: `doesHarm` has found that a cluster of such nodes would
-      // be safe.
+      // An advisory test case checks recommended behaviour. Failing it costs no points here, because
+      // `doesHarm` found that a cluster of such nodes would still be safe.
       if (testCase.isAdvice === true)
         return { ...aboutOf(testCase), outcome: 'pass', text: seen, examined: { hints: 1 } };
       const lines = [

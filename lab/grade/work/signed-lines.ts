@@ -35,9 +35,9 @@ export async function openSignedLines(path: string, key: Buffer) {
       bytes += Buffer.byteLength(text);
     },
     /**
-     * Returns whether another process has changed the file's size since the last call. The other process's
-     * lines are not removed: they fail verification anyway, and truncating the file could also remove a valid
-     * line that was written after them.
+     * Returns whether another process has changed the file's size since the last call. Lines that the other
+     * process added are left in place, since they fail the signature check anyway. Truncating the file to
+     * remove them could also remove later, valid lines.
      */
     async wasModified(): Promise<boolean> {
       const { size } = await file.stat();

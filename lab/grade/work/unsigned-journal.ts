@@ -105,8 +105,8 @@ function withCurrentSectionNames(outcome: JobOutcome): JobOutcome {
 }
 
 /**
- * Returns why a user other than the current one or root could have written the file, or undefined if none
- * could.
+ * Checks that only the current user and root can write the file. Returns a description of the problem if
+ * other users can, and undefined otherwise.
  */
 async function othersMayWrite(path: string): Promise<string | undefined> {
   const user = process.getuid?.() ?? 0;

@@ -1,5 +1,5 @@
-// Runs a hashicorp/raft follower without the lab. The program acts as its leader, and sends it valid
-// snapshots that trigger three bugs.
+// Runs a hashicorp/raft follower without the lab. This program acts as the leader, and sends the follower
+// valid snapshots that trigger three bugs.
 package main
 
 import (
@@ -52,7 +52,8 @@ func main() {
 	}
 }
 
-// lead starts a real follower, and returns a fake leader of the given term that is connected to it.
+// lead starts a real follower, and returns a fake leader that is connected to the follower and uses the given
+// term.
 func lead(term uint64) *leader {
 	address, network := raft.NewInmemTransport("follower")
 	mine, leading := raft.NewInmemTransport("leader")

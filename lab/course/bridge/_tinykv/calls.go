@@ -7,9 +7,9 @@ import (
 	"bridge/eraftpb"
 )
 
-// Message carries the original TinyKV message inside an RPC between two student nodes, because some students
-// add fields to that message. If a value is both in the message and in the RPC's Figure 2 fields, the
-// receiver uses the Figure 2 field, which is the one that the lab reads.
+// Message carries the original TinyKV message inside an RPC between two student nodes. This preserves any
+// fields that the student added. Some values appear twice: in this message, and in the RPC's Figure 2 fields.
+// The receiver then uses the Figure 2 value, as the lab does.
 type Message struct{ eraftpb.Message }
 
 func (m Message) GobEncode() ([]byte, error) { return json.Marshal(m.Message) }
@@ -67,8 +67,8 @@ type Other struct {
 	Message Message
 }
 
-// Deliver handles messages that Figure 2 does not define, which only student nodes exchange. It has a return
-// value so that labrpc, which looks for handlers without one, does not try to map it to Figure 2.
+// Deliver handles messages that Figure 2 does not define, which only student nodes exchange. labrpc tries to
+// map every handler without a return value to an RPC of Figure 2. Deliver returns a value to avoid that.
 func (rf *Raft) Deliver(args, reply *Other) bool {
 	response := rf.step(uint64(args.From)+1, args.Message.Message)
 	if response != nil {
@@ -113,8 +113,8 @@ func isResponse(kind eraftpb.MessageType) bool {
 }
 
 // agrees reports whether the response accepts a request that was sent in the given term. A response with a
-// higher term counts as a rejection even if Reject is false. Many student solutions leave Reject unset in
-// that case, because the requester checks the term first.
+// higher term counts as a rejection even if Reject is false, because many student solutions do not set Reject
+// in that case.
 func agrees(response eraftpb.Message, term uint64) bool {
 	return !response.Reject && response.Term <= term
 }
@@ -123,13 +123,13 @@ func agrees(response eraftpb.Message, term uint64) bool {
 // response, it exits the handler's goroutine, so the peer receives nothing.
 func (rf *Raft) handleRequest(peer int, message eraftpb.Message) eraftpb.Message {
 	from := uint64(peer) + 1
-	if from == rf.me { // a model (labrpc/model.go) gets requests with its own id as the sender, which many Rafts would ignore
+	if from == rf.me { // labrpc/model.go sends requests under the receiver's own id; many Rafts ignore those, so use another id
 		from = from%uint64(len(rf.peers)) + 1
 	}
 	if response := rf.step(from, message); response != nil {
 		return *response
 	}
-	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some solutions send no response to a snapshot; in Figure 2 that response has only the term
+	if message.MsgType == eraftpb.MessageType_MsgSnapshot { // some solutions do not respond to a snapshot, so build the response of Figure 2, which has only the term
 		term, _ := rf.GetState()
 		return eraftpb.Message{Term: uint64(term)}
 	}
@@ -209,7 +209,7 @@ func (rf *Raft) callFollower(to uint64, call string, args interface{}, kind eraf
 // to index last.
 func (rf *Raft) handleResponse(from uint64, kind eraftpb.MessageType, reply Reply, last uint64) {
 	message := reply.Message.Message
-	if message.MsgType == eraftpb.MessageType_MsgHup { // the zero value: the lab's fake peers include no TinyKV message, so fill one in
+	if message.MsgType == eraftpb.MessageType_MsgHup { // MsgHup is the zero value: a fake peer of the lab sent no TinyKV message, so build one
 		message.Reject = !reply.Success
 		if reply.Success {
 			message.Index = last

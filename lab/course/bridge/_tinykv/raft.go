@@ -62,8 +62,8 @@ func (rf *Raft) tick() {
 	}
 }
 
-// processReady handles the pending Ready of the student's Raft. If the Ready contains a response addressed to
-// requester, that response is returned instead of sent. The caller holds the lock.
+// processReady handles the pending Ready of the student's Raft, and sends the messages in it. A response
+// addressed to requester is not sent, but returned to the caller. The caller holds the lock.
 func (rf *Raft) processReady(requester uint64) (response *eraftpb.Message) {
 	if !rf.node.HasReady() {
 		return nil

@@ -20,8 +20,8 @@ type Command struct {
 // Registers is the state machine. Nodes that apply the same entries have the same registers, sessions and hash.
 type Registers struct {
 	Values map[string]string
-	// The last response to each client, for deduplicating retries. When Recent is full, it replaces Earlier
-	// and starts empty again. This expires the clients that have not written since the previous replacement.
+	// The last response to each client, for deduplicating retries. When Recent is full, Earlier is discarded,
+	// Recent becomes Earlier, and a new Recent starts empty. Clients that have stopped writing thus expire.
 	Recent, Earlier map[string]Session
 	Applied         int
 	Hash            string

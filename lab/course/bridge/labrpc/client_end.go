@@ -1,10 +1,11 @@
 // Package labrpc replaces the simulated network of MIT's course. It offers the same ClientEnd.Call, but over
 // TCP.
 //
-// Each message is a JSON line as in docs/rpc.md, so that the lab can read it and act as a peer. A message
-// also carries the student's own struct, encoded as gob, and a student node that receives it uses the gob
-// rather than the JSON. The code must compile as Go 1.15, the version in the go.mod of older course
-// skeletons.
+// Each message is a JSON line as in docs/rpc.md, so that the lab can read messages and act as a peer. The
+// line also carries the student's own struct, encoded as gob. Student nodes read that struct instead of the
+// JSON fields.
+//
+// The code must compile as Go 1.15, the version in the go.mod of older course skeletons.
 package labrpc
 
 import (

@@ -8,16 +8,17 @@ import (
 	"strings"
 )
 
-// A fieldSpec describes a field of Figure 2: its JSON name, a pattern for the lower-case names that students
-// give it, and a check of its type.
+// A fieldSpec describes how to recognise one field of Figure 2 in a student's struct. It has the field's JSON
+// name, a pattern for the student's field name in lower case, and a type check.
 type fieldSpec struct {
 	jsonName, names string
 	hasType         func(reflect.Type) bool
 	isOptional      bool
 }
 
-// figure2 lists the fields of each Raft message. A student's fields are matched against them in order, so
-// that the loose pattern for "term" only sees fields that more specific patterns did not claim.
+// figure2 lists the fields of each Raft message. The order matters, because each field of a student's struct
+// is assigned to the first match. The loose pattern for "term" must come after specific ones such as
+// "prevLogTerm".
 var figure2 = map[string][]fieldSpec{
 	"RequestVote": {
 		{"lastLogTerm", `(last|log).*t(er|re)m`, isNumber, false},
@@ -87,9 +88,9 @@ func pointedAt(t reflect.Type) reflect.Type {
 // A shape maps each Figure 2 field to the index of the matching field in a student's struct.
 type shape map[string]int
 
-// readShape maps the fields of a student's struct to those of a Figure 2 message, and also returns a
-// description of each field that it could not map. It never guesses, because a misread field could make a
-// correct node fail a test.
+// readShape maps the fields of a student's struct to those of a Figure 2 message. It also returns a problem
+// description for each field that could not be mapped. An ambiguous field is never guessed, because a wrong
+// guess could make a correct node fail a test.
 func readShape(structure reflect.Type, call string) (shape, []string) {
 	found, problems := shape{}, []string{}
 	if structure.Kind() != reflect.Struct {

@@ -11,8 +11,8 @@ import (
 // values are taken from a model: a separate instance of the student's Raft that acts as a follower.
 type models struct {
 	sync.Mutex
-	// A follower with an empty log, used to generate rejections. Its conflict hints are safe for any real
-	// log, because they make the leader resend from the first entry.
+	// A follower with an empty log, used to generate rejections. These rejections make the leader resend from
+	// the first entry, which is safe whatever the real follower's log contains.
 	empty reflect.Value
 	// The template for successful replies: a follower's reply to an append of the entries 1 to acceptedIndex.
 	accepted reflect.Value
@@ -80,9 +80,8 @@ func (s *Server) fillFromModel(m *method, args reflect.Value, isSuccess bool, to
 	}
 }
 
-// accept builds a successful AppendEntries reply, with its log indexes adjusted to this request. The
-// adjustment is needed because some students' leaders read the match index from the reply instead of
-// computing it from the request.
+// accept builds a successful AppendEntries reply from a template. Log indexes in the reply are adjusted to
+// this request, because some students' leaders take the match index from the reply.
 func (s *Server) accept(m *method, args reflect.Value, to reflect.Value) {
 	if !s.models.accepted.IsValid() {
 		model := s.Model(nil)
@@ -117,9 +116,9 @@ func moveIndexes(reply reflect.Value, last int64) {
 	}
 }
 
-// callModel sends a request to a model (a spare instance of the student's Raft). The request's term is raised
-// above the model's, so that it is not rejected as stale. The result is the zero reflect.Value if the handler
-// panics or exits its goroutine.
+// callModel sends a request to a model (a spare instance of the student's Raft). The request gets a term
+// above the model's term, so that the model does not reject it as stale. The result is the zero reflect.Value
+// if the handler panics or exits its goroutine.
 func (m *method) callModel(model, args reflect.Value) (reply reflect.Value) {
 	done := make(chan bool)
 	go func() {

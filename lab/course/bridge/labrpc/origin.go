@@ -12,7 +12,8 @@ import (
 type position struct{ Index, Term int64 }
 
 // origin holds the index and term that the student's Raft uses for "before the first log entry". docs/rpc.md
-// uses index 0 and term 0. A student may use -1 for either, and RequestVote and AppendEntries may differ.
+// uses index 0 and term 0. Some students use -1 instead, and some use different values in RequestVote and in
+// AppendEntries.
 var origin Traits
 
 // The time limit for Learn. Any working Raft wins an election within it.
@@ -27,9 +28,9 @@ type Traits struct {
 
 const traitsFile = "learned.json"
 
-// Learn finds out how a student's Raft numbers its log. It lets an instance with an empty log win an election
-// and send its first entry, and saves the log index and term from those two requests as Traits. It must run
-// in a separate process, because many students' Rafts cannot be stopped.
+// Learn finds out how a student's Raft numbers its log. It starts an instance with an empty log, which wins
+// an election and sends its first entry. The log index and term in that RequestVote and that AppendEntries
+// are saved as Traits. Learn must run in a separate process, because many students' Rafts cannot be stopped.
 func Learn(data string, makeRaft func(FakeHandler) reflect.Value) error {
 	s, isRead := NewServer("", nil), make(chan bool)
 	votes, appends := make(chan position, 1), make(chan position, 1)

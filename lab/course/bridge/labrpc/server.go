@@ -57,8 +57,8 @@ func (s *Server) read(raft reflect.Value) (problems []string) {
 	return problems
 }
 
-// method returns the description of the named RPC handler. It returns a placeholder if the name is unknown,
-// or if the handlers have not been inspected yet because the student's Make is still running.
+// method returns the description of the named RPC handler, or a placeholder if the name is unknown. While the
+// student's Make is still running, all names are unknown.
 func (s *Server) method(name string) *method {
 	if found := s.methods[name]; found != nil {
 		return found
@@ -118,8 +118,8 @@ func (s *Server) respond(text []byte) line {
 		return nil
 	}
 	call, response := envelope.Type, line{}
-	// The gob payload is used only if its sender matches the JSON's. The lab may resend a captured message
-	// under another sender's name, and then updates only the JSON fields.
+	// Use the gob payload only if it names the same sender as the JSON fields. The two differ if the lab has
+	// resent a captured message under another sender's name, because the lab edits only the JSON.
 	if envelope.Method != "" && envelope.GobFrom == envelope.From {
 		reply := s.handle(envelope.Method, envelope.Gob)
 		if !reply.IsValid() {
@@ -165,8 +165,8 @@ func (s *Server) respondToLab(kind string, text []byte) line {
 	if whole != nil {
 		return s.dispatch(kind, whole)
 	}
-	// The student's Raft accepts only whole snapshots. Until the last chunk arrives, pass it an empty
-	// AppendEntries for each chunk, so that it still sees a live leader.
+	// The student's Raft accepts only whole snapshots. For each chunk before the last, give that Raft a
+	// heartbeat instead, so that it does not start an election.
 	response := s.dispatch("AppendEntries", map[string]json.RawMessage{
 		"from": request["from"], "term": request["term"], "prevLogIndex": request["lastIncludedIndex"], "prevLogTerm": request["lastIncludedTerm"],
 	})
@@ -197,9 +197,9 @@ func (m *method) pass(args reflect.Value) reflect.Value {
 	return args
 }
 
-// encodeResponse converts a student's reply to the format of docs/rpc.md, which requires the node's current
-// term. The term is corrected, because many student solutions reply with their term from before the request,
-// or with no term.
+// encodeResponse converts a student's reply to the format of docs/rpc.md. That format requires the node's
+// current term. Many student solutions reply with an outdated term or with none, so the term is corrected
+// here.
 func (m *method) encodeResponse(reply reflect.Value, requestTerm, own int) line {
 	response := line{"term": int64(0)}
 	m.inReply.write(reply, response)

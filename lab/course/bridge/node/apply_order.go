@@ -5,8 +5,8 @@ import (
 	"os"
 )
 
-// applyOrder checks the order in which applyCh delivers entries. It never rejects an order that the tests of
-// MIT's course accept.
+// applyOrder checks the order in which applyCh delivers entries. Any order that passes the tests of MIT's
+// course also passes this check.
 type applyOrder struct {
 	previous   int // the index of the last entry or snapshot that was delivered
 	covered    int // the highest index of any snapshot that was delivered, or restored at the start
@@ -23,9 +23,9 @@ func (o *applyOrder) snapshot(index int) {
 	}
 }
 
-// admits reports whether the delivered entry should be applied, which is when index equals applied+1. A gap
-// is a fatal error. A repeated entry is a fatal error if isStrict is set and no snapshot covers the entry,
-// and otherwise causes a warning.
+// admits reports whether to apply the delivered entry: only the entry at applied+1 is applied. A gap in the
+// indexes is a fatal error. A repeated entry normally causes a warning. With isStrict, repeating an entry
+// above the latest snapshot is a fatal error too.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
 	o.previous = index

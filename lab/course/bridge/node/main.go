@@ -17,8 +17,8 @@ import (
 	"bridge/labrpc"
 )
 
-// How often to poll GetState. Polling is the only way to notice that this node lost its leadership, and to
-// release the client requests that are still waiting.
+// How often to poll GetState. The course's API does not announce a loss of leadership, so the node polls for
+// it and then ends the waiting client requests.
 const pollInterval = 10 * time.Millisecond
 
 func main() {
@@ -42,8 +42,9 @@ func main() {
 	server.Model = func(handler labrpc.FakeHandler) reflect.Value { return modelOf(len(voters), number, handler) }
 
 	if !countsFromZero && !labrpc.Recall(data) {
-		// The output and errors of this helper process are discarded. A Raft that crashes there will crash
-		// again when it is started below, and that crash is reported.
+		// Run this program again as a helper process that detects how the student numbers log entries. The
+		// helper's errors are ignored: if the student's Raft crashes there, it will crash again below, and
+		// that crash is reported.
 		exec.Command(os.Args[0], "learn").Run()
 		labrpc.Recall(data)
 	}

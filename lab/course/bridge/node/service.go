@@ -123,8 +123,8 @@ func (s *service) requestSnapshot(*http.Request) (int, error) {
 	return 202, nil
 }
 
-// pollState calls GetState. If this node has lost the leadership under which a waiting request was accepted,
-// the request ends with an unknown outcome, because its entry may never be applied.
+// pollState calls GetState. If this node has lost its leadership since accepting a client request, the
+// request's entry might never be applied. Such a request ends with an unknown outcome.
 func (s *service) pollState() (int, bool) {
 	term, leads := s.student.state()
 	s.lock.Lock()

@@ -26,8 +26,9 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	// The course year is inferred from the API: code with CondInstallSnapshot may be from 2021, and code
-	// without SnapshotValid is older. Neither gets the strict check, nor does TinyKV (countsFromZero).
+	// The course's tests reject repeated entries only since 2022, so infer the year from the API. Code with
+	// CondInstallSnapshot could be from 2021, and code without SnapshotValid is older. Such code is not
+	// checked strictly, and neither is TinyKV (countsFromZero).
 	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
 	return student{made, persister, isStrict}
 }
