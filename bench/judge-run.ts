@@ -1,7 +1,4 @@
-/**
- * Checks a stored run and writes its reports, then prints the CPU seconds that took, excluding module
- * loading.
- */
+/** Checks a stored run, writes its reports, and prints the CPU seconds used, excluding module loading. */
 import { join } from 'node:path';
 import { storedInfo } from '../lab/cli/report.ts';
 import { readHistory } from '../lab/formats/history/read-history.ts';

@@ -1,7 +1,8 @@
 /**
- * `make bench-logs`: measures the CPU time to check a stored run and write its reports, with node logs of two
- * sizes. Exits with code 1 if logs of ten times the size take more than twelve times as long. The first
- * argument is the larger total log size in MiB. The second selects the kinds of log whose name contains it.
+ * `make bench-logs`: measures the CPU time to check a stored run and write its reports, once with small node
+ * logs and once with logs ten times as large. Exits with code 1 if the large logs take more than twelve times
+ * as long. The first argument is the total size of the large logs in MiB. The second argument filters the
+ * kinds of log by a substring of their name.
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,8 +22,8 @@ const directory = temporaryDirectory('raft-lab-bench-logs');
 
 function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {
   cpSync(storedRun, directory, { recursive: true });
-  // Remove results.json. It names the violation that the simulator found, which would make the lab skip the
-  // search of the node logs for a cause.
+  // Remove results.json, which names the violation that the simulator found. With the cause already known,
+  // the lab would not search the node logs for one.
   rmSync(join(directory, 'results.json'));
   mkdirSync(join(directory, 'nodes'), { recursive: true });
   for (const node of nodes)

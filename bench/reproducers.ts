@@ -25,8 +25,8 @@ import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';
 
 /**
- * The mutants that `raft-lab test` can catch with its default options (docs/power.md). Only the last five
- * were used while developing the shrinker, so the others give an unbiased measurement.
+ * The mutants that `raft-lab test` can catch with its default options (docs/power.md). The shrinker was
+ * developed against the last five only, so the other mutants give an unbiased measurement.
  */
 const mutants = [
   ...['empty-is-null', 'outlives-its-lease', 'tells-read-index-as-follower'],

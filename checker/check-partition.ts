@@ -49,8 +49,7 @@ export function checkAtOnce(model: Model, operations: readonly Operation[]): Par
 
 /**
  * Converts the verdict of the model's `decide` function into a `PartitionResult`. The linearization is
- * computed on first access. If the model supplies none, or `verifyOrder` rejects the supplied one, it is
- * found by search.
+ * computed on first access. If the model supplies no linearization, or an invalid one, a search finds one.
  */
 function resultOfDecision(
   model: Model,
@@ -78,8 +77,8 @@ function resultOfDecision(
 }
 
 /**
- * The maximum number of search steps for locating a violation when it is explained. Explanations are computed
- * on first access, and can take longer than the verdict.
+ * The maximum number of search steps spent on locating a violation in order to explain it. Explanations are
+ * computed on first access, and can take longer than the verdict.
  */
 const explanationSteps = 500_000;
 
@@ -116,7 +115,8 @@ export function resultOfSearch(
 
 /**
  * Returns the index of the first operation whose response made the history illegal. This takes extra
- * searches, because a verdict that used the model's `foresee` or `decide` does not identify that operation.
+ * searches, because the model's shortcuts (`foresee` and `decide`) give a verdict without identifying that
+ * operation.
  */
 function findFirstIllegal(model: Model, operations: readonly Operation[]): number | undefined {
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');

@@ -30,7 +30,7 @@ export function toOperations<Input, Output>(
   events: readonly OperationEvent<Input, Output>[],
 ): Operation<Input, Output>[] {
   const operations: Operation<Input, Output>[] = [];
-  /** Maps each id to the operation's index and whether it has returned. */
+  /** Maps each id to the operation's index, and to whether the operation has returned. */
   const places = new Map<number, { readonly at: number; returned: boolean }>();
   for (const [index, event] of events.entries()) {
     const place = places.get(event.id);

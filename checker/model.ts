@@ -30,9 +30,9 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
   /** Returns the initial state. */
   readonly init: () => State;
   /**
-   * Returns the state after `input` returned `output`, or `undefined` if that response is impossible in
-   * `state`. For a pending operation `output` is `undefined`: allow any response, and return the state after
-   * the operation took effect.
+   * Applies one operation to `state` and returns the next state. Returns `undefined` if `output` is an
+   * impossible response in `state`. If the operation got no response, `output` is `undefined`: return the
+   * state after the operation took effect.
    */
   readonly step: (state: State, input: Input, output: Output | undefined) => State | undefined;
   /**
@@ -50,8 +50,8 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
   readonly partition?: (input: Input) => string;
   /**
    * Whether the operation never changes the state, given its input and, if known, its output. The search
-   * linearizes such an operation as soon as its response matches, which is much faster. As a safeguard, it
-   * does so only if `step` really returns an equal state.
+   * linearizes such an operation as soon as its response matches the state, which is much faster. As a
+   * safeguard, the search also checks that `step` really leaves the state unchanged.
    */
   readonly readOnly?: (input: Input, output?: Output) => boolean;
   /**
@@ -61,31 +61,33 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
    */
   readonly component?: (input: Input) => string | number | undefined;
   /**
-   * Simplifies a key's history before the search. It returns the same operations with less uncertainty: it
-   * may resolve unknown outcomes, narrow intervals, or give indistinguishable operations equal inputs. The
-   * result must have the same linearizations as the original, or be `undefined` if there are none. The return
-   * type is a plain `Operation`, so that a model with more inputs is assignable to one with fewer.
+   * Simplifies a key's history before the search. Return the same operations with less uncertainty, for
+   * example with unknown outcomes resolved, intervals narrowed, or indistinguishable operations given equal
+   * inputs. The result must have the same linearizations as the original. Return `undefined` if there is no
+   * linearization.
+   *
+   * The return type is a plain `Operation`, so that a model with more inputs is assignable to one with fewer.
    */
   readonly settle?: (operations: readonly Operation<Input, Output>[]) => readonly Operation[] | undefined;
   /**
-   * Analyzes a key's history before the search, and returns a predicate that prunes states. The predicate
-   * must return false only if no order of the remaining operations can lead from that state to all recorded
-   * responses. The search never continues from a rejected state, so the predicate may assume that the
-   * previous state was accepted.
+   * Analyzes a key's history before the search, and returns a predicate on states. The search abandons a
+   * state for which the predicate is false. So reject only dead ends: states from which no order of the
+   * remaining operations gives the recorded responses. The predicate can assume that it accepted the previous
+   * state.
    */
   readonly foresee?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /**
-   * Analyzes a key's history before the search, and returns a predicate on states. If the predicate returns
-   * false, the search does not try operations with an unknown outcome in that state. So it must return false
-   * only if no linearization has such an operation next.
+   * Analyzes a key's history before the search, and returns a predicate on states. Where the predicate is
+   * false, the search skips the operations with an unknown outcome. So the predicate must be true wherever
+   * such an operation could come next in a linearization.
    */
   readonly admitUnknown?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /** Checks the history of one key with a specialized algorithm that is faster than the search. */
   readonly decide?: (operations: readonly Operation<Input, Output>[]) => Decision;
   /**
-   * Like `decide`, but for a whole history that has not been validated, so that one pass does both jobs. It
-   * must return `undefined` if an operation is invalid, is out of order, or has a different key than the
-   * others.
+   * Like `decide`, but for a whole history that has not been validated, so that a single pass both validates
+   * and checks it. Must return `undefined` if an operation is invalid, is out of order, or has a different
+   * key than the others.
    */
   readonly decideAtOnce?: (
     operations: readonly Operation<Input, Output>[],

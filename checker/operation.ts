@@ -63,7 +63,10 @@ export function withEnd<Input, Output>(
   return { id, process, input, output, call, return: end, outcome };
 }
 
-/** Returns the operation as a pending one, which may take effect at any time after its call, or never. */
+/**
+ * Returns the operation without its response, so that it may take effect at any time after its call, or
+ * never.
+ */
 export function withoutEnd<Input, Output>(operation: Operation<Input, Output>): Operation<Input, Output> {
   return { ...operation, outcome: 'info', output: undefined, return: Infinity };
 }

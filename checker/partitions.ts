@@ -1,7 +1,7 @@
 /**
  * Partitions a history by key. Linearizability is local (Herlihy and Wing 1990): a history is linearizable
- * iff its subhistory on each object is. Horn and Kroening call this P-compositionality. It keeps searches
- * short, since their cost grows exponentially with the number of concurrent operations.
+ * iff its subhistory on each object is. Horn and Kroening call this P-compositionality. Partitioning keeps
+ * searches short, since their cost grows exponentially with the number of concurrent operations.
  */
 import { groupBy } from './group-by.ts';
 import type { Model } from './model.ts';
@@ -19,8 +19,8 @@ export type Partition = readonly [key: string, operations: readonly Operation[]]
  */
 export function splitByKey(model: Model, operations: readonly Operation[]): readonly Partition[] {
   const { name, partition: keyOf } = model;
-  // A model with `register` rejects unsupported operations later, when it converts them. So skip that part of
-  // the validation here, which saves 10% of the time.
+  // For a register model, skip the check for unsupported operations, which saves 10% of the time. Such
+  // operations are rejected later, when they are converted to register actions.
   const { isByCall, onlyKey } = validateOperations(
     model.register === undefined || keyOf === undefined ? model : { name, partition: keyOf },
     operations,

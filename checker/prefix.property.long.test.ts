@@ -10,8 +10,8 @@ import { casRegister } from './models/register.ts';
 const model = casRegister<number>({ initial: initialNumber });
 
 /**
- * Returns the history as an observer knew it at time `position`. Operations that return later are pending,
- * except that failed operations are known to have failed from the start.
+ * Returns the history as it was at time `position`. Operations that return later get an unknown outcome.
+ * Operations with the outcome `fail` are the exception: they count as failed from the start.
  */
 function known(history: readonly RegisterOperation[], isOver: (end: number) => boolean, position: number) {
   return history
@@ -55,8 +55,8 @@ describe('the longest linearizable prefix', () => {
     }
     expect(seen.whole).toBeGreaterThan(500);
     expect(seen.broken).toBeGreaterThan(500);
-    // The search knows the responses of operations that are still open. So in some histories it must detect
-    // the violation before the linearizable prefix ends.
+    // The search sees the whole history, including the future responses of open operations. So in some
+    // histories, the search should hit the violation before the linearizable prefix ends.
     if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
   });
 

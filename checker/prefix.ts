@@ -50,9 +50,9 @@ function findFirstIllegal(
       if (report.verdict === 'undecided') break;
     }
   }
-  // The monitor does not apply, so use binary search, starting at `completing`, where the main search failed.
-  // That search already knew the responses of operations that were still open, so it may have failed before
-  // the true end of the prefix, but never after it.
+  // The monitor does not apply, so use binary search. Start at `completing`, the return at which the main
+  // search got stuck. The main search could see the future responses of open operations. So it may have got
+  // stuck before the true end of the prefix, but never later.
   const { operation, isFirst } = findIllegalReturn(model, possible, allowance, completing);
   return isFirst ? operation : undefined;
 }

@@ -47,20 +47,21 @@ export interface Wording {
 export interface Violation {
   readonly anomaly: Anomaly;
   /**
-   * The ids of the operations that demonstrate the violation, in call order. For the anomaly `no order`, the
-   * responses of these operations and of `support` are impossible together, regardless of whether and when
-   * the other operations took effect.
+   * The ids of the operations that demonstrate the violation, in call order. For the anomaly `no order`, no
+   * linearization can give the responses of both `core` and `support`, whatever the other operations did.
    */
   readonly core: readonly number[];
   /**
-   * The operations in `core` whose call and return times matter. If any one of them could run at any time,
-   * `core` would be linearizable.
+   * The operations in `core` whose call and return times matter. Ignoring the times of any one of them would
+   * make `core` linearizable.
    */
   readonly bounding: readonly number[];
   /**
    * Further operations that `core` depends on, such as the chain of compare-and-sets back to a plain write.
-   * Their call and return times do not matter. For the anomaly `no order`, these are the operations that
-   * could not be eliminated before the budget for shrinking the violation ran out.
+   * Their call and return times do not matter.
+   *
+   * For the anomaly `no order`, the checker shrinks the history to find `core`. If shrinking runs out of
+   * budget, this field holds the operations that it had not yet eliminated.
    */
   readonly support: readonly number[];
   /** Returns a human-readable explanation of one or two sentences. */
@@ -79,15 +80,14 @@ export interface PartitionResult {
    */
   readonly order?: readonly number[] | undefined;
   /**
-   * The violation, if the verdict is `illegal`. One that the search found is computed when you first read
-   * this field.
+   * The violation, if the verdict is `illegal`. If the verdict came from the general search, the violation is
+   * computed when you first read this field.
    */
   readonly violation?: Violation;
   /**
-   * The id of the operation at whose return the search ran out of possible orders, if the search found the
-   * history illegal. The search knows the responses of operations that were still open then, so this can be
-   * earlier than a live observer could have noticed the violation. For that moment, use
-   * `checkOperationsVerbose`.
+   * If the search found the history illegal, the id of the operation whose return it could not get past. The
+   * search sees the future responses of open operations, so it can get stuck before a live observer could
+   * notice the violation. `checkOperationsVerbose` finds the moment at which an observer could.
    */
   readonly completing?: number | undefined;
 }
@@ -102,15 +102,14 @@ export interface CheckResult {
 /** The longest linearizable prefix of one key's history. */
 export interface LongestPrefix {
   /**
-   * The return time at which the history becomes illegal: it is linearizable before this time, but not once
-   * that return is included. `Infinity` if the whole history is linearizable.
+   * The time of the return that makes the history illegal. The history is linearizable before this time.
+   * `Infinity` if the whole history is linearizable.
    */
   readonly until: number;
   /** The operation that returned at `until`, if the history is illegal. */
   readonly completing: number | undefined;
   /**
-   * A linearization of the prefix, as operation ids. Operations that are still open at its end may be
-   * missing.
+   * A linearization of the prefix, as operation ids. It may omit operations that are still open at `until`.
    */
   readonly order: readonly number[];
 }

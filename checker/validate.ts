@@ -56,9 +56,11 @@ export function validateOperations(model: ValidatedModel, operations: readonly O
 export type KeyOf = (input: never) => string;
 
 /**
- * Whether an operation has a valid outcome and times, has the same key as `before`, and follows `before` in
- * call time and id. Checking algorithms call this in their own loop, so that the history needs no separate
- * validation pass. They must still validate the input and output.
+ * Whether an operation is well-formed and can follow the operation `before`. Its outcome and times must be
+ * valid, its key must equal that of `before`, and its call time and id must be in order.
+ *
+ * Checking algorithms call this function in their own loop, which saves a separate validation pass. The
+ * caller must still validate the input and output.
  */
 export function follows(operation: Operation, before: Operation | undefined, keyOf: KeyOf): boolean {
   if (!isWellFormed(operation)) return false;

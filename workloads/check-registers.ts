@@ -44,7 +44,7 @@ export const registersModel = casRegister({ initial: null });
  */
 export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation[] {
   const operations: RegisterOperation[] = [];
-  /** Maps each process to the index of its pending operation in `operations`. */
+  /** Maps each process to the index in `operations` of its open operation. */
   const open = new Map<number, number>();
   for (const event of events) {
     const { process, index } = event;

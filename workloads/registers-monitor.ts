@@ -27,12 +27,12 @@ export interface RegistersMonitor {
 
 /**
  * Returns an online checker with bounded memory, which uses the same model as `checkRegisters`. Every
- * violation that the monitor reports is also found by `checkRegisters`. The reverse is not true: the monitor
- * cannot check a key on which a value is written again while the earlier write is still readable.
+ * violation that the monitor reports is also found by `checkRegisters`, but the monitor can miss some. It
+ * stops checking a key if a value is written again while the earlier write is still readable.
  */
 export function registersMonitor(): RegistersMonitor {
   const monitor = new Monitor(registersModel);
-  /** Maps each process to the invocation index of its pending operation. */
+  /** Maps each process to the index of the event that invoked its open operation. */
   const open = new Map<number, number>();
   let found = false;
   return {

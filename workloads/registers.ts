@@ -69,16 +69,18 @@ const readShareAlone = 0.42;
 /** One in this many clients waits for the full request timeout. The others give up earlier. */
 const patientEvery = 4;
 /**
- * The fraction of reads for clients that also write, if there are read-only clients. With a third of all
- * clients read-only, reads again make up about 40% of all requests.
+ * In a run with read-only clients, the fraction of the other clients' requests that are reads. If a third of
+ * all clients are read-only, reads then make up about 40% of all requests.
  */
 const readShareBesideReaders = 0.13;
 
 /**
  * Assigns the client roles. One client is pinned to each node. If there are enough clients, each node also
- * gets a read-only client. That helps at a partitioned node: a writing client soon blocks there, whereas a
- * read-only client keeps reading and can catch a deposed leader serving stale values. All other clients
- * follow the leader, which keeps the log growing on the majority side.
+ * gets a read-only client. All other clients follow the leader, which keeps the log growing on the majority
+ * side of a partition.
+ *
+ * Read-only clients matter when a node is partitioned away. A client that writes soon blocks at that node. A
+ * read-only client keeps reading, and can catch a deposed leader serving stale values.
  */
 export function clientRoles(clients: number, nodes: readonly string[]): ClientRole[] {
   const readers = clients >= 2 * nodes.length;

@@ -1,6 +1,6 @@
 /**
- * Defines the histories of the checker benchmark. A cell is one configuration, such as 1,000 operations by 5
- * clients, and a family is a group of related cells. After changing them, regenerate the results with `make
+ * Defines the histories of the checker benchmark. A cell is one benchmark case, such as 1,000 operations by 5
+ * clients. A family is a group of related cells. After changing a cell, regenerate the results with `make
  * bench-checker`.
  */
 import { readFileSync } from 'node:fs';
@@ -19,7 +19,9 @@ export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
   readonly object: ObjectName;
   /** A label that distinguishes this cell in the results from others of the same size. */
   readonly detail: string | undefined;
-  /** Whether the history comes from a file. It is then measured only once, instead of once per seed. */
+  /**
+   * Whether the history comes from a file. Such a history is measured only once, instead of once per seed.
+   */
   readonly isRecorded?: boolean;
   /** Generates the history deterministically from the seed. `scale` multiplies its length. */
   readonly history: (seed: number, scale: number) => readonly Operation[];
@@ -33,8 +35,10 @@ interface Family {
   readonly peer?: Peer;
   /**
    * The other checker's time limit for one history, in seconds. With the default of 10, the whole benchmark
-   * takes half an hour. Raising it to 60 helps only for histories with many short keys: with 20 clients the
-   * other checker was still undecided after 60 seconds, and long histories exceed its memory limit.
+   * takes half an hour.
+   *
+   * A limit of 60 seconds helps only for histories that are split over many keys. It does not help with 20
+   * clients, where the other checker is still undecided, or with long histories, where memory runs out first.
    */
   readonly peerSeconds?: number;
 }
@@ -45,8 +49,8 @@ interface CellShape extends Shape {
 }
 
 /**
- * A `CellShape` whose fields may be lists of values. It expands to one cell for each combination of those
- * values, with the first list varying slowest.
+ * A `CellShape` in which a field can be a list of values. The grid expands to one cell for each combination
+ * of those values, like nested loops with the first list outermost.
  */
 type Grid = { readonly [Field in keyof CellShape]: CellShape[Field] | readonly CellShape[Field][] };
 
@@ -80,8 +84,8 @@ export const families: Readonly<Record<string, Family>> = {
     'adversarial: many writes open at once',
     [8, 12, 16].map((clients) => ({ operations: clients * 20, clients, readPercent: 50, casPercent: 0 })),
   ),
-  // With Zipf-distributed keys, a tenth of the operations are on the first key. In a history of a million
-  // operations, that key is too long for Porcupine to decide.
+  // With Zipf-distributed keys, a tenth of the operations are on the first key. With a million operations in
+  // total, that key's history is too long for Porcupine to decide.
   J: {
     ...generatedFamily('many keys', [{ operations: [100_000, 1_000_000], clients: 10, keys: 10_000 }]),
     peerSeconds: 60,

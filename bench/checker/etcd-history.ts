@@ -8,7 +8,7 @@ import { emptyStore, respond } from '../../checker/models/etcd/store.ts';
 const keys = 10;
 
 export function etcdHistory(draw: Draw, options: ClientOptions): Operation<EtcdInput, EtcdOutput>[] {
-  /** The store at each revision, for ranges at older revisions. */
+  /** The store at each revision, kept to serve range requests that read an older revision. */
   const stores = [emptyStore];
   let fresh = 0;
   let granted = 0;
@@ -80,7 +80,8 @@ export function recordedByEtcd({
   return: end,
 }: Operation<EtcdInput, EtcdOutput>): string {
   const Output = output === undefined ? { Error: 'no response' } : responseOf(input, output);
-  // The format requires a return time even for a request without a response. Both checkers ignore its value.
+  // The format requires a return time even for a request without a response. Both checkers ignore the return
+  // time of such a request.
   const Return = output === undefined ? call + 1 : end;
   return JSON.stringify({
     ClientId: process,

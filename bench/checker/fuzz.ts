@@ -43,10 +43,7 @@ const peerMegabytes = 6_000;
 const mostSearched = 8;
 const searchBudget = { steps: 3_000_000, bytes: 500_000_000 };
 
-/**
- * Yields the seeds that this process tests, out of `count` in total. Each comes with its number, counted from
- * 1.
- */
+/** Yields this process's share of the `count` seeds. `nth` is the seed's position among all seeds, from 1. */
 function* seeds(count: number): Generator<readonly [seed: number, nth: number]> {
   for (let nth = cluster.worker?.id ?? 1; nth <= count; nth += jobs)
     yield [Number(values.seed) + nth - 1, nth];

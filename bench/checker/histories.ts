@@ -86,8 +86,8 @@ function inTurn(keys: number): () => string {
 }
 
 /**
- * Injects one incorrect response. Starting `wrongAtPercent` percent into the history, it replaces the first
- * response for which `wrong` returns a replacement.
+ * Injects one incorrect response into the history. Skips the first `wrongAtPercent` percent of the
+ * operations, and then replaces the first response for which the callback `wrong` returns a replacement.
  */
 function withIncorrectResponse<Input, Output>(
   history: readonly Operation<Input, Output>[],
@@ -106,8 +106,8 @@ function registerHistory(draw: Draw, shape: Shape): History {
   if (keys !== undefined) return spread(draw, shape, keys);
   const history = simulate(draw, shape);
   const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
-  // A stale read copies the response of a read this many operations earlier, which is far enough back that
-  // the value has certainly been overwritten.
+  // To make a read stale, copy the response of a read this many operations earlier. At that distance, the
+  // copied value has certainly been overwritten.
   const distance = Math.min(200, (history.length * wrongAtPercent) / 200);
   return withIncorrectResponse(history, shape, (_, { id, input }) => {
     if (input.f !== 'read') return undefined;
@@ -168,8 +168,8 @@ function takeSmallest(held: number[]): number | undefined {
 }
 
 /**
- * Generates the history of a lock. The client that holds the lock releases it next. All other clients try to
- * acquire it, and fail while it is held.
+ * Generates the history of a lock. The holder's next operation is always a release. All other clients try to
+ * acquire the lock, and fail while it is held.
  */
 function mutexHistory(draw: Draw, shape: Shape): History {
   let holder: number | undefined;

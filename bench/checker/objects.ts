@@ -108,8 +108,8 @@ export const objects = {
 export type ObjectName = keyof typeof objects;
 
 /**
- * Returns the operations that both checkers get, each with its line for the other checker's input file.
- * Failed operations are dropped, because Porcupine cannot express them.
+ * Returns the operations that both checkers get. Each operation comes with its encoding as a line of the
+ * other checker's input file. Failed operations are dropped, because Porcupine cannot express them.
  */
 export function forBothSides(name: ObjectName, history: readonly Operation[]) {
   const object: MeasuredObject = objects[name];

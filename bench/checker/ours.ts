@@ -15,15 +15,15 @@ const history: Operation[] = [];
 // Read line by line, since holding the whole file would count towards the checker's memory.
 for await (const line of (await open(file)).readLines()) history.push(operationOf(line, history.length));
 /**
- * The check is repeated to warm up the JIT compiler, until it has not become 10% faster for this many
- * milliseconds of CPU time. A fixed number of rounds would not do, because warm-up depends on CPU time.
+ * The check is repeated to warm up the JIT compiler. The warm-up ends after this many milliseconds of CPU
+ * time without a 10% speedup. A fixed number of rounds would not do, because warm-up depends on CPU time.
  */
 const enoughMs = 400;
 const clearlyFaster = 0.9;
 const leastRounds = 3;
 /**
- * The maximum duration of the warm-up. It is CPU time, because on a busy machine the JIT compiler needs more
- * wall-clock time.
+ * The maximum duration of the warm-up, in CPU time. A wall-clock limit would cut the warm-up short on a busy
+ * machine.
  */
 const mostMs = 3_000;
 const microsecondsInMillisecond = 1_000;

@@ -64,9 +64,9 @@ function withNumberedMarks(): (event: ReadEvent) => ReadEvent {
 }
 
 /**
- * Adapts an event of Porcupine's Jepsen logs. In those logs, a failed compare-and-set is one that found a
- * different value, so it becomes a successful operation that did not swap. All values are increased by 1,
- * because the benchmark uses 0 for an unwritten register.
+ * Adapts an event of Porcupine's Jepsen logs to the benchmark's register model. In those logs, `fail` on a
+ * compare-and-set means that the comparison did not match, so the event becomes `ok` with "not swapped". All
+ * values are increased by 1, because the benchmark uses 0 for an unwritten register.
  */
 function asRegisterEvent(event: ReadEvent): ReadEvent {
   if (event.type === 'fail' && event.f === 'cas') return { ...event, type: 'ok', value: false };

@@ -55,8 +55,8 @@ function summarizeFamily(rows: readonly Row[]) {
 }
 
 /**
- * Returns the exponent with which time grows with history length: the least-squares slope on a log-log scale.
- * Returns null if all histories have about the same length.
+ * Estimates the exponent k in time ≈ length^k, as the least-squares slope on a log-log scale. Returns null if
+ * all histories have about the same length.
  */
 function growth(times: readonly { readonly n: number; readonly ms: number }[]): number | null {
   const measured = times.filter(({ n, ms }) => n > 0 && ms > 0);

@@ -24,17 +24,17 @@ export interface Actions {
   /** The value that the operation writes; `none` for a read. */
   readonly leaves: Int32Array;
   /**
-   * The expected value of each `ok` compare-and-set that did not swap and whose response omits the current
-   * value. The entry is `none` for all other operations. The whole array is `undefined` if the history has no
-   * such compare-and-set.
+   * Some compare-and-sets return "not swapped" without reporting the register's value. For each of those,
+   * this array holds the value that it expected, and for all other operations `none`. The array is
+   * `undefined` if the history has no such compare-and-set.
    */
   readonly misses: Int32Array | undefined;
   readonly call: Float64Array;
   /** The return time, or Infinity if the operation may take effect at any later time. */
   readonly end: Float64Array;
   /**
-   * The index of the first `ok` compare-and-set that did not swap although it observed its expected value, or
-   * `none` if there is no such operation.
+   * The index of the first compare-and-set that contradicts itself: it returned "not swapped", yet reported
+   * the expected value. `none` if there is no such operation.
    */
   readonly contradiction: number;
 }
@@ -141,14 +141,16 @@ export function actionOf(
   return action;
 }
 
-/** Reads an index that is known to be in bounds. The fallback only satisfies the type checker. */
+/**
+ * Reads an array element whose index is known to be in bounds. The fallback only satisfies the type checker.
+ */
 export function at(array: Int32Array, index: number): number {
   return array[index] ?? none;
 }
 
 /**
- * Reads an in-bounds index of an array of times. This is separate from `at`, because V8 runs a function more
- * slowly if it is called with two different array types.
+ * Like `at`, but for an array of times. The two functions are separate because V8 runs a function more slowly
+ * if it is called with two different array types.
  */
 export function timeAt(array: Float64Array, index: number): number {
   return array[index] ?? none;

@@ -28,7 +28,7 @@ function saw({ input, outcome, output }: RegisterOperation): number | undefined 
 }
 /**
  * Returns the value that the operation observed. For a compare-and-set with an unknown outcome, returns the
- * value that it must have observed if it took effect.
+ * expected value, because the swap can only have happened if the register held that value.
  */
 const found = (operation: RegisterOperation) =>
   operation.outcome === 'info' && operation.input.f === 'cas' ? operation.input.from : saw(operation);
@@ -55,8 +55,8 @@ interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
   /**
-   * Of the operations in `violation.bounding`, `late` is the one invoked last, and `before` holds those that
-   * returned before `late` was invoked.
+   * Both fields select from the operations in `violation.bounding`. `late` is the operation that was invoked
+   * last. `before` holds the operations that returned before `late` was invoked.
    */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];
@@ -64,7 +64,7 @@ interface Case {
   readonly blamedId: number | undefined;
 }
 
-/** Returns the last write in `before`, provided that no operation ever observed the value it wrote. */
+/** Returns the last write in `before`, but only if the written value was never observed. */
 function unseenProof({ history, before }: Case): RegisterOperation | undefined {
   const last = before.filter(isChange).sort((a, b) => b.return - a.return)[0];
   return last === undefined || history.some((each) => saw(each) === intended(last)) ? undefined : last;

@@ -1,6 +1,6 @@
 /**
- * Selects a few operations that together demonstrate a violation on a register. `core.ts` then determines for
- * which of them the call and return times matter.
+ * Selects a few operations that together demonstrate a violation on a register. `core.ts` then determines
+ * whose call and return times matter.
  */
 import { at, none, timeAt } from './actions.ts';
 import type { Finding } from './finding.ts';
@@ -9,17 +9,21 @@ import type { LinkedHistory } from './linked-history.ts';
 /** The anomaly, with the operations that its explanation names. */
 export type AnomalyDetail =
   /**
-   * `reader` observed a value that was never written. `denied` is an operation that tried to write the value
-   * but had no effect, or `none` if no operation tried.
+   * The operation `reader` observed a value that was never written. `denied` is an operation that tried to
+   * write the value but had no effect, or `none` if no operation tried.
    */
   | { readonly kind: 'unwritten'; readonly reader: number; readonly denied: number }
   | Extract<Finding, { kind: 'contradiction' | 'two swaps' | 'circle' }>
-  /** `early` depends on the value of `writer`, but returned before `writer` was invoked. */
+  /**
+   * The operation `early` depends on the value that `writer` wrote, but returned before `writer` was invoked.
+   */
   | { readonly kind: 'future'; readonly early: number; readonly writer: number }
   /**
-   * `stale` observed an old value, although `proof` had already written or read a newer value and returned.
-   * `isUnseen` is true if no operation ever observed the value that `proof` wrote. In that case, `missedBy`
-   * is a second operation that should have observed the newer value, or `none` if there is no such operation.
+   * A stale read. The fields describe the operations involved:
+   * - `stale` observed an old value.
+   * - `proof` had already written or read a newer value, and had returned.
+   * - `isUnseen` is true if `proof` wrote a value that was never observed.
+   * - `missedBy` is a second operation that should have observed that unseen value, or `none`.
    */
   | {
       readonly kind: 'stale';
@@ -37,9 +41,10 @@ export interface CandidateCore {
 }
 
 /**
- * Selects the operations that show that two blocks must each precede the other. (A block is a write, the
- * compare-and-sets that build on it, and the reads of their values.) Each block has an operation that was
- * invoked after one in the other block returned; the later of these two is reported as stale.
+ * Selects the operations that demonstrate an ordering cycle between two blocks. (A block is a write, the
+ * compare-and-sets that build on it, and the reads of their values.) In such a cycle, each block has an
+ * operation that was invoked after an operation of the other block returned. Of these two operations, the one
+ * invoked later is reported as stale.
  */
 export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, number]): CandidateCore {
   /**
@@ -57,22 +62,22 @@ export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, 
 }
 
 /**
- * Selects the operations for a violation within one chain of compare-and-sets: `broken` precedes `later` in
- * the chain, but was invoked after `later` returned. The result is two such operations and the
- * compare-and-sets between them.
+ * Selects the operations that demonstrate a violation within one chain of compare-and-sets. The chain
+ * requires `broken` to take effect before `later`, but `broken` was invoked after `later` returned. The
+ * result is one such misordered pair, plus the compare-and-sets between the two.
  */
 export function chooseInside(history: LinkedHistory, broken: number, later: number): CandidateCore {
   const block = history.blockOf(history.chainValueOf(later));
   const operations = history.operationsOf(block);
   const isLate = (operation: number) => history.call(operation) > history.end(later);
-  // Several operations may precede `later` in the chain although they were invoked after it returned. Pick
-  // one that is closest to `later` in the chain. Prefer a value's writer to its readers, so that the
-  // explanation has no redundant operation.
+  // `broken` may be only one of several operations that precede `later` in the chain but were invoked too
+  // late. Pick the one closest to `later`. Prefer a value's writer to its readers, so that the explanation
+  // has no redundant operation.
   let earlier = broken;
   for (const operation of operations) {
     const isReadOf = (other: number) =>
       history.isRead(operation) && history.chainValueOf(operation) === history.chainValueOf(other);
-    // Reads of the same value may come in any order, so other reads of `later`'s value do not precede it.
+    // Stop at `later`, or at another read of the same value, since such reads may come in any order.
     if (operation === later || isReadOf(later)) break;
     if (isLate(operation) && !isReadOf(earlier)) earlier = operation;
   }
@@ -88,12 +93,12 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
 }
 
 /**
- * Selects the operations that demonstrate a stale read: the operation that observed the old value, and the
- * last earlier operation that proves that the value had been replaced. The bug occurred between these two, so
- * the closer together they are, the more useful the explanation is.
- * @param stale the operation that observed a value that had been replaced before it was invoked.
- * @param renewal an operation in the newer value's block that was invoked after the old value was written. It
- * is used only if no single operation was both invoked after that write and returned before `stale`.
+ * Selects the two operations that demonstrate a stale read. One observed the old value. The other returned
+ * earlier, and proves that the old value had been replaced. The latest such proof is chosen, because the bug
+ * occurred between the two operations.
+ * @param stale the operation that observed the old value.
+ * @param renewal an operation on the newer value's chain that was invoked after the old value was written. It
+ * is a fallback for when no single operation proves that the old value had been replaced.
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
@@ -117,7 +122,8 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
     return { core: [...path.links, ...candidates], support: path.ancestry, candidates, detail };
   }
 
-  // The initial value precedes everything, so no operation is needed to prove that it came first.
+  // Collect the operations that show that the old value came before the new one. The initial value needs
+  // none, since it precedes everything.
   const shown = writer[block] === none ? [] : old.filter(endsBefore(opening));
   const nearest = history.chainValueOf(shown.at(-1) ?? none);
   const mine = [
@@ -136,8 +142,9 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
 }
 
 /**
- * Returns the last operation that returned before `stale` was invoked and that, on its own, proves that the
- * value `stale` observed was outdated. Writes and compare-and-sets are preferred to reads.
+ * Finds an operation that alone proves that `stale` observed an outdated value. Such an operation wrote or
+ * read a newer value, and returned before `stale` was invoked. Prefers writes and compare-and-sets to reads,
+ * and then the latest return.
  * @param oldBlock the block of the old value.
  * @param later the values derived from the old value by compare-and-sets.
  * @param old the operations that wrote or read the old value, or an earlier value in its chain.
@@ -167,8 +174,9 @@ function newestProof(
     const value = history.chainValueOf(operation);
     const block = at(blockOf, value);
     if (block === none || !(history.end(operation) < history.call(stale))) continue;
-    // An operation in another block proves a newer value only if it was invoked after the old value was
-    // written, and the old value's block had not already overwritten that other block.
+    // In the old value's block, a value is newer if it comes later in the chain. In another block, two things
+    // must hold: the operation was invoked after the old value was written, and the old value had not already
+    // overwritten that block.
     const isNewer =
       block === oldBlock
         ? later.has(value)
@@ -183,9 +191,9 @@ function newestProof(
 }
 
 /**
- * Looks for evidence that the write `proof` was lost: no operation ever observed its value (`isUnseen`), and
- * a second operation besides `stale` should have observed it (`missedBy`). The second operation is needed
- * because a single response cannot distinguish a stale read from a lost update.
+ * Looks for evidence that the write `proof` was lost. `isUnseen` is true if the written value was never
+ * observed. `missedBy` is a second operation, besides `stale`, that should have observed the value. Two
+ * operations are needed, because a single response cannot distinguish a stale read from a lost update.
  */
 function signsOfLoss(history: LinkedHistory, proof: number, stale: number) {
   const { actions, chains } = history;

@@ -1,13 +1,13 @@
 /**
- * Links the values of a register into chains. A chain starts with a written value and continues with each
- * value that a compare-and-set put in place of the previous one. The operations on one chain form a block.
+ * Links the values of a register into chains. For example, write(a), cas(a→b) and cas(b→c) form the chain a,
+ * b, c. All operations that wrote or read the values of one chain form a block.
  */
 import { type Actions, at, initialValue, none } from './actions.ts';
 import type { Finding } from './finding.ts';
 import type { Writers } from './writers.ts';
 
 export interface Chains extends Writers {
-  /** For each value, the value that a compare-and-set replaced it with, or `none`. */
+  /** For each value `v`, the new value of the compare-and-set that replaced `v`, or `none`. */
   readonly nextValue: Int32Array;
   /**
    * The reads of each value, as a linked list: `firstRead` maps a value to its first read, and `nextRead`
@@ -19,7 +19,7 @@ export interface Chains extends Writers {
   readonly firstValues: Int32Array;
 }
 
-/** Links each value to the value that a compare-and-set replaced it with. O(n). */
+/** Builds the chains: each compare-and-set links its old value to its new value. O(n). */
 export function linkChains(actions: Actions, writers: Writers): Chains | Finding {
   const { sees, leaves, valueCount } = actions;
   const { writer } = writers;

@@ -9,7 +9,7 @@ import { type RegisterView, valueAfter } from './register-view.ts';
 
 /**
  * Returns the operation ids in call order if that order is a linearization, and `undefined` otherwise. This
- * shortcut usually succeeds for short histories, and saves allocating typed arrays for them.
+ * shortcut usually succeeds for short histories, which then need no typed arrays.
  */
 function tryCallOrder(view: RegisterView, operations: readonly Operation[]): readonly number[] | undefined {
   const order: number[] = [];

@@ -67,18 +67,19 @@ function deniedWriter({ operations, values, leaves, intent }: RecordedActions, v
 }
 
 /**
- * The maximum number of links (the writers along a chain of compare-and-sets) that `bound` tests one by one.
- * With more links it tests only the first, and reports the others as `support`.
+ * The maximum number of links that `bound` tests one by one. A link is a writer in a chain of
+ * compare-and-sets. If there are more links, `bound` tests only the first, and reports the others as
+ * `support`.
  */
 const mostTriedLinks = 32;
 
 /**
- * Determines by trial which operations' call and return times are needed to make the history illegal.
- * 1. Only the candidates keep their times. All other operations may run at any time.
- * 2. A candidate loses its times too if the history stays illegal without them. The candidates that keep
- * their times are the result's `bounding` operations.
- * 3. Each writer that links the candidates gets its times back, unless that would make the times of a
- * bounding operation redundant.
+ * Finds the operations whose call and return times make the history illegal. An operation is "timed" if its
+ * times are enforced. All other operations are allowed to run at any time.
+ * 1. Start with only the candidates timed.
+ * 2. Make each candidate untimed if the history stays illegal that way. The candidates that remain timed are
+ * the result's `bounding` operations.
+ * 3. Make each writer that links the candidates timed, as long as all `bounding` operations stay necessary.
  */
 function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);
@@ -107,8 +108,8 @@ function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core 
 }
 
 /**
- * A call time earlier than all real calls. It is finite, so that the initial value, which counts as written
- * at -Infinity, still precedes it.
+ * A call time earlier than all real calls. The initial value counts as written at -Infinity and must come
+ * first, so this time has to be finite.
  */
 const beforeAll = -Number.MAX_VALUE;
 

@@ -1,9 +1,11 @@
 /**
- * Checks in O(n) a register in which every value is written at most once, as Gibbons and Korach (1997) do for
- * reads and writes. A block consists of a write, the chain of compare-and-sets that starts from its value,
- * and all reads of those values. A block is contiguous in every linearization, because an overwritten value
- * never reappears. So the history is linearizable iff every block is consistent internally and no two blocks
- * must each precede the other. `docs/theorem.md` has the proof.
+ * Checks a register in O(n), provided that every value is written at most once. This extends the algorithm of
+ * Gibbons and Korach (1997) to compare-and-sets.
+ *
+ * The operations are grouped into blocks. A block consists of a write, the chain of compare-and-sets that
+ * starts from the written value, and all reads of the chain's values. An overwritten value never reappears,
+ * so a block is contiguous in every linearization. The history is therefore linearizable iff each block can
+ * be ordered internally, and no two blocks form an ordering cycle. `docs/theorem.md` has the proof.
  */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, linkChains, walkBlock } from './chains.ts';
@@ -13,7 +15,7 @@ import { findWriters } from './writers.ts';
 export type BlocksResult =
   /** A linearization, as operation indices. */
   | { readonly kind: 'ordered'; readonly order: Int32Array }
-  /** A violation, with the data structures that had been built when it was found. */
+  /** A violation, with the data structures that the algorithm had built so far. */
   | {
       readonly kind: 'finding';
       readonly finding: Finding;
@@ -21,8 +23,8 @@ export type BlocksResult =
       readonly chains?: Chains;
     }
   /**
-   * The algorithm does not apply, either because a value is written twice, or because a compare-and-set did
-   * not swap and its response omits the value that it found.
+   * The algorithm does not apply. Either a value is written twice, or a compare-and-set returned "not
+   * swapped" without reporting the register's value.
    */
   | { readonly kind: 'unsuited' };
 
@@ -60,8 +62,9 @@ interface Bounds {
 }
 
 /**
- * Computes the earliest return and the latest call of each block. Returns a `Finding` instead if an operation
- * returned before one that precedes it in its chain of compare-and-sets was invoked.
+ * Computes the earliest return and the latest call of each block. Returns a `Finding` instead if the order of
+ * a chain of compare-and-sets contradicts real time: A precedes B in the chain, but B returned before A was
+ * invoked.
  */
 function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
   const { call, end } = actions;
@@ -83,7 +86,7 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
         if (timeAt(call, left) > lastCall) lastCall = timeAt(call, (last = left));
         firstEnd = Math.min(firstEnd, timeAt(end, left));
       }
-      // Reads of the same value follow its writer and are unordered among themselves.
+      // The reads of a value must come after its write, but may come in any order among themselves.
       const callBefore = lastCall;
       const lastBefore = last;
       for (let read = at(firstRead, value); read !== none; read = at(nextRead, read)) {
@@ -137,8 +140,8 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
     } else if (next === none || timeAt(latestCall, block) <= timeAt(earliestEnd, next)) {
       order[ordered++] = block;
     } else {
-      // This block's latest call falls while the block `next` occupies the register, so this block can only
-      // be ordered after `next`.
+      // An operation of this block was invoked while the block `next` occupied the register. So this block
+      // must be ordered after `next`.
       if (timeAt(earliestEnd, block) < timeAt(latestCall, next))
         return { kind: 'between', blocks: [next, block] };
       waiting.push(block);

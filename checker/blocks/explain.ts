@@ -49,8 +49,8 @@ function anomalyOf(actions: RecordedActions, detail: AnomalyDetail): Anomaly {
 }
 
 /**
- * Returns a hint for a value that was read but never written, if the history has the same value with another
- * type, such as the number 1 and the string "1". Otherwise returns an empty string.
+ * Returns a hint for a value that was read but never written: the history may have the same value with
+ * another type, such as the string "1" for the number 1. Returns an empty string if there is no such value.
  */
 function twinOf({ values }: RecordedActions, seen: RegisterValue): string {
   const twin = values.find((each) => each !== seen && String(each) === String(seen));

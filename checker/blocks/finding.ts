@@ -10,9 +10,11 @@ export type Finding =
   /** A cycle of compare-and-sets, each of which observed the value that the previous one wrote. */
   | { readonly kind: 'circle'; readonly swaps: readonly number[] }
   /**
-   * `earlier` precedes `later` in a chain of compare-and-sets, but `later` returned before `earlier` was
+   * The chain of compare-and-sets orders `earlier` before `later`, but `later` returned before `earlier` was
    * invoked.
    */
   | { readonly kind: 'inside'; readonly earlier: number; readonly later: number }
-  /** Two blocks, identified by their first values, must each precede the other. */
+  /**
+   * An ordering cycle: each of two blocks must precede the other. A block is identified by its first value.
+   */
   | { readonly kind: 'between'; readonly blocks: readonly [number, number] };

@@ -1,6 +1,6 @@
 /**
- * Queries on a register history whose values are linked into chains of compare-and-sets. They are used only
- * to explain violations.
+ * Queries on a register history whose values are linked into chains of compare-and-sets. The queries are used
+ * only to explain violations.
  */
 import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, walkBlock } from './chains.ts';
@@ -57,9 +57,9 @@ export class LinkedHistory {
   }
 
   /**
-   * Returns the writes and compare-and-sets that connect `operations`, which must all belong to `block`.
-   * `links` holds the writers of the values from the first to the last of those operations, in chain order.
-   * `ancestry` holds the writers of all earlier values in the chain.
+   * Returns the writes and compare-and-sets that connect `operations`, which must all belong to `block`. The
+   * operations span a section of the block's chain of values. `links` holds the writers of the values in that
+   * section, in chain order. `ancestry` holds the writers of the values before that section.
    */
   pathThrough(block: number, operations: readonly number[]) {
     const wanted = new Set(operations.map((operation) => this.chainValueOf(operation)));

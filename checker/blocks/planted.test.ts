@@ -44,7 +44,7 @@ const leftBy = ({ input, output }: RegisterOperation) =>
  */
 const isIn = (operation: RegisterOperation, position: number) =>
   operation.outcome === 'ok' && operation.return < position;
-/** Maps the id of each write or swap to the operation whose value it replaced, in one linearization. */
+/** Maps the id of each write or swap to the previous write or swap in one linearization. */
 const before = new Map<number, RegisterOperation>();
 {
   let last: RegisterOperation | undefined;
@@ -59,8 +59,8 @@ const before = new Map<number, RegisterOperation>();
 const plants: Readonly<Partial<Record<Anomaly, Plant>>> = {
   'stale read': (near) => change(after(near, isRead), { output: after(near - 200, isRead)?.output }),
   'new then old': (near) => {
-    // Find a write that overlaps two sequential reads of its value, and make the second read return the
-    // previous value.
+    // Find a write that is concurrent with two sequential reads, both of which saw the written value. Make
+    // the second read return the previous value instead.
     for (const write of history.slice(near)) {
       const replaced = before.get(write.id);
       if (write.outcome !== 'ok' || replaced === undefined || !isIn(replaced, write.call)) continue;

@@ -12,7 +12,10 @@ export type RegisterAction =
   | { readonly does: 'write'; readonly value: RegisterValue }
   /** Observed `from` and wrote `to`. */
   | { readonly does: 'swap'; readonly from: RegisterValue; readonly to: RegisterValue }
-  /** A compare-and-set that did not swap, because it found an unreported value other than `expected`. */
+  /**
+   * A compare-and-set that returned "not swapped". The register held some unknown value other than
+   * `expected`.
+   */
   | { readonly does: 'mismatch'; readonly expected: RegisterValue }
   /** A compare-and-set that found `expected` and still did not swap, which no correct register does. */
   | { readonly does: 'contradict'; readonly expected: RegisterValue }

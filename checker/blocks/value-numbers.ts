@@ -18,8 +18,8 @@ export class ValueNumbers {
   readonly #numbers = new Map<RegisterValue, number>();
   readonly #mostPlaces: number;
   /**
-   * Lookup table for small integer values. Entry `v` is the number assigned to `v` plus one, or 0 if `v` has
-   * no number yet.
+   * Lookup table for small integer values. Entry `v` is 0 if the value `v` has no number yet. Otherwise the
+   * entry is one more than the value's number.
    */
   #places: Int32Array;
 

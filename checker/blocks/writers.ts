@@ -20,7 +20,10 @@ export type WritersResult =
   | { readonly kind: 'unsuited' }
   | { readonly kind: 'finding'; readonly finding: Finding; readonly neededBy: Int32Array };
 
-/** Traces each observed value to its writer, and from there to the value that the writer observed. O(n). */
+/**
+ * Finds the writer of each observed value. If that writer is a compare-and-set, its expected value counts as
+ * observed too. O(n).
+ */
 export function findWriters(actions: Actions): WritersResult {
   const { outcome, sees, leaves, valueCount } = actions;
   const count = outcome.length;
@@ -58,9 +61,9 @@ export function findWriters(actions: Actions): WritersResult {
       if (sole === none) {
         return { kind: 'finding', finding: { kind: 'unwritten', reader: at(neededBy, value) }, neededBy };
       }
-      // If an observed value has only one writer, that writer must have taken effect, so the value that it
-      // observed must have been written too. With several writers none is certain, but then values repeat and
-      // the algorithm does not apply anyway.
+      // The only writer of an observed value must have taken effect. If that writer is a compare-and-set, its
+      // expected value must therefore have been written too. A value with several writers can be skipped,
+      // because the block algorithm does not apply to repeated values.
       if (oneBefore(sole) === none) need(sole);
     }
   }

@@ -6,8 +6,8 @@ import type { Arguments } from './arguments.ts';
 import type { ReadHistory } from './read-history.ts';
 
 /**
- * Maps each of the two key-value models to the other model, and to the other model's response for an absent
- * key.
+ * There are two key-value models, which differ in their response for an absent key. This maps each model's
+ * name to the other model's name and response.
  */
 const otherStore = new Map([
   ['kv', { absent: '', model: 'kv-empty' }],
@@ -15,8 +15,8 @@ const otherStore = new Map([
 ]);
 
 /**
- * Returns hints for an illegal history that might be linearizable with another `--initial`, another
- * `--model`, or another order of lines with equal timestamps.
+ * Returns hints for an illegal history that may merely have been misinterpreted. A hint suggests another
+ * `--initial`, another `--model`, or another order of the lines that have equal timestamps.
  * @param check checks a reordered version of the history.
  */
 export function hintsOn(

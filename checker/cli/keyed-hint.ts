@@ -21,8 +21,9 @@ export function withKeyedHint(
   };
   const hinted = (hint: string) => new HistoryError(error.code, `${error.message} ${hint}`);
   if (isKeyed) {
-    // Test whether the original pair would be valid without `--keyed`. Its first element has already been
-    // converted to a string key, and may have been a list, so also try `value` as the first element.
+    // `--keyed` split the event's value into `key` and `value`. Test whether the unsplit pair would be valid.
+    // Splitting turned the first element into a string, although it may have been a list. So also try the
+    // pair with `value` standing in for the first element.
     const isWhole = fits([key, value]) || fits([value, value]);
     return isWhole
       ? hinted('Its first element was treated as a key. If the values have no keys, leave out --keyed.')

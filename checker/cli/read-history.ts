@@ -21,13 +21,13 @@ export interface ReadHistory {
    * timestamp.
    */
   readonly timeOf: (position: number) => number | undefined;
-  /** Maps each process number that was assigned to a named client back to the client's name. */
+  /** Maps process numbers back to client names, for files that identify their clients by name. */
   readonly names: ReadonlyMap<number, string>;
   /** Warnings about the file, printed below the verdict. */
   readonly warnings: readonly string[];
   /**
-   * Returns the history with events of equal timestamp in another order, or `undefined` if the line order is
-   * certain.
+   * Returns the history with another order of the events that have equal timestamps. Returns `undefined` if
+   * the order of the lines is certainly right.
    */
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
   /** Returns the history in timestamp order, if the timestamps contradict the line order. */
@@ -74,7 +74,8 @@ export async function readHistory(
   }
   if (reader.timeWarning !== undefined) warnings.push(reader.timeWarning);
   const history = pairing.operations;
-  // A pending operation has no return event to take a timestamp from, so its `return` stays Infinity.
+  // An operation that never returned has no return event and thus no timestamp, so its `return` stays
+  // Infinity.
   const timeOf = (event: number) => times[event] ?? event;
   const inTime = () =>
     history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));

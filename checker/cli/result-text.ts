@@ -34,8 +34,8 @@ export function wordingOf({ history, timeOf, names }: ReadHistory): Wording {
 }
 
 /**
- * Adapts a result for the command line: a history without any successful operation becomes undecided, and the
- * reason for an undecided verdict names flags instead of library options.
+ * Adapts a result for the command line in two ways. A history without any successful operation becomes
+ * undecided. The reason for an undecided verdict is reworded to name flags instead of library options.
  */
 export function asChecked(result: CheckResult, history: readonly Pick<Operation, 'outcome'>[]): CheckResult {
   if (!history.some(({ outcome }) => outcome === 'ok')) {

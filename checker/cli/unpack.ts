@@ -7,8 +7,8 @@ import { packingOf, signatureBytes } from '../formats/packing.ts';
 export type Chunks = AsyncIterable<Uint8Array>;
 
 /**
- * The maximum compression ratio; real histories compress 10 to 30 times. Input that exceeds this ratio by
- * more than `unlimitedBytes` of output is rejected as a decompression bomb.
+ * The maximum compression ratio; real histories compress 10 to 30 times. Input is rejected as a decompression
+ * bomb if it expands to more than `ratioMax` times its size plus `unlimitedBytes`.
  */
 const ratioMax = 200;
 const unlimitedBytes = 64 * 2 ** 20;

@@ -20,7 +20,8 @@ export class ColumnsBuilder {
   }
 
   /**
-   * Adds a row for a newly invoked operation, and returns the row's index. `action` is what it tries to do.
+   * Adds a row for a newly invoked operation, and returns the row's index. `action` is what the operation
+   * tries to do.
    */
   begin(id: number, process: number, key: string, call: number, action: RegisterAction): number {
     const open = { return: Infinity, outcome: outcomes.indexOf('info') };
@@ -70,8 +71,8 @@ export class ColumnsBuilder {
   }
 
   /**
-   * Returns the `value` and `swappedTo` columns for an action. `swappedTo` is omitted for a compare-and-set
-   * that did not swap, so that the row keeps the one recorded at its call.
+   * Returns the `value` and `swappedTo` fields for an action. For a compare-and-set that did not swap,
+   * `swappedTo` is omitted, so that the row keeps the `swappedTo` that `begin` stored.
    */
   #valuesOf(action: RegisterAction): Partial<Row> {
     const number = (value: RegisterValue) => numberOf(this.#values, value);

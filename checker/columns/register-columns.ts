@@ -36,9 +36,8 @@ export interface RegisterColumns {
   /** An index into `values`: the new value of a compare-and-set, even if it did not swap; otherwise 0. */
   readonly swappedTo: Uint32Array;
   /**
-   * For a compare-and-set that did not swap, the value that it found, as an index into `values` plus one. The
-   * entry is 0 if the response omitted that value, and for all other operations. If the column is missing,
-   * all entries count as 0.
+   * The register value that a compare-and-set reported when it did not swap. The entry is 1 plus an index
+   * into `values`, or 0 if no such value was reported. A missing column counts as all zeros.
    */
   readonly seen?: Uint32Array;
   /** The distinct values. The first is the initial value of all registers. */

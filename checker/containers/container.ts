@@ -39,8 +39,9 @@ export function containerModel(rules: Rules) {
 /**
  * Decides whether the history of a queue, stack or priority queue is linearizable, without a search.
  * @param keyOf pass this if the operations have not yet been validated or partitioned by key.
- * @returns undefined if a search is needed: elements repeat, an operation is invalid or unsupported, or the
- * verdict depends on which elements were taken by removals with an unknown outcome.
+ * @returns undefined if a search is needed. That happens if elements repeat, or if an operation is invalid or
+ * unsupported. It also happens if a removal got no response, and the verdict depends on which element that
+ * removal took.
  */
 function decideContainer(rules: Rules, operations: readonly ContainerOperation[], keyOf?: KeyOf): Decision {
   const { put, take, peek } = rules;
@@ -124,8 +125,8 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
 }
 
 /**
- * Returns the last time slot in which the operation called in `slot` can take effect, which is the slot in
- * which it returns. Uses exponential search, since most operations return soon after their call.
+ * Returns the time slot in which an operation returns, given the `slot` in which it was called. Uses
+ * exponential search, since most operations return soon after their call.
  */
 function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number {
   const end = ends[slot] ?? 0;
@@ -137,9 +138,10 @@ function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number
 }
 
 /**
- * Decides a history in which some removals have an unknown outcome. An element that blocked another one must
- * have been taken by such a removal. The element that had to be gone first is assigned to the removal that
- * was called first, and so on.
+ * Decides a history in which some removals got no response. Such a removal may have taken any element. Some
+ * elements must have left in this way, because they would otherwise have blocked a later response. Those
+ * elements are sorted by the time by which they must have left, and are assigned to the removals in call
+ * order.
  */
 function assignPendingRemovals(
   lifetimes: Lifetimes,
@@ -161,8 +163,9 @@ function assignPendingRemovals(
   }
   const order = explain({ ...lifetimes, outAfter, takenBy });
   if (order !== false) return order;
-  // This assignment failed, but another might succeed. So report a violation only if the history stays
-  // illegal even when the first pending removal is allowed to take any number of elements.
+  // This assignment of elements to removals failed, but another might succeed. So try a more lenient rule:
+  // any number of elements may leave once the first removal without a response is called. Report a violation
+  // only if the history is illegal even then.
   const freed = lifetimes.outAfter.map((slot, at) =>
     slot < never || at >= elements ? slot : Math.max(inAfter[at] ?? 0, unknown[0] ?? 0),
   );
@@ -170,9 +173,11 @@ function assignPendingRemovals(
 }
 
 /**
- * Returns the linearization, identifying each operation by the time slot of its call. Within one slot, the
- * order is: removals of elements inserted earlier, then elements that are both inserted and removed in the
- * slot, then insertions of elements that are removed later.
+ * Returns the linearization, identifying each operation by the time slot of its call. Within one slot,
+ * operations are ordered in three phases:
+ * 1. Removals of elements that were inserted in an earlier slot.
+ * 2. Operations on elements that are both inserted and removed in this slot.
+ * 3. Insertions of elements that are removed in a later slot.
  */
 function inOrder(
   { begins, ends, ranks, peekSlots }: Placement,
@@ -187,7 +192,8 @@ function inOrder(
     if (at < elements) steps.push([begin, isThrough ? through : into, isThrough ? at : rank, put]);
     for (const [nth, { call }] of (peeks.get(at) ?? []).entries()) {
       const slot = peekSlots?.get(at)?.[nth] ?? end;
-      // Place a peek right after its element is pushed, or else after all elements above it are popped.
+      // If the peek is in the same time slot as its element's insertion, place the peek right after that
+      // insertion. Otherwise place the peek after the pops that uncover the element.
       if (isThrough) steps.push([slot, through, at, call]);
       else steps.push(slot === begin ? [slot, into, rank + 0.5, call] : [slot, out, -rank - 0.5, call]);
     }

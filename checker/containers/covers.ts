@@ -2,9 +2,9 @@
 export class Covers {
   readonly #leaves: number;
   /**
-   * The count of each tree node. The number of intervals that cover a position is the sum of the counts on
-   * the path from its leaf to the root. The minimum of two siblings is always moved to their parent, so a
-   * position is uncovered iff all counts on its path are 0.
+   * The count of each tree node. Summing the counts from a leaf up to the root gives the number of intervals
+   * that cover the leaf's position. After an update, the smaller count of two siblings is subtracted from
+   * both and added to their parent. So a position is uncovered iff all counts on its path are 0.
    */
   readonly #counts: Int32Array;
 

@@ -21,8 +21,8 @@ export const priorityQueueRules: Rules = {
       if (at >= elements) continue;
       ranks[at] = rank;
       begins[at] = Math.min(into, slot);
-      // Mark the time slots in which this element is in the queue. Those from `out` to `slot` are already
-      // marked for smaller elements.
+      // Mark the time slots in which this element is in the queue. The slots from `out` to `slot` can be
+      // skipped, because smaller elements already occupy them.
       free.take(into, out);
     }
     return { begins, ends, ranks };

@@ -13,8 +13,8 @@ export const queueRules: Rules = {
 };
 
 /**
- * Assigns each "empty" response a time slot in which the queue can have been empty, and from then on treats
- * the response as an element that was enqueued and dequeued in that slot. Returns undefined if a response has
+ * Assigns each "empty" response a time slot in which the queue can have been empty. The result represents the
+ * response as a dummy element that is enqueued and dequeued in that slot. Returns undefined if a response has
  * no such slot.
  */
 function part(lifetimes: Lifetimes): Lifetimes | undefined {
@@ -33,10 +33,9 @@ function part(lifetimes: Lifetimes): Lifetimes | undefined {
 }
 
 /**
- * Builds the FIFO order of the elements greedily. There are two candidates for the next element: the one
- * whose enqueue must take effect first, and the one whose dequeue must take effect first. If neither can be
- * next, then some element was certainly enqueued before another and dequeued after it, and the result is
- * undefined.
+ * Builds the FIFO order of the elements greedily. The next element is always the one with the earliest
+ * enqueue deadline, or the one with the earliest dequeue deadline. Returns undefined if neither can be next.
+ * That means a FIFO violation: some element A was certainly enqueued before B, but dequeued after B.
  */
 function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Lifetimes): Placement | undefined {
   const count = inAfter.length;

@@ -1,6 +1,6 @@
 /**
- * Checks sets in which each element is added at most once and removed at most once. The history may include
- * `contains` operations. It may include reads of the whole set only if it has no removals.
+ * Checks sets in which each element is added at most once and removed at most once. `contains` operations are
+ * supported. Reads of the whole set are supported only in histories without removals.
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
@@ -14,8 +14,8 @@ type Operations<Value> = readonly Operation<
 
 /**
  * The number of timestamps stored per element; the next line names their offsets. All elements share one
- * array, since millions of small objects would burden the garbage collector. Timestamps whose minimum is
- * needed are stored negated, so that every field can start at -Infinity and be updated with `Math.max`.
+ * array, since millions of small objects would burden the garbage collector. A field that tracks a minimum
+ * stores it negated, so that every field can start at -Infinity and be updated with `Math.max`.
  */
 const width = 6;
 const [adding, firstIn, removing, removed, lastSeen, lastMissed] = [0, 1, 2, 3, 4, 5];
@@ -33,8 +33,8 @@ export function decideSet<Value extends RegisterValue>(
   const numbers = new ValueNumbers(null, operations.length);
   let times = new Float64Array(width * (2 + operations.length / 3)).fill(never);
   /**
-   * The `contains` operations that returned false after their element had been added. Each takes three
-   * entries: the element's offset in `times`, the call time and the return time.
+   * The `contains` operations that returned false after their element had been added. Each such operation is
+   * stored as three numbers: the element's offset in `times`, the call time and the return time.
    */
   const missed: number[] = [];
   let before: (typeof operations)[number] | undefined;
@@ -83,9 +83,9 @@ export function decideSet<Value extends RegisterValue>(
 }
 
 /**
- * Chooses when the element at offset `at` was added and removed. It is added as late and removed as early as
- * possible, which satisfies the most `contains` operations that returned false. Stores the removal time in
- * the `lastSeen` field.
+ * Chooses when the element at offset `at` was added and removed. The element is added as late and removed as
+ * early as possible. That keeps it absent for the longest time, as `contains` operations that returned false
+ * require. Stores the removal time in the `lastSeen` field.
  * @returns false if no choice of times fits the history.
  */
 function settle(times: Float64Array, at: number): boolean {
@@ -94,8 +94,8 @@ function settle(times: Float64Array, at: number): boolean {
   if (latestIn === Infinity && seen === never) return true;
   if (added === never || latestIn < -added) return false;
   const [called, gone] = [times[at + removing] ?? 0, times[at + removed] ?? 0];
-  // The element can stay in the set forever if its removal has an unknown outcome, or could have taken effect
-  // before the addition.
+  // The element can stay in the set forever in two cases: its removal got no response, or its removal could
+  // have taken effect before its addition.
   const mayStay = called <= latestIn || gone === Infinity;
   if (mayStay && (times[at + lastMissed] ?? 0) <= latestIn) return true;
   if (called === never) return false;
@@ -105,8 +105,8 @@ function settle(times: Float64Array, at: number): boolean {
 }
 
 /**
- * Checks a set without removals. Sorted by size, each read must contain all elements of the previous read,
- * and its extra elements must have been added between the two reads.
+ * Checks a set without removals, which can only grow. The reads are sorted by size. Each read must then
+ * contain all elements of the previous read, and any new elements must have been added between the two reads.
  */
 function decideGrowing<Value>(operations: Operations<Value>): boolean | undefined {
   const additions = new Map<Value | undefined, Operation>();

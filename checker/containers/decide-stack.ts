@@ -13,10 +13,10 @@ export const stackRules: Rules = {
 };
 
 /**
- * Finds push and pop times that nest properly, or returns undefined if there are none. It splits the elements
- * into groups such that the stack can be empty between groups. Each group needs a bottom element: one whose
- * push can precede, and whose pop can follow, all others in the group. Any such element will do. That element
- * is set aside, and the rest of the group is split again.
+ * Finds push and pop times that nest properly, or returns undefined if there are none. The elements are split
+ * into groups, at the times when the stack can be empty. Each group needs a bottom element, which can be
+ * pushed first and popped last in the group. Any such element will do. The bottom element is set aside, and
+ * the rest of the group is split again.
  */
 function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetimes): Placement | undefined {
   const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
@@ -47,8 +47,8 @@ function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetime
   const byCall = bySlot(called, never);
   const peekSlots = new Map<number, readonly number[]>();
   /**
-   * Elements that cannot be chosen as the bottom yet, because a peek saw them while another element would be
-   * on top. They are retried after the next bottom element is chosen.
+   * Elements that cannot be the bottom element yet. A peek saw each of them on top, at a time when another
+   * element would have been above it. They are retried after the next bottom element is chosen.
    */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {

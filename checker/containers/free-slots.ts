@@ -3,7 +3,7 @@
  */
 export class FreeSlots {
   /**
-   * For each slot, a link to itself if it is free, or else to a later slot. Following the links leads to the
+   * A free slot links to itself, and an occupied slot links to a later slot. Following the links leads to the
    * next free slot.
    */
   readonly #next: Int32Array;

@@ -1,6 +1,6 @@
 /**
- * Finds the time by which each element must have left a queue or stack. An element that stayed longer would
- * have blocked a removal that returned another element.
+ * Finds the time by which each element must have left a queue or stack. For example, if A was enqueued before
+ * B, then A must have left by the time that a dequeue returned B.
  */
 import type { Rules, Lifetimes } from './lifetimes.ts';
 
@@ -16,7 +16,8 @@ export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' |
   const leaving = [...outBefore.keys()].filter((at) => (outBefore[at] ?? 0) < never);
   leaving.sort((a, b) => (rankOf(a) === rankOf(b) ? 0 : rankOf(b) - rankOf(a)));
   /**
-   * A Fenwick tree that gives, for a time slot, the earliest deadline of all removals that start after it.
+   * A Fenwick tree indexed by time slot. A query for a slot returns the earliest deadline among the removals
+   * that start after that slot.
    */
   const earliest = new Int32Array(never + 1).fill(never);
   const latest = new Int32Array(elements);

@@ -1,6 +1,6 @@
 /**
- * Types that describe when each element can have entered and left a queue, stack or priority queue, and the
- * ordering rules of each of these data structures.
+ * Types for checking queues, stacks and priority queues: when each element can have been inserted and
+ * removed, and the order in which each data structure releases its elements.
  */
 
 /**
@@ -15,7 +15,7 @@
  */
 export interface Lifetimes {
   /**
-   * The first and last time slot in which each element can have been inserted. The first is the slot in which
+   * The first and last time slot in which each element can have been inserted. `inAfter` is the slot in which
    * the insertion was called.
    */
   readonly inAfter: Int32Array;
@@ -70,9 +70,9 @@ export interface Rules {
    */
   readonly place: (lifetimes: Lifetimes) => Placement | undefined;
   /**
-   * These two functions give each element a number, and together define which elements block which. Element A
-   * must be removed before element B if `ranks[B] > bars[A]` and B was removed after A had certainly been
-   * inserted.
+   * `ranks` and `bars` each give every element a number, and together define which elements block which.
+   * Element A blocks element B if `ranks[B] > bars[A]`. A must then be removed before B, provided that A had
+   * certainly been inserted when B was removed.
    */
   readonly ranks: (lifetimes: Lifetimes) => Int32Array;
   readonly bars: (lifetimes: Lifetimes) => Int32Array;

@@ -9,8 +9,8 @@ import { buildTimeline, type Timeline } from '../search/timeline.ts';
 import type { ContainerOperation } from './container.ts';
 
 /**
- * A set of linearized operations. It contains the first `front` operations in order of return time, plus the
- * later ones in the `SlotSets` set `taken`.
+ * A set of linearized operations, in two parts. With the operations sorted by return time, the first `front`
+ * of them are all linearized. `taken` is a `SlotSets` set of the later operations that are linearized too.
  */
 interface Front {
   readonly front: number;
@@ -27,7 +27,7 @@ interface PairingState {
   readonly before: PairingState | undefined;
 }
 
-/** The maximum number of states that `pairUp` visits before it leaves the history to the general search. */
+/** The maximum number of states that `pairUp` visits. Beyond that, the general search checks the history. */
 const mostStates = 100_000;
 const start: Front = { front: 0, taken: 0 };
 
@@ -71,8 +71,8 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
       },
       ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
     });
-    // A matching peek or "empty" response changes nothing, so it can be linearized at once, without trying
-    // alternatives. The exception is a peek that was invoked after all linearized responses, because it may
+    // A peek or "empty" response that matches the queue changes nothing, so linearize it at once. One kind of
+    // peek is excluded: a peek invoked later than all linearized dequeues and peeks. That peek may instead
     // have seen an equal element that was enqueued later.
     const peek = open.find(({ input, output, call }) =>
       held === undefined
@@ -82,7 +82,7 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
     if (peek !== undefined) left.push(reach(peek));
     else if (held !== undefined) left.push(...open.filter(({ output }) => output?.value === held).map(reach));
     else {
-      // No element is at the front of the queue, so try each enqueue that can supply the next one.
+      // The queue is empty in this search state, so try each enqueue that can come next.
       const next = puts.open(enqueued).filter(({ call }) => call <= takes.firstEnd(responded));
       for (const by of next.reverse()) {
         left.push({ ...at, enqueued: puts.after(enqueued, by), held: by.input.value, by, before: at });
@@ -142,8 +142,8 @@ class Side {
 
 /**
  * Merges the sequence of enqueues and the sequence of dequeues and peeks into one linearization. Each enqueue
- * is placed as late as possible: just before a response needs its element, or earlier if real time requires
- * it.
+ * is placed as late as possible. That is just before the first operation that returns the enqueued element,
+ * unless real time forces the enqueue to come earlier.
  */
 function merge(enqueues: readonly ContainerOperation[], last: PairingState): readonly number[] {
   const elements: ContainerOperation[] = [];

@@ -3,16 +3,16 @@
 /** Strings up to this length are not truncated. */
 const longestWhole = 80;
 /**
- * An excerpt keeps `head` characters from the start of the string, and `before` and `after` characters around
- * the first difference from a similar string.
+ * An excerpt keeps the first `head` characters of a long string. It also keeps the text around the first
+ * difference from a similar string: `before` characters before the difference, and `after` characters after.
  */
 const head = 12;
 const before = 20;
 const after = 40;
 
 /**
- * Returns a short string unchanged. Shortens a long string to the part where it starts to differ from the
- * most similar string in `others`.
+ * Shortens a long string, and returns a short one unchanged. The excerpt shows where `text` starts to differ
+ * from the most similar string in `others`.
  * @param others the other strings in the same explanation. The list may include `text` itself.
  */
 export function excerpt(text: string, others: Iterable<string> = []): string {

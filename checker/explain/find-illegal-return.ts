@@ -5,10 +5,11 @@ import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
 /**
- * Returns the first operation whose return makes the history illegal. If the budget runs out, returns a
- * possibly later operation at which the history is illegal, with `isFirst` false.
+ * Returns the first operation whose return makes the history illegal. If the search budget runs out,
+ * `isFirst` is false: the history is illegal at the returned operation, but may have become illegal earlier.
  * @param possible the operations of an illegal key, sorted by call time, without failed ones.
- * @param guess the id of an operation to try first. It must not have returned later than the one sought.
+ * @param guess the id of an operation to try first. It must have returned no later than the first illegal
+ * return.
  */
 export function findIllegalReturn(
   model: Model,
@@ -36,8 +37,8 @@ export function findIllegalReturn(
 }
 
 /**
- * Returns the history as it was at time `position`: the operations invoked by then. An operation becomes
- * pending if `isOver` is false for its return time.
+ * Returns the history as it was at time `position`, which holds the operations invoked by then. An
+ * operation's response is dropped if `isOver` is false for its return time.
  */
 export function prefix(
   possible: readonly Operation[],

@@ -1,4 +1,4 @@
-/** Delta debugging: reduces a violation to a few responses that contradict each other in every order. */
+/** Delta debugging: reduces a violation to a few responses that no order of the operations can explain. */
 import type { Model } from '../model.ts';
 import { type Operation, withoutEnd } from '../operation.ts';
 import { Allowance } from '../search/budget.ts';
@@ -10,17 +10,16 @@ import { hasOrder } from '../search/search.ts';
  */
 const mostEffort = 500_000;
 /**
- * The step budget for one shrinking attempt. It is needed because ignoring an operation's response can make
- * the search very long.
+ * The step budget for one shrinking attempt. An attempt ignores some responses, which can make its search
+ * very long.
  */
 const mostEffortOnce = 20_000;
 const mostBytes = 100_000_000;
 
 /**
- * Shrinks a violation by weakening operations for as long as the history stays illegal. A weakened operation
- * is treated as pending: its response is ignored, and it may take effect at any time after its call, or
- * never. Operations are not simply removed, because a read whose write was removed would be a new, false
- * violation.
+ * Shrinks a violation by weakening operations for as long as the history stays illegal. Weakening an
+ * operation discards its response, so the operation may take effect at any time after its call, or never.
+ * Removing operations instead would create false violations, such as a read whose write is missing.
  */
 export class Shrinker {
   readonly #model: Model;

@@ -67,7 +67,7 @@ describe('a violation that the search found', () => {
       ]; // prettier-ignore
       const violation = checkOperations(queue(), history).partitions[0]?.violation;
       const { core = [], support = [] } = violation ?? {};
-      // Operations after the violation are irrelevant, and those long before it are not shown.
+      // The explanation omits the operations after the violation, and those long before the violation.
       expect(core.slice(-2)).toEqual([8_000, 8_004]);
       expect(core.length).toBeLessThan(24);
       const named = new Set([...core, ...support]);
@@ -78,7 +78,7 @@ describe('a violation that the search found', () => {
 
     test('is shrunk within the budget even if a full search would not finish', () => {
       const model = casRegister<number>({ initial: initialNumber });
-      // Values repeat, so any weakened write could explain a read.
+      // Values repeat, so a write whose response the shrinker ignores could explain a later read.
       const history = simulate(seededDraw(5), { operations: 3_000, clients: 5, values: 4 });
       const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
       const wrong = reads[800];

@@ -11,8 +11,8 @@ const mostShrunkWhole = 40;
 /** In a longer history, shrinking starts with this many of the most recently completed operations. */
 const windowLength = 32;
 /**
- * An explanation shortens a long response to the part that differs from nearby responses. This is the number
- * of preceding operations whose responses are compared.
+ * An explanation shortens a long response to the part that differs from the responses of this many preceding
+ * operations.
  */
 const comparedOperationsMax = 20;
 
@@ -76,8 +76,8 @@ export function explainStuck(
 }
 
 /**
- * Returns the operations that were invoked before the last operation in `before` returned. They are included
- * because that last operation may have observed their effects.
+ * Returns the operations that were invoked before the last operation in `before` returned. That last
+ * operation may have observed their effects, so shrinking must take them into account.
  */
 function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;

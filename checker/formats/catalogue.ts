@@ -105,8 +105,8 @@ function entry<State extends ModelState, Input, Output>(
     return translator;
   };
   return {
-    // Erasing the model's types is safe, because the model receives only values that the translators below or
-    // `EtcdReader` produced for it.
+    // Erasing the model's types is safe, because all its inputs and outputs come from its own translators or
+    // from `EtcdReader`.
     model: anyModel(model),
     input: (call) => ({ f: call.f, key: call.key ?? '', ...translatorOf(call).input?.(call.value, call) }),
     output: (call, response) => (translatorOf(call).output ?? done)(response, call),
@@ -130,8 +130,8 @@ function initialValues(values: unknown): Readonly<Record<string, Scalar>> {
 }
 
 /**
- * Translates the response of a set's `contains`. It must be a boolean, because a response of 1 could mean
- * true or be the element echoed back.
+ * Translates the response of a set's `contains`. The response must be a boolean, because 1 could mean either
+ * true or the element 1 echoed back.
  */
 function contains(response: unknown, call: RecordedCall): object {
   if (typeof response !== 'boolean') throw invalidResponse(response, call, 'true or false');
@@ -156,8 +156,8 @@ function fromTo(value: unknown, call: RecordedCall): { readonly from: unknown; r
 }
 
 /**
- * Parses the response of a compare-and-set: true, false, `{swapped, value}`, or a plain acknowledgement such
- * as "OK", which means that it swapped.
+ * Parses the response of a compare-and-set: true, false, `{swapped, value}`, or a plain acknowledgement. An
+ * acknowledgement such as "OK" counts as swapped.
  */
 function swapped(response: unknown, call: RecordedCall): RegisterOutput<Scalar | null> {
   if (typeof response === 'boolean') return { swapped: response };

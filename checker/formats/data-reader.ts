@@ -48,7 +48,7 @@ export function valuesIn(text: string, notation: 'edn' | 'json'): unknown[] {
   const values: unknown[] = [];
   const take = (value: unknown) => values.push(value);
   const reader = new DataReader(notation);
-  // Wrap the text in a list, because the reader strips an outermost list.
+  // The reader strips an outermost list. Add one, so that a list in the text is kept.
   reader.add(`[${text}\n]`, take);
   if (reader.end(take) === undefined) return values;
   throw new HistoryError('bad-format', `invalid ${notation.toUpperCase()}: unterminated value.`);
@@ -62,8 +62,8 @@ export class DataReader implements Records {
   /** The closing bracket of the outermost list, while the reader is inside one. */
   #around: string | undefined;
   /**
-   * Whether a JSON value has been read outside any outermost list, as in JSON Lines. From then on, a
-   * top-level list is treated as one value instead of a list of events.
+   * Whether a JSON value has been read outside any outermost list, which shows that the input is JSON Lines.
+   * A later top-level list is then one value, not a list of events.
    */
   #isLines = false;
   /** The offset of the value that is being parsed. */

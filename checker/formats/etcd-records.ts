@@ -139,7 +139,8 @@ function rangeOf({ Start, End, Limit, KeysOnly }: Range): EtcdRange {
 }
 
 /**
- * Converts a transaction's condition. If it has both an expected version and revision, the version is used.
+ * Converts a transaction's condition. If the condition has both an expected version and an expected revision,
+ * the version is used.
  */
 function conditionOf({ Key, ExpectedRevision, ExpectedVersion = 0 }: Condition): EtcdCondition {
   return ExpectedVersion > 0

@@ -73,7 +73,9 @@ export class EventReader {
   /** The names of the start and end fields, if each line is a whole operation. */
   #times: ReturnType<typeof startAndEndIn>;
   #unit = 1;
-  /** The field that supplies the timestamps if the first event has no field named `time`. */
+  /**
+   * The field that supplies the timestamps in place of `time`. Used only if the first event has no `time`.
+   */
   #timeField: TimeField | undefined;
   #mayHaveUnreadTime = false;
 
@@ -111,13 +113,14 @@ export class EventReader {
   }
 
   /**
-   * A warning that names the field that was used in place of `time`, or explains why that field was rejected.
+   * Set if a field other than `time` looked like a timestamp. The warning says that the field was used, or
+   * why it was rejected.
    */
   get timeWarning(): string | undefined {
     return this.#timeField?.warning;
   }
 
-  /** Maps each process number that was assigned to a named client back to the client's name. */
+  /** Maps process numbers back to client names, for files that identify their clients by name. */
   get names(): ReadonlyMap<number, string> {
     return new Map([...this.#numbers].map(([name, number]) => [number, name]));
   }
@@ -205,8 +208,8 @@ export class EventReader {
     }
     const name = String(process);
     const earlierNumber = this.#numbers.get(name);
-    // A named process that logs `info` without ever invoking an operation is not a client, so it gets no
-    // number and its event is skipped.
+    // If the first event of a named process is `info`, the process is not a client. It gets no process
+    // number, and the event is skipped.
     if (earlierNumber !== undefined || type === 'info') return earlierNumber;
     const number = -1 - this.#numbers.size;
     this.#numbers.set(name, number);

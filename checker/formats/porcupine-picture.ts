@@ -1,7 +1,7 @@
 /**
- * Extracts a history from Porcupine's HTML visualization. When the tests of MIT's distributed systems course
- * find a non-linearizable history, they save only that visualization. The operations are parsed from the
- * labels that the course's key-value model prints.
+ * Extracts a history from Porcupine's HTML visualization. The tests of MIT's distributed systems course save
+ * only this visualization when they find a non-linearizable history. The operations are parsed from their
+ * labels, in the format of that course's key-value model.
  */
 import { formatValue } from '../format-value.ts';
 import { HistoryError } from '../operation.ts';

@@ -48,9 +48,9 @@ export class RecordingOrder {
   }
 
   /**
-   * Returns the history with each call moved as early as the timestamps allow. Events of different processes
-   * that have the same timestamp may have occurred in any order. Returns `undefined` if the events have no
-   * timestamps, or their indices confirm the line order.
+   * Returns the history with each call moved as early as the timestamps allow. Calls can move because events
+   * of different processes with the same timestamp may have occurred in any order. Returns `undefined` if the
+   * events have no timestamps, or if their `index` fields confirm the order of the lines.
    */
   withEarlyCalls<Input, Output>(
     history: readonly Operation<Input, Output>[],
@@ -76,9 +76,9 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether the timestamps contradict the line order: some operation returned at an earlier time than a line
-   * above its call. A call that is merely logged late cannot cause this, but several clients that buffer
-   * their output to one file can.
+   * Whether the timestamps contradict the order of the lines. They do if an operation's call is logged below
+   * some line, yet the operation's return has an earlier timestamp than that line. A small delay in logging a
+   * call cannot cause this, but clients that buffer their output to a shared file can.
    */
   isContradictedBy(history: readonly Operation[]): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
@@ -90,8 +90,8 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether the file consists of several clients' logs, one after another. That is the case if it has
-   * sections that share no process but overlap in time. The timestamps alone then determine the order.
+   * Whether the file is a concatenation of several clients' logs. Such a file has sections that overlap in
+   * time and have no process in common. Its events must be ordered by their timestamps alone.
    */
   get isJoined(): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;
@@ -100,7 +100,7 @@ export class RecordingOrder {
     let latestBefore = -Infinity;
     // Visit the processes in the order in which they first appear in the file.
     for (const { first, last } of this.#spans.values()) {
-      // No earlier process has any further event, so another client's log may start here.
+      // All processes seen so far have logged their last event, so another client's log may start here.
       if (first > end) latestBefore = latest;
       while (end < last) {
         const time = this.times[++end] ?? 0;

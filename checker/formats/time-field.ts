@@ -15,8 +15,9 @@ const units = new Map([
 const timeWord =
   /^(t|ts|at|when|now|time|timestamp|tstamp|stamp|date|datetime|nanotime|walltime|clock|instant|epoch|unix)$/;
 /**
- * Words that may qualify a timestamp's field name, as in `wall_time`. A name with any other word is not
- * treated as a timestamp, since it could be a duration (`timeout_ms`) or a database's own time (`commit_ts`).
+ * Words that are allowed as a qualifier in a timestamp's field name, such as `wall` in `wall_time`. A name
+ * with any other qualifier is not treated as a timestamp. It could be a duration (`timeout_ms`) or a
+ * database's own time (`commit_ts`).
  */
 const qualifier = /^(wall|real|mono|monotonic|utc|rel|relative|event|client|created|logged|recorded|in)$/;
 const plainNames = [
@@ -49,8 +50,8 @@ function isTimeName(name: string): boolean {
 }
 
 /**
- * Returns how many nanoseconds one unit of this field is, going by its name: 1e6 for `time_ms`, and 1 if the
- * name has no unit. The unit affects only explanations, never the verdict.
+ * Returns the field's unit in nanoseconds, going by the field's name: 1e6 for `time_ms`, and 1 if the name
+ * has no unit. The unit affects only explanations, never the verdict.
  */
 export function unitOf(name: string): number {
   return (

@@ -35,15 +35,15 @@ export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
 }
 
 function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined): EtcdState | undefined {
-  // A response must have the current revision or the next one. Test that first, for speed: the search tries
-  // most requests at many revisions, and only one of them matches.
+  // A response must carry the current revision or the next one. Test the revision first, for speed: the
+  // search tries most requests at many revisions, and all but one of those attempts fail this test.
   const ahead = (output?.revision ?? state.revision) - state.revision;
   if (ahead !== 0 && ahead !== 1) return undefined;
   const { state: next, output: given } = respond(state, input);
   if (output !== undefined) return given !== undefined && isGiven(output, given) ? next : undefined;
   if (next.revision > state.revision) return { ...next, isAnswered: false };
-  // This request got no response. If it revoked a lease without keys, keep the lease anyway: no response can
-  // prove that the lease is gone, and keeping it allows more behaviours.
+  // This request got no response, and did not change any key. If it revoked a lease, keep the lease anyway.
+  // No response can prove that the lease is gone, and keeping the lease allows more behaviours.
   return input.f === 'leaseRevoke' ? state : next;
 }
 
@@ -55,7 +55,7 @@ function isGiven(output: EtcdOutput, given: EtcdOutput): boolean {
     revision === given.revision &&
     output.succeeded === given.succeeded &&
     (given.results ?? []).every((each, index) => isSameResult(results[index] ?? {}, each)) &&
-    // The model keeps no old revisions, so the keys that a read at an older revision returned are not
+    // The model keeps no old revisions. So for a read at an older revision, the returned keys are not
     // checked.
     (given.kvs === undefined || isSameResult(output, given))
   );

@@ -1,7 +1,8 @@
 /**
- * Prunes the search for a key whose string value grows by appending unique tokens, called marks, such as `x 3
- * 17 y`. A mark that was written once was appended to exactly one string. So all reads that contain the mark
- * must show the same prefix before it, and the search need not try appending it to any other string.
+ * Prunes the search for a key whose value is a string that clients append to. The appended tokens are unique,
+ * such as `x 3 17 y`, and are called marks. A mark is appended only once, so every read that contains the
+ * mark must show the same prefix before the mark. The search therefore need not try appending the mark to any
+ * other prefix.
  */
 import { deadline, type Operation } from '../operation.ts';
 
@@ -12,18 +13,17 @@ type TextOperation = Operation<
 >;
 
 /**
- * Returns a predicate that is false for a string that contradicts some read, no matter what is appended
+ * Returns a predicate that rejects a string if the string already contradicts some read, whatever is appended
  * later.
  */
 export function foreseeText(operations: readonly TextOperation[]): (state: string | null) => boolean {
   const writers = writersOf(operations);
   const marks = marksOf([...writers.keys()]);
   if (marks === undefined) return () => true;
-  /**
-   * Maps each mark that was read to the string that was read, from its start up to and including the mark.
-   */
+  /** Maps each mark that a read returned to the prefix of that read's string that ends with the mark. */
   const grown = new Map<string, string>();
-  // Process the last reads first: most earlier reads are prefixes of them, and add no information.
+  // Process the latest reads first. Most earlier reads are prefixes of a later read, and so add no
+  // information.
   for (const { input, outcome, output, return: end } of operations.toReversed()) {
     const text = input.f === 'get' && outcome === 'ok' ? output?.value : undefined;
     if (text == null) continue;
@@ -36,8 +36,8 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
       from = to;
       const writer = writers.get(mark);
       if (writer == null) continue;
-      // The history is illegal if this mark's append returned before the append of a preceding mark was
-      // invoked.
+      // The order of the marks contradicts real time: this mark's append returned before the append of a
+      // preceding mark was invoked.
       if (deadline(writer) < latestCall) return () => false;
       latestCall = Math.max(latestCall, writer.call);
       const until = text.slice(0, to);
@@ -53,7 +53,10 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
   };
 }
 
-/** Maps each written value to the operation that may have written it, or to null if there are several. */
+/**
+ * Maps each written value to the only operation that may have written it, or to null if several operations
+ * may have.
+ */
 function writersOf(operations: readonly TextOperation[]): ReadonlyMap<string, TextOperation | null> {
   const writers = new Map<string, TextOperation | null>();
   for (const operation of operations) {
@@ -73,9 +76,9 @@ interface Marks {
 }
 
 /**
- * Returns functions that split a string into the marks in `written`. That requires that all marks start, or
- * all end, with a character that occurs nowhere else in them. Otherwise returns `undefined`, since two
- * concatenated marks could look like a third.
+ * Returns functions that split a string into the marks in `written`. Splitting needs a delimiter: a character
+ * that starts every mark, or ends every mark, and occurs nowhere else. Returns `undefined` if there is no
+ * delimiter, since two concatenated marks could then look like a third.
  */
 function marksOf(written: readonly string[]): Marks | undefined {
   const [some = ''] = written;

@@ -52,8 +52,8 @@ export function listAppend(): Model<Appended | null, ListAppendInput, ListAppend
 }
 
 /**
- * Returns a predicate that rejects a list that disagrees with the longest read. It compares only the list's
- * last element, because the earlier elements were compared when they were appended.
+ * Returns a predicate that rejects a list if it disagrees with the longest read. The predicate compares only
+ * the list's last element, because each earlier element was compared when it was appended.
  */
 function foresee(
   operations: readonly Operation<ListAppendInput, ListAppendOutput>[],

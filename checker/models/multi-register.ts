@@ -79,8 +79,8 @@ function isRight<Value extends RegisterValue>(
 }
 
 /**
- * Returns the value that the transaction itself wrote to the register before its read at index `read`, if
- * any.
+ * Supports reading a transaction's own writes. Returns the value that the transaction wrote to the register
+ * before the read at index `read`, if any.
  */
 function writtenBefore<Value extends RegisterValue>(
   operations: readonly MicroOperation<Value>[],

@@ -47,7 +47,7 @@ function step(
 
 /**
  * The queue model that the search uses. Its state is the number of elements dequeued so far, followed by the
- * queued elements. The count tells `turnsOf` how many dequeues must precede that of each element.
+ * queued elements. From that number, `turnsOf` can tell that a queued element is the nth ever enqueued.
  */
 const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
   name: 'queue',
@@ -62,7 +62,8 @@ const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
 
 /**
  * Returns a predicate that prunes queue states. The nth enqueued element must be returned by the nth dequeue.
- * A state is rejected if no dequeue that returned its newest element can have been the nth in real time.
+ * So the predicate takes the newest element in the queue, and finds the dequeues that returned that element.
+ * It rejects the state if their call and return times show that none of them was the nth dequeue.
  */
 function turnsOf(
   operations: readonly Operation<QueueInput, QueueOutput>[],
@@ -81,7 +82,8 @@ function turnsOf(
   }
   const puts = operations.flatMap(({ input }) => (input.f === 'enqueue' ? input.value : []));
   const areAllKnown = dequeues.length === completed.length;
-  // A pending dequeue may have removed any element, except a unique one that a completed dequeue returned.
+  // A dequeue without a response may have removed any element. The exception is an element that was enqueued
+  // only once, and that another dequeue returned.
   const mayBeTakenByPending = (element: ListValue) =>
     !areAllKnown && (!turns.has(element) || puts.indexOf(element) !== puts.lastIndexOf(element));
   return ([taken, ...elements]) => {

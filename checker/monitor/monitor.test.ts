@@ -19,8 +19,8 @@ interface Event {
 
 /**
  * Returns the call and completion events in time order, with calls first at equal times. An operation with an
- * unknown outcome completes at a random time after its call, or never with a chance of `neverPercent`
- * percent.
+ * unknown outcome completes at a random time after its call. However, `neverPercent` percent of those
+ * operations never complete.
  */
 function eventsOf(history: readonly RegisterOperation[], draw: Draw, neverPercent = 0): Event[] {
   const last = Math.max(...history.map(({ call }) => call)) + 1;
@@ -35,7 +35,7 @@ function eventsOf(history: readonly RegisterOperation[], draw: Draw, neverPercen
     .sort((a, b) => a.position - b.position || Number(a.type === 'end') - Number(b.type === 'end'));
 }
 
-/** Returns the history as known after these events, in which open operations are pending. */
+/** Returns the history that these events describe. Operations that are still open get an unknown outcome. */
 function prefix(events: readonly Event[]): RegisterOperation[] {
   const ended = new Set(events.filter(({ type }) => type === 'end').map(({ operation }) => operation.id));
   return events
@@ -139,7 +139,8 @@ describe('on many keys', () => {
     }
     expect(monitor.verdict).toEqual({ verdict: 'linearizable' });
     expect(whileOpen).toBeGreaterThan(keys * 10);
-    // The monitor should retain only two entries per key: the current value and its block.
+    // The monitor should retain only two entries per key: the current value, and the block of operations on
+    // that value.
     expect(monitor.remembered).toBeLessThanOrEqual((keys + 1) * 2);
   });
 

@@ -35,13 +35,13 @@ interface OpenOperation<Input> {
  * An online checker for any number of registers with unique values. Call `invoke` and `complete` in the order
  * in which the events occurred.
  *
- * The monitor retains the current values, the operations that overlap an open one, and unobserved writes with
- * an unknown outcome, at about 200 bytes each. To keep memory bounded, complete every operation eventually,
- * with `info` if its outcome is unknown. Each completion discards the obsolete entries of its own key and,
- * round-robin, of one other key.
+ * The monitor retains the current values, and the operations that overlap an open operation. It also retains
+ * each write with an unknown outcome until the written value is observed. An entry takes about 200 bytes. To
+ * keep memory bounded, complete every operation eventually, with `info` if its outcome is unknown. Each
+ * completion discards the obsolete entries of two keys: its own, and one other chosen round-robin.
  *
- * A value may be written again once no open operation can observe the earlier write. Writing it again sooner
- * makes the verdict undecided.
+ * A value may be written again once no open operation can observe the earlier write. Writing the value again
+ * sooner makes the verdict undecided.
  */
 export class Monitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -50,7 +50,7 @@ export class Monitor<State extends ModelState, Input, Output> {
   /** Round-robin iterator over all keys, so that idle keys are cleaned up too. */
   #sweep = this.#registers.values();
   readonly #open = new Map<number, OpenOperation<Input>>();
-  /** Operations in call order. Completed ones are dropped when they reach the front. */
+  /** Operations in call order. Completed operations are dropped when they reach the front of this list. */
   readonly #byCall: OpenOperation<Input>[] = [];
   #front = 0;
   #now = 0;

@@ -1,5 +1,6 @@
 /**
- * An online checker for any model. It records the history, and rechecks it whenever its length has doubled.
+ * An online checker for any model. It records the history, and rechecks it whenever the history has doubled
+ * in length.
  */
 import { checkEventsVerbose, type CheckOptions } from '../check.ts';
 import type { OperationEvent } from '../events.ts';
@@ -12,9 +13,9 @@ import type { MonitorVerdict } from './monitor.ts';
 const fewestEvents = 1024;
 
 /**
- * Like `Monitor`, but for any model. It rechecks the whole history only when its length has doubled, so all
- * checks together cost a small multiple of the last one. `invoke` and `complete` return the verdict of the
- * latest check. Reading `verdict` forces a new check.
+ * Like `Monitor`, but for any model. The whole history is rechecked only when it has doubled in length, so
+ * all checks together cost a small multiple of the last one. `invoke` and `complete` return the verdict of
+ * the latest check. Reading `verdict` forces a new check.
  */
 export class RecordingMonitor<State extends ModelState, Input, Output> {
   readonly #model: Model<State, Input, Output>;

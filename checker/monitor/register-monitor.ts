@@ -1,34 +1,37 @@
 /**
- * The online version of the linear-time block algorithm for one register. Its verdict is exact after every
- * event, and its memory depends on how many operations overlap, not on the length of the history. It forgets
- * a value once no open or future operation could legally observe it. `docs/theorem.md` proves that this
- * misses no violation.
+ * The online version of the linear-time block algorithm for one register. The verdict is exact after every
+ * event. Memory use depends on how many operations overlap, not on the length of the history, because a value
+ * is discarded once no open or future operation could legally observe it. `docs/theorem.md` proves that
+ * discarding such values hides no violation.
  */
 import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/register-view.ts';
 
 /**
- * A block (a write, the compare-and-sets chained to it, and their reads) with at least one completed
- * operation.
+ * A block of operations: a write, the compare-and-sets that build on it, and the reads of their values. The
+ * monitor creates a block when the first of its operations returns.
  */
 interface Block {
   /** The earliest return and the latest call among the block's operations. */
   readonly firstEnd: number;
   latestCall: number;
   /**
-   * The earliest `firstEnd` of the blocks that must follow this one. The block's values have been overwritten
-   * by that time, so an operation invoked later must not observe them.
+   * The time by which this block's values had certainly been overwritten. An operation invoked later must not
+   * observe them. Computed as the earliest `firstEnd` of the blocks that must follow this block.
    */
   closedAt: number;
   readonly values: Set<RegisterValue>;
 }
 
-/** A value that has certainly been written, so the register holds it at some point in every linearization. */
+/**
+ * A value that has certainly been written. In every linearization, the register holds this value at some
+ * point.
+ */
 interface PlacedValue {
   readonly block: Block;
   /**
-   * The value that a compare-and-set replaced with this one; undefined for a plain write, or once this value
-   * has been replaced too. It refers to the object and not the plain value, because the same value may be
-   * written again later.
+   * The previous value, if a compare-and-set wrote this one. Undefined for a plain write, and cleared once
+   * this value has been replaced too. The field holds a `PlacedValue` and not the raw value, because the same
+   * raw value may be written again later.
    */
   from: PlacedValue | undefined;
   /**
@@ -42,7 +45,7 @@ interface PlacedValue {
   writtenBy: Writer | undefined;
 }
 
-/** A pending write whose value has not been observed. It may never take effect. */
+/** An unfinished write whose value has not been observed yet. The write might never take effect. */
 interface Writer {
   readonly id: number;
   readonly call: number;
@@ -75,13 +78,17 @@ export class RegisterMonitor {
   begin(id: number, action: RegisterAction, call: number): MonitorStep {
     const value = leftBy(action);
     if (value === undefined) return 'fine';
-    // A discarded value may be reused: any later operation that observes it must have seen the new write.
+    // Only retained values count as repeated. A discarded value can be reused, because any later operation
+    // that observes the value must have seen the new write.
     if (this.#placed.has(value) || this.#possible.has(value)) return 'repeated value';
     this.#possible.set(value, { id, call, from: action.does === 'swap' ? action.from : undefined, value });
     return 'fine';
   }
 
-  /** Records that the operation had no effect. If its value was already observed, that is a violation. */
+  /**
+   * Records that the operation had no effect. Reports a violation if the value that it tried to write was
+   * already observed.
+   */
   refuse(id: number, action: RegisterAction): MonitorStep {
     const value = leftBy(action);
     if (value === undefined) return 'fine';
@@ -108,7 +115,8 @@ export class RegisterMonitor {
   }
 
   /**
-   * Discards everything that operations invoked at or after `oldestCall` cannot observe without a violation.
+   * Discards the values that were overwritten before `oldestCall`, the earliest call of any open operation.
+   * No open or future operation can legally observe those values.
    */
   forget(oldestCall: number): void {
     if (oldestCall === this.#forgotten) return;
@@ -144,16 +152,16 @@ export class RegisterMonitor {
   }
 
   /**
-   * Records that `value` was certainly written, and so were the values that compare-and-sets derived it from.
-   * Returns `undefined` if that is impossible, which is a violation.
+   * Records that `value` was certainly written. If a compare-and-set wrote `value`, then the earlier values
+   * in its chain were certainly written too. Returns `undefined` if that is impossible, which is a violation.
    */
   #place(value: RegisterValue, now: number): PlacedValue | undefined {
     const chain: Writer[] = [];
     let anchor = this.#placed.get(value);
     for (let next: RegisterValue | undefined = value; anchor === undefined; anchor = this.#placed.get(next)) {
       const writer: Writer | undefined = this.#possible.get(next);
-      // Each writer is removed from `#possible` when it is visited, so a cycle of compare-and-sets also ends
-      // here.
+      // No operation can have written this value. A cycle of compare-and-sets also ends up here, because each
+      // visited writer is removed from `#possible`.
       if (writer === undefined) return undefined;
       this.#possible.delete(next);
       chain.push(writer);
@@ -191,9 +199,9 @@ export class RegisterMonitor {
   }
 
   /**
-   * Adds an operation invoked at `call` to the block. Every other block with an operation that returned
-   * before `call` must then precede this block. Reports a violation if two blocks must each precede the
-   * other.
+   * Adds an operation invoked at time `call` to the block. If an operation of another block returned before
+   * `call`, that other block must precede this one. Reports a violation if this creates an ordering cycle
+   * between two blocks.
    */
   #extend(block: Block, call: number): MonitorStep {
     if (call <= block.latestCall) return 'fine';

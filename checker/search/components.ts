@@ -11,8 +11,8 @@ export interface Component {
 
 /**
  * Splits a history by the model's `component`. Returns `undefined` if there is only one component, or if some
- * operation touches the whole object. Failed operations are dropped, and so are reads of the whole object
- * that got no response.
+ * operation touches the whole object. Two kinds of operations are dropped first: failed operations, and
+ * whole-object reads without a response.
  */
 export function componentsOf(
   { component: componentOf, readOnly }: Model,
@@ -41,14 +41,16 @@ export function componentsOf(
 }
 
 /**
- * Merges the components' linearizations into one that preserves each of them and respects real time. One
- * always exists, because linearizability is local (Herlihy and Wing 1990, theorem 1).
+ * Merges the components' linearizations into one. The merged order keeps each component's order and respects
+ * real time. Such an order always exists, because linearizability is local (Herlihy and Wing 1990, theorem
+ * 1).
  * @param orders one linearization per component, as indices into operations sorted by call time.
  */
 export function mergeOrders(orders: readonly (readonly number[])[], operations: number): readonly number[] {
-  // Linearize each operation at the latest call time among itself and its predecessors in its component's
-  // order. That time is never after its return. So an operation with a new latest call leads a group, and the
-  // operations up to the next leader follow it immediately.
+  // Walk through each component's order, and linearize each operation at the latest call time seen so far.
+  // That time is never after the operation's return. An operation that raises the latest call time starts
+  // (leads) a group. All operations of a group share one linearization time, so they stay adjacent in the
+  // merged order.
   const leads = new Uint8Array(operations);
   const following = new Int32Array(operations).fill(none);
   for (const order of orders) {

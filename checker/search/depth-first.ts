@@ -1,13 +1,13 @@
 /**
- * The search of Wing and Gong (1993) with the memoization of Lowe (2017), as in Porcupine: it linearizes
+ * The search of Wing and Gong (1993) with the memoization of Lowe (2017), as in Porcupine. It linearizes
  * operations one by one, trying them in call order, and backtracks when none can come next.
  *
- * An operation can come next if it was invoked before the earliest return that is not yet linearized.
+ * An operation can come next if it was invoked before any remaining operation returned.
  * `checker/docs/search.md` has an example.
  *
- * A configuration consists of the model state, that earliest return, and the set of operations open at that
- * return that are already linearized. Nothing else affects the rest of the search, so a configuration that
- * was a dead end is never entered again.
+ * A search state (`Configuration`) has three parts: the model state, the earliest return of any remaining
+ * operation, and the linearized operations that were still open at that return. Nothing else affects the rest
+ * of the search, so a search state that was a dead end is never entered again.
  */
 import { Bags, emptyBag } from './bags.ts';
 import type { Machine } from './machine.ts';
@@ -21,7 +21,7 @@ export type SearchResult =
   | { readonly kind: 'linearizable'; readonly order: readonly number[] }
   /**
    * `completing` is the index of the operation at whose return the history becomes illegal. It is `undefined`
-   * if the model pruned the search, since the search then cannot identify that operation.
+   * if the model pruned the search, since a pruned search cannot identify that operation.
    */
   | { readonly kind: 'illegal'; readonly completing: number | undefined }
   | { readonly kind: 'undecided'; readonly reason: string };
@@ -34,13 +34,13 @@ interface Effects {
 
 interface Configuration<State> {
   readonly state: State;
-  /** The index in `Timeline.ends` of the first-returning operation that is not yet linearized. */
+  /** The earliest return of any operation that is not yet linearized, as an index into `Timeline.ends`. */
   readonly front: number;
-  /** The operations that are still open at the return `front` but already linearized, as a `SlotSets` set. */
+  /** The linearized operations that were still open when operation `front` returned, as a `SlotSets` set. */
   readonly taken: number;
   /**
-   * The linearized operations with an unknown outcome, as a multiset of their equivalence classes (see
-   * `Bags`).
+   * Counts how many operations with an unknown outcome are linearized, for each group of interchangeable
+   * operations. The number is the id of a multiset in `Bags`.
    */
   readonly used: number;
   readonly effects: Effects | undefined;
@@ -52,20 +52,20 @@ interface Configuration<State> {
   untried: PendingList | undefined;
   /** How many of the open operations have been tried as the next one. */
   tried: number;
-  /** This configuration's entry in the table of visited configurations. */
+  /** This search state's entry in the table of visited states. */
   entry: number;
-  /** The configuration to backtrack to when this one is exhausted. */
+  /** The search state to backtrack to when all operations have been tried in this one. */
   resume: Configuration<State> | undefined;
   /**
-   * The tail of the queue of configurations with the same `front`, which are explored breadth-first. It is
-   * used only when searching in deadline order, which tries first the operations that return first.
+   * Search states with the same `front` are queued and explored breadth-first, and this field holds the end
+   * of that queue. It is used only when the search tries operations in order of return time.
    */
   siblings: { last: Configuration<State> } | undefined;
 }
 
-/** Value of `entry` for a configuration that has not been looked up in the memo yet. */
+/** Value of `entry` for a search state that has not been looked up among the visited states yet. */
 const notLookedUp = -2;
-/** Estimated size of a configuration, including its list of effects. */
+/** Estimated size of a search state, including its list of linearized operations. */
 const bytesPerConfiguration = 200;
 
 export class Search<State> {
@@ -77,12 +77,12 @@ export class Search<State> {
   readonly #visited: Memo<State>;
 
   #at: Configuration<State> | undefined;
-  /** The number of configurations that the search may backtrack to. */
+  /** The number of search states that are kept for backtracking. */
   #held = 0;
   #stateBytes = 0;
   /**
-   * The largest `front` of any visited configuration. A configuration beyond it must be new, so it needs no
-   * lookup.
+   * The largest `front` of any visited search state. A state with a larger `front` must be new, so it needs
+   * no lookup.
    */
   #furthestVisited = -1;
   #furthest = 0;
@@ -115,10 +115,7 @@ export class Search<State> {
     );
   }
 
-  /**
-   * The search's progress: how many operations, in order of return time, are currently linearized without a
-   * gap.
-   */
+  /** The search's progress: the largest n such that the first n operations to return are all linearized. */
   get explained(): number {
     return this.#at?.front ?? 0;
   }
@@ -144,7 +141,7 @@ export class Search<State> {
     return { kind: 'linearizable', order: order.reverse() };
   }
 
-  /** Linearizes one more operation or backtracks, and returns the new current configuration. */
+  /** Linearizes one more operation or backtracks, and returns the resulting search state. */
   #advance(at: Configuration<State>): Configuration<State> | undefined {
     let next = this.#next(at);
     if (next === undefined) {
@@ -152,8 +149,9 @@ export class Search<State> {
       this.#held--;
       return at.resume;
     }
-    // When searching in deadline order, prefer the shortest sequence that linearizes the first-returning
-    // operation. So a configuration that has not linearized it yet is queued, and explored breadth-first.
+    // When operations are tried in order of return time, the goal is to linearize the operation `front` in as
+    // few steps as possible. So search states that have not reached that goal are queued, and explored
+    // breadth-first.
     if (next.front === at.front && at.siblings !== undefined) {
       const { last } = at.siblings;
       next.siblings = at.siblings;
@@ -175,9 +173,10 @@ export class Search<State> {
   }
 
   /**
-   * Linearizes the first untried operation that leads to a new configuration. Returns `undefined` if there is
-   * none.
-   * @param most limits how many operations are tried. If it is set, pending operations are not tried.
+   * Linearizes the first untried operation that leads to an unvisited search state, and returns that state.
+   * Returns `undefined` if there is no such operation.
+   * @param most limits how many operations are tried. With a limit, operations with an unknown outcome are
+   * skipped.
    */
   #next(at: Configuration<State>, most = Infinity): Configuration<State> | undefined {
     const { open, openFrom } = this.#timeline;
@@ -207,8 +206,8 @@ export class Search<State> {
   }
 
   /**
-   * Whether an open operation need not be tried next, either because it is already linearized, or because it
-   * is a read whose response `#reach` found not to match the state.
+   * Whether the search can skip an open operation. It skips operations that are already linearized. It also
+   * skips reads, because `#reach` has already linearized every read that matches the state.
    */
   #isOut({ taken }: Configuration<State>, operation: number): boolean {
     const { slot, readOnly } = this.#timeline;
@@ -216,8 +215,8 @@ export class Search<State> {
   }
 
   /**
-   * Returns the configuration after linearizing `operation`. Returns `undefined` if the model rejects the
-   * operation, or the configuration was already visited.
+   * Returns the search state after linearizing `operation`. Returns `undefined` if the model rejects the
+   * operation, or if that search state was already visited.
    * @param pending the operation's entry in `pendingList`, if its outcome is unknown.
    */
   #follow(
@@ -253,7 +252,7 @@ export class Search<State> {
     return at.entry !== alreadyVisited;
   }
 
-  /** Marks this configuration as visited. */
+  /** Marks this search state as visited. */
   #leave(at: Configuration<State>): void {
     if (at.entry === notLookedUp && !this.#isNew(at)) return;
     this.#visited.close(at.entry);
@@ -261,8 +260,9 @@ export class Search<State> {
   }
 
   /**
-   * Builds a configuration, advancing `front` past all operations that are already linearized. On the way it
-   * linearizes every open read whose response matches the state, since that excludes no linearization.
+   * Builds a search state, advancing `front` past all operations that are already linearized. Also linearizes
+   * every open read whose response matches the model state. That is always safe, because a read changes
+   * nothing.
    */
   #reach(
     state: State,

@@ -15,7 +15,7 @@ export interface Machine<State> {
   hash(state: State): number;
   /** Returns the estimated size of a state in bytes. */
   bytesOf(state: State): number;
-  /** False if no pending operation can take effect in this state. */
+  /** False if no operation with an unknown outcome can take effect in this state. */
   admitsUnknown(state: State): boolean;
   /**
    * Returns a key for the operation's effect. Two operations with an unknown outcome get the same key iff

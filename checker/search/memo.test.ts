@@ -25,7 +25,7 @@ describe('bags', () => {
 
 describe('the memo', () => {
   const numbers = { equal: (a: number, b: number) => a === b, hash: (state: number) => state };
-  /** Visits a configuration, and returns whether it is new. */
+  /** Visits a search state, and returns whether the state is new. */
   const visit = (memo: Memo<number>, ...configuration: Parameters<Memo<number>['add']>) => {
     const entry = memo.add(...configuration);
     if (entry !== alreadyVisited) memo.close(entry);

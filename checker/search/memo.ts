@@ -1,10 +1,11 @@
-/** The configurations that the search has visited, as in Lowe's algorithm. */
+/** Remembers the search states that have been visited, as in Lowe's algorithm. */
 import type { Bags } from './bags.ts';
 import type { Machine } from './machine.ts';
 
 /**
- * The number of 32-bit words per entry. They hold the hash, the index of the next return event, the
- * linearized writes, the linearized reads, the linearized pending operations, and the link to the next entry.
+ * The number of 32-bit words per entry. The words are: the hash, the index of the next return event, the
+ * linearized writes, the linearized reads, the linearized operations with an unknown outcome, and the link to
+ * the next entry.
  */
 const width = 6;
 const linearizedWord = 2;
@@ -12,13 +13,15 @@ const readsWord = 3;
 const usedWord = 4;
 const nextWord = 5;
 const noEntry = -1;
-/** Returned by `add` for a configuration that was already visited. */
+/** Returned by `add` for a search state that was already visited. */
 export const alreadyVisited = -1;
 
 /**
- * A hash table of search configurations. It compares entries in full, so a hash collision never prunes the
- * search. A configuration also counts as visited if a visited one dominates it. That means that they are
- * equal, except that the visited one has linearized more reads or used fewer operations with an unknown
+ * A hash table of visited search states. Entries are compared in full, so a hash collision never prunes the
+ * search.
+ *
+ * A new state also counts as visited if it is no better than a visited state. That is the case if the new
+ * state differs only by having linearized fewer reads, or by having used up more operations with an unknown
  * outcome.
  */
 export class Memo<State> {
@@ -26,8 +29,8 @@ export class Memo<State> {
   readonly #used: Bags;
   readonly #fewest: number;
   /**
-   * `#words` holds the entries. Entries with equal event, state and linearized writes form a linked list, and
-   * the hash table `#table` points to its head.
+   * `#words` holds the entries. Entries are chained in a linked list if they have the same return event,
+   * model state and linearized writes. The hash table `#table` points to the head of each list.
    */
   #words = new Int32Array();
   #table = new Int32Array();
@@ -35,7 +38,7 @@ export class Memo<State> {
   readonly #states: State[] = [];
 
   /**
-   * @param used the store of the multisets of linearized pending operations, which `add` compares.
+   * @param used stores the multisets that record which operations with an unknown outcome are linearized.
    * @param fewest the number of entries to allocate on first use; a power of two.
    */
   constructor(machine: Pick<Machine<State>, 'equal' | 'hash'>, used: Bags, fewest: number) {
@@ -50,8 +53,8 @@ export class Memo<State> {
   }
 
   /**
-   * Adds a configuration and returns its entry. It counts as visited only once `close` is called on that
-   * entry. Returns `alreadyVisited` instead if a visited configuration equals or dominates it.
+   * Adds a search state and returns its entry. The state counts as visited only after `close` is called on
+   * that entry. Returns `alreadyVisited` instead if an equal or better state was already visited.
    * @param reads the linearized reads as a bit set, or 0 if they are included in `linearized`.
    */
   add(event: number, state: State, linearized: number, reads: number, used: number): number {

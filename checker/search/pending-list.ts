@@ -2,8 +2,8 @@
 import type { Unknown } from './timeline.ts';
 
 /**
- * An immutable linked list in call order. Of each group of interchangeable operations, it holds only the
- * first that is not yet linearized. Lists share their tails.
+ * An immutable linked list of operations, in call order. Each group of interchangeable operations contributes
+ * only its first operation that is not yet linearized. Lists share their tails.
  */
 export interface PendingList {
   readonly head: Unknown;
@@ -19,8 +19,8 @@ export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefi
 }
 
 /**
- * Returns the list after `taken` is linearized. The next operation that is interchangeable with `taken`, if
- * any, joins the list.
+ * Returns the list without `taken`, which has just been linearized. The next operation that is
+ * interchangeable with `taken`, if any, joins the list.
  */
 export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
   const before: PendingList = { head: taken.head, later: undefined };

@@ -16,13 +16,13 @@ import { buildTimeline, type Timeline } from './timeline.ts';
 export type { SearchResult } from './depth-first.ts';
 
 /**
- * The search alternates between two orders of trying operations. It runs this many steps in order of return
- * time, and four times as many in order of call time.
+ * The search alternates between trying operations by return time and by call time. Each round spends this
+ * many steps on the order by return time, and four times as many on the order by call time.
  */
 const turn = 20_000;
 /**
- * The first, unpruned search attempt is abandoned once it has used this many more steps than it has
- * linearized operations. A search that never backtracks needs about one step per operation.
+ * The number of extra steps allowed in the first, quick search attempt, which does no pruning. A search that
+ * never backtracks needs about one step per linearized operation. Any further steps count as extra.
  */
 const fewSteps = 16;
 const operationsBetweenPolls = 256;
@@ -63,7 +63,8 @@ export function hasOrder(
 }
 
 /**
- * Finds a linearization of operations that are known to have one. Returns `undefined` if the budget runs out.
+ * Finds a linearization of a history that is known to be linearizable. Returns `undefined` if the budget runs
+ * out.
  */
 export function orderOf(
   { decide: _decide, ...model }: Model,
@@ -90,8 +91,8 @@ function searchAnyOrder(
 }
 
 /**
- * Tries the call order, which linearizes most short histories without a search. Pending operations are
- * omitted. The call order always respects real time, so it is a linearization if the model accepts it.
+ * Tries the call order, which linearizes most short histories without a search. The call order always
+ * respects real time, so only the model can reject it. Operations with an unknown outcome are omitted.
  * @param operations of one partition, sorted by call time.
  * @returns the operation indices, or `undefined` if the model rejects the order or the caller aborts.
  */
@@ -166,7 +167,7 @@ function searchInTurns<State>(
 }
 
 /**
- * Searches each independent component of the object separately. It continues after finding an illegal one,
+ * Searches each independent component of the object separately. An illegal component does not end the loop,
  * because the result must name the earliest violation, which could be in another component.
  */
 function searchComponents(
@@ -199,7 +200,8 @@ function searchComponents(
 }
 
 /**
- * Returns the one of `indices` whose operation returned first, or `undefined` if any index is `undefined`.
+ * Returns the index of the operation that returned first, among `indices`. Returns `undefined` if any of the
+ * indices is `undefined`.
  */
 function firstEnd(
   operations: readonly Operation[],

@@ -8,7 +8,7 @@ import { mostSmallSlots } from './slot-sets.ts';
 /** The order in which open operations are tried: by call time, or by return time (deadline). */
 export type Order = 'calls' | 'deadlines';
 
-/** A pending operation that may have changed the state. */
+/** An operation with an unknown outcome that may have changed the state. */
 export interface Unknown {
   readonly operation: number;
   /**
@@ -43,12 +43,12 @@ export interface Timeline {
   /** For each operation, 1 if it never changes the state, and otherwise 0. */
   readonly readOnly: Uint8Array;
   /**
-   * For each return, a bit set with the `slot` of each read that is open then. All entries are 0 if there are
-   * more than 32 slots.
+   * For each return event, the reads that are open at that time, as a bit set of their `slot` numbers. All
+   * entries are 0 if there are more than 32 slots.
    */
   readonly openReads: Int32Array;
   /**
-   * The operations with an unknown outcome: the first of each group of interchangeable ones, in call order.
+   * The first operation of each group of interchangeable operations with an unknown outcome, in call order.
    */
   readonly unknown: readonly Unknown[];
 }

@@ -61,7 +61,7 @@ function wrongEvidence<State extends ModelState, Input, Output>(
 
 /**
  * Verifies the operations that a violation names, and describes the first problem. `core` and `support`
- * together must be illegal, and must become linearizable if any one `bounding` operation may run at any time.
+ * together must be illegal. Ignoring the times of any one `bounding` operation must make them linearizable.
  */
 function wrongCore<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,

@@ -25,8 +25,8 @@ export interface ClientOptions {
 }
 
 /**
- * Generates a history by simulation. In each step, a random client invokes an operation, has its open
- * operation take effect, or receives the response.
+ * Generates a history by simulation. In each step, a random client advances its operation by one stage: the
+ * operation is invoked, takes effect, or returns.
  */
 export function simulateObject<Input extends { readonly f: string }, Output>(
   draw: Draw,

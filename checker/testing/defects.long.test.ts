@@ -239,8 +239,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * Runs the mutated checker in a child process, and returns its first disagreement with brute force, or its
- * crash output. The child gets a small heap, so that an infinite loop crashes quickly.
+ * Runs the mutated checker in a child process. Returns the first disagreement with brute force, or the
+ * child's output if it crashed. The child gets a small heap, so that an infinite loop crashes quickly.
  */
 function firstDisagreement(among: number, object = 'cas-register'): string {
   const { stdout, stderr } = spawnSync(

@@ -8,13 +8,13 @@ import { randomIntervals } from './intervals.ts';
 type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
 /**
- * Generates a history of at most `most` requests. Each takes effect between its call and return, except that
- * some get no response and take effect later or never. Usually one response is then corrupted.
+ * Generates a history of at most `most` requests. A request normally takes effect between its call and
+ * return. Some requests get no response, and take effect later or never. In most histories, one response is
+ * then corrupted.
  */
 export function smallEtcdHistory(draw: Draw, most: number): EtcdOperation[] {
   const intervals = randomIntervals(draw, 1 + draw(most), chance(draw, 20));
-  // Half of the histories use only two values, so that a read does not identify the request that put its
-  // value.
+  // Half of the histories use only two values, so that a read does not reveal which put it observed.
   const inputs = randomInputs(draw, chance(draw, 50) ? 2 : 50);
   const requests = intervals.map((interval, id) => {
     const isLost = chance(draw, 30);

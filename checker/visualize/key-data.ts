@@ -10,8 +10,8 @@ import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
 
 /**
- * @param time converts a `call` or `return` to a coordinate on the time axis. The `Infinity` of an operation
- * that never returned becomes null in the page's JSON.
+ * @param time converts a `call` or `return` to a coordinate on the time axis. An operation that never
+ * returned ends at `Infinity`, which becomes null in the page's JSON.
  */
 export function keyData(
   model: Model,
@@ -25,8 +25,8 @@ export function keyData(
   const found = prefix?.order ?? order;
   const until = prefix?.until ?? Infinity;
   const inOrder = indicesOf(found);
-  // Operations that return after the linearizable prefix are treated as pending, because the linearization of
-  // the prefix need not satisfy their responses.
+  // Drop the responses that arrive after the linearizable prefix ends, because the linearization of the
+  // prefix need not satisfy those responses.
   const completed = operations.map((each) => (deadline(each) < until ? each : withoutEnd(each)));
   return {
     key,

@@ -13,8 +13,8 @@ export type TextChange = readonly [start: number, end: number, between: string];
 export interface StateTexts {
   readonly initial: string;
   /**
-   * One entry per linearized operation, 0 if it changed nothing. If the states are large, the last ones are
-   * omitted.
+   * One entry per linearized operation, or 0 for an operation that changed nothing. If the states are large,
+   * the list ends early.
    */
   readonly changes: readonly (TextChange | 0)[];
 }

@@ -33,9 +33,9 @@ export interface WorkerOptions {
 const defaultStepsAtOnce = 20_000;
 
 /**
- * Like `checkOperations`, but searches hard keys on worker threads. Keys that need no search or only a short
- * one are checked on the calling thread, which is faster than transferring them. Inputs and outputs are
- * copied to the workers, so they must be plain data.
+ * Like `checkOperations`, but searches hard keys on worker threads. Easy keys are checked on the calling
+ * thread, which is faster than sending them to a worker. Inputs and outputs are copied to the workers, so
+ * they must be plain data.
  * @throws HistoryError if the history is invalid; TypeError if `source` does not name a model.
  */
 export async function checkOperationsInWorkers<Input, Output>(

@@ -1,6 +1,6 @@
 /**
- * Distributes keys to worker threads, giving each the next key as soon as it is idle. All messages are plain
- * data.
+ * Distributes keys to worker threads. A thread gets the next key as soon as the thread is idle. All messages
+ * are plain data.
  */
 import { Worker } from 'node:worker_threads';
 import type { Operation } from '../operation.ts';

@@ -1,6 +1,6 @@
 /**
- * Finds etcd reads that contradict the known writes at the revisions just before them. This check needs no
- * search, so it also speeds up the shrinking of a violation.
+ * Finds etcd reads that contradict the known writes of the preceding revisions. This check needs no search,
+ * so it also speeds up the shrinking of a violation.
  */
 import { groupBy } from '../../group-by.ts';
 import { type EtcdOperation, isCurrentRange, writesOf } from './reads-and-changes.ts';
@@ -10,11 +10,12 @@ import type { EtcdRange } from './requests.ts';
 export function contradict(operations: readonly EtcdOperation[]): false | undefined {
   const writes = writesOf(operations);
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
-  /** For each key, the revision that last changed it; 0 if it was deleted. */
+  /** Maps each key to the revision of its last change, or to 0 if the key was deleted. */
   const lastChanges = new Map<string, number>();
   let before = 0;
   for (const revision of [...new Set([...writes.keys(), ...reads.keys()])].sort((a, b) => a - b)) {
-    // If the write of some revision is unknown, it may have changed any key, so forget all earlier changes.
+    // If no response shows which write created a revision, any key may have changed there. So forget all
+    // earlier changes.
     if (revision > before + 1 || !writes.has(revision)) lastChanges.clear();
     before = revision;
     for (const { f, key } of writes.get(revision) ?? []) lastChanges.set(key, f === 'put' ? revision : 0);

@@ -1,7 +1,7 @@
 /**
- * Prunes the search of an etcd history. Each revision is created by exactly one write, and that write is
- * usually known in advance, from its response or from later reads. So the search tries writes with an unknown
- * outcome only at the remaining revisions, and only if they agree with the reads there.
+ * Prunes the search of an etcd history. Each revision is created by exactly one write. That write is usually
+ * known in advance, from its response or from later reads. So a write with an unknown outcome is tried only
+ * at revisions that have no known write, and must agree with the reads of that revision.
  */
 import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
@@ -17,9 +17,10 @@ interface KeyFacts {
 }
 
 /**
- * Returns a predicate that tells the search whether to try requests with an unknown outcome in a state. It is
- * false if a completed write is known to create the next revision. It is always true if some compaction or
- * lease grant has an unknown outcome, since those can take effect at any revision.
+ * Returns a predicate that tells the search whether to try requests with an unknown outcome in a state. The
+ * predicate is false if a completed write is known to create the next revision. As an exception, the
+ * predicate is always true if some compaction or lease grant has an unknown outcome, since those requests can
+ * take effect at any revision.
  */
 export function admitUnknown(operations: readonly EtcdOperation[]): (state: EtcdState) => boolean {
   const isAtAny = ({ input, outcome }: EtcdOperation) =>
@@ -29,15 +30,15 @@ export function admitUnknown(operations: readonly EtcdOperation[]): (state: Etcd
   return ({ revision }) => !changes.has(revision + 1);
 }
 
-/** @returns a predicate that is false for a state that contradicts any response at its revision. */
+/** @returns a predicate that rejects a state if the state contradicts a response with the same revision. */
 export function foresee(
   operations: readonly EtcdOperation[],
   step: Model<EtcdState, EtcdInput, EtcdOutput>['step'],
 ): (state: EtcdState) => boolean {
   const completed = operations.filter(({ outcome }) => outcome === 'ok');
   const last = completed.reduce((latest, { output }) => Math.max(latest, output?.revision ?? 1), 1);
-  // Every revision after the first is created by an operation, so there cannot be more of them than
-  // operations.
+  // Each revision after the first needs an operation that creates it. With too few operations, reject every
+  // state.
   if (last - 1 > operations.length) return () => false;
   const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
   const changes = writesOf(completed);
@@ -55,8 +56,9 @@ export function foresee(
 }
 
 /**
- * For each revision whose write is unknown, returns what later responses reveal about the keys at that
- * revision. Works backwards from the newest revision, lowering a key's version by one at each put.
+ * For some revisions, no response shows which write created them. Returns what later responses reveal about
+ * the keys at each such revision. Works backwards from the newest revision, lowering a key's version by one
+ * at each put.
  */
 function factsWhereMissing(
   completed: readonly EtcdOperation[],
@@ -75,8 +77,8 @@ function factsWhereMissing(
     const revisionChanges = changes.get(revision);
     if (revisionChanges === undefined) {
       missing.set(revision, new Map(keyValues));
-      // The unknown write may have changed any key that has no older modRevision, so nothing is known about
-      // those keys before this revision.
+      // The unknown write cannot have changed a key whose modRevision is older than this revision. It may
+      // have changed any other key, so forget what is known about the other keys.
       for (const [key, { modRevision = revision }] of keyValues)
         if (modRevision >= revision) keyValues.delete(key);
       continue;

@@ -54,7 +54,10 @@ export function changesIn(input: EtcdInput, output: EtcdOutput | undefined): rea
   );
 }
 
-/** Maps each revision to the changes of the write that created it, if that write's response shows them. */
+/**
+ * Maps each revision to the changes made in that revision. Covers only revisions whose write got a response
+ * that shows the changes.
+ */
 export function writesOf(operations: readonly EtcdOperation[]): ReadonlyMap<number, readonly Change[]> {
   const changes = new Map<number, readonly Change[]>();
   for (const { input, outcome, output } of operations) {

@@ -13,9 +13,12 @@ export function settle(operations: readonly EtcdOperation[]): readonly EtcdOpera
 }
 
 /**
- * Resolves transactions with an unknown outcome. If a read saw a value that only one such transaction puts,
- * that transaction took effect at the value's modRevision. Puts of values that were never read cannot be
- * distinguished, so all such puts to one key are given the same value, which makes them interchangeable.
+ * Resolves transactions with an unknown outcome, using the values that reads returned. Suppose that a read
+ * saw a value, and only one transaction puts that value. Then the transaction took effect, at the value's
+ * modRevision.
+ *
+ * Values that were never read cannot be told apart. So all puts of unread values to one key are given the
+ * same value, which lets the search treat those puts as interchangeable.
  */
 function learn(operations: readonly EtcdOperation[]): readonly EtcdOperation[] {
   const revisions = revisionsRead(operations);
@@ -53,7 +56,10 @@ function revisionsRead(operations: readonly EtcdOperation[]): ReadonlyMap<string
   return revisions;
 }
 
-/** Maps each key-value pair to the operation that may have put it, or to null if there are several. */
+/**
+ * Maps each key-value pair to the only operation that may have put it, or to null if several operations may
+ * have.
+ */
 function writersOf(operations: readonly EtcdOperation[]): ReadonlyMap<string, EtcdOperation | null> {
   const writers = new Map<string, EtcdOperation | null>();
   for (const operation of operations) {
@@ -76,10 +82,12 @@ function pair({ key, value }: { readonly key: string; readonly value: string }):
 }
 
 /**
- * Moves return times earlier. An operation takes effect before all operations at later revisions, so its
- * return can move up to the earliest of their returns. Ties are broken by revision, so that the search tries
- * the operations in the right order. Only the relative order of times matters, so the result uses indices as
- * call times, and fractions between them as return times.
+ * Moves return times earlier, to narrow the search. If operation A has a lower revision than B, then A took
+ * effect before B returned. So A's return time can be lowered to B's. Ties are broken by revision, so that
+ * the search tries the operations in the right order.
+ *
+ * Only the relative order of times matters. The result therefore uses indices as call times, and fractions
+ * between the indices as return times.
  *
  * @param operations sorted by call time.
  */
@@ -107,8 +115,8 @@ function endInOrder(operations: readonly EtcdOperation[]): readonly EtcdOperatio
 }
 
 /**
- * Returns a key that sorts operations by revision, with the write that created a revision before its reads.
- * Returns `undefined` if the operation's revision is unknown.
+ * Returns a sort key that orders operations by revision. Within one revision, the write comes before the
+ * reads. Returns `undefined` if the operation's revision is unknown.
  */
 function rankOf({ input, outcome, output }: EtcdOperation): number | undefined {
   if (outcome !== 'ok' || output?.revision === undefined) return undefined;

@@ -82,7 +82,8 @@ function refused(state: EtcdState, error: EtcdError): Transition {
 
 function read(keys: SortedMap<Entry>, { key, end, limit = 0, keysOnly = false }: EtcdRange): EtcdResult {
   const kvs: EtcdKeyValue[] = [];
-  // A single key is the range up to its immediate successor, the key followed by a NUL byte.
+  // A request for a single key reads the range from that key to the next possible key, which is the key plus
+  // a NUL byte.
   for (const [name, { value, modRevision, version }] of between(keys, key, end ?? `${key}\0`)) {
     kvs.push({ key: name, value: keysOnly ? '' : value, modRevision, version });
   }

@@ -1,8 +1,10 @@
 /**
- * Narrows the intervals of transactions before the search. A value that is written once is in its register
- * for one contiguous period, its lifetime. A transaction that wrote or read the value took effect within that
- * period, and one that read or wrote another value of the register took effect outside it. Example: if A
- * writes 1 during [0, 9] and B reads it during [2, 3], then A took effect by time 3.
+ * Narrows the intervals of transactions before the search. A value that is written only once stays in its
+ * register for one contiguous period, the value's lifetime. Transactions that wrote or read the value took
+ * effect within that lifetime. Transactions that accessed another value of the register took effect outside
+ * that lifetime.
+ *
+ * Example: if A writes 1 during [0, 9] and B reads 1 during [2, 3], then A took effect by time 3.
  */
 import type { RegisterValue } from '../../blocks/register-view.ts';
 import { type Operation, sortedByCall } from '../../operation.ts';
@@ -37,7 +39,8 @@ interface Lifetime {
 interface Register {
   readonly lifetimes: Map<unknown, Lifetime>;
   /**
-   * The lifetimes of the values that the register certainly held for some interval of time, sorted by start.
+   * The lifetimes of this register's values, sorted by start. Includes only values that the register
+   * certainly held for some interval of time.
    */
   lasting: readonly Lifetime[];
   /** The number of lifetimes in `lasting` that started before the current transaction was called. */
@@ -97,8 +100,8 @@ function read<Value extends RegisterValue>(
       if (output === undefined || touch.leaves !== undefined) continue;
       touch.sees ??= lifetimeOf(register, output.value[place]?.[2]);
     } else if (value !== null) {
-      // If the transaction overwrites its own value, the register never holds that value, so exclude it from
-      // the analysis by treating it as written many times.
+      // The transaction overwrites a value that it wrote itself, so the register never holds that value. Mark
+      // the value as written many times, which excludes it from the analysis.
       if (touch.leaves !== undefined) touch.leaves.times = Infinity;
       touch.leaves = lifetimeOf(register, value);
       touch.leaves.times++;
@@ -144,8 +147,8 @@ function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // A transaction takes effect no later than the start of the lifetime of the value that it writes, and no
-    // earlier than the end of the lifetime of the value that it replaces.
+    // The transaction cannot take effect after its new value's lifetime has started, or before the replaced
+    // value's lifetime has ended.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;
