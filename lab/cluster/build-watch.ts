@@ -7,8 +7,8 @@ import type { DiskUse } from './process/disk-bytes.ts';
 export interface BuildLimits {
   readonly timeMs: number;
   /**
-   * The memory limit. In a container, it applies to all processes together. Outside a container, it applies
-   * to each process's data segment, not to its address space, because some runtimes map terabytes.
+   * The memory limit. In a container, it covers all processes together. Outside a container, it limits the
+   * data segment of each process. The address space is not limited, because some runtimes map terabytes.
    */
   readonly memoryBytes: number;
   readonly processes: number;
@@ -91,9 +91,8 @@ export class BuildWatch implements Disposable {
   }
 
   /**
-   * Waits for the build, and returns its failure message, or undefined if it succeeded. If a limit is
-   * exceeded before `ended` resolves, returns the message for that limit at once; the caller must then kill
-   * the build.
+   * Waits for the build to end. Returns the failure message, or undefined if the build succeeded. If the
+   * build exceeds a limit, returns that limit's message at once, and the caller must kill the build.
    */
   async until(ended: Promise<string | undefined>): Promise<string | undefined> {
     const { signal } = this.#over;

@@ -22,7 +22,8 @@ export interface NodeChoice {
   /** The command's working directory. Defaults to that of the lab. */
   readonly directory?: string | undefined;
   /**
-   * A container image. Without `cmd`, it contains the node. With `cmd`, it is the image in which `cmd` runs.
+   * A container image. If `cmd` is set, that command runs in this image. Otherwise the image's own command
+   * must start the node.
    */
   readonly image?: string | undefined;
   readonly mutant?: string | undefined;
@@ -38,8 +39,8 @@ export interface NodeChoice {
    */
   readonly adapter?: string | Adapter | undefined;
   /**
-   * Whether the node is untrusted code, such as a student's submission. If so, a container engine that does
-   * not isolate nodes is rejected.
+   * Whether the node is untrusted code, such as a student's submission. For untrusted code, the lab refuses
+   * to use a container engine that cannot isolate nodes.
    */
   readonly isUntrusted?: boolean;
 }
@@ -60,8 +61,8 @@ export async function chooseCluster(
   progress: (line: string) => void,
 ): Promise<ChosenCluster> {
   const { adapter: system, course } = choice;
-  // The caller must already have built `course` and replaced it with a command. Otherwise the lab would
-  // ignore the student's code and test its own reference node.
+  // The caller must already have built the student's code in the folder `course`, and must pass the resulting
+  // command instead. Otherwise the lab would silently test its own reference node.
   if (course !== undefined) throw new TypeError(`${course} was not built`);
   if (system === undefined) return chooseAmong(choice, progress);
   if ((choice.cmd ?? choice.image) === undefined)
@@ -119,7 +120,7 @@ async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: stri
 }
 
 /**
- * Returns the cluster with message capture turned on. That also switches the reference node to the peer
+ * Returns the cluster with message capture turned on. Capture also makes the reference node use the peer
  * protocol of `docs/rpc.md`, because the lab cannot parse the node's default protocol.
  */
 function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
@@ -161,8 +162,8 @@ async function inContainers(
     await requireImage(engine, image, progress);
     return { ...base, source: { kind: 'image', image, ...program }, name: 'cmd' };
   }
-  // Prepare the node's image first. It can be built only in a source checkout, so an installed package should
-  // fail here, before it pulls other images.
+  // Prepare the node's image first. That image can be built only in a source checkout. If the lab runs from
+  // an installed package, it should fail here, before spending time on pulling other images.
   const reference = await prepareNodeImage(engine, progress);
   await prepareProxyImage(engine, progress);
   return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);

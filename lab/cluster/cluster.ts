@@ -15,9 +15,9 @@ import type { PeerEvents, PeerSimulator } from './peers/peer-simulator.ts';
 export type ClusterKind = 'docker' | 'process' | 'sim';
 
 /**
- * The node under test: a command, which runs without a shell, or a container image. `command` overrides the
- * image's own command. `directory` is the working directory on this machine; with an image, it is mounted
- * into the container.
+ * The node under test: either a command, which runs without a shell, or a container image. `command`
+ * overrides the image's own command. `directory` is the node's working directory on this machine. If the node
+ * runs from an image, that directory is mounted into the container.
  */
 export type NodeSource =
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]]; readonly directory?: string }
@@ -46,9 +46,9 @@ export interface ClusterOptions {
    */
   readonly timeNs?: () => number;
   /**
-   * The value of `process.hrtime.bigint()` at time 0 of the operation history. The proxy timestamps captured
-   * messages relative to this origin, so that they can be ordered against client responses. If omitted, the
-   * origin is estimated from `timeNs`.
+   * The value of `process.hrtime.bigint()` at time 0 of the operation history. The proxy measures the
+   * timestamps of captured messages from this origin, so messages and client responses share one timeline. If
+   * omitted, the origin is estimated from `timeNs`.
    */
   readonly originNs?: bigint | undefined;
   /** Additional environment variables for every node (`--env`). */
@@ -123,8 +123,8 @@ export interface Cluster extends AsyncDisposable {
   /** Undefined if the links have no proxy, as in the simulator. */
   readonly proxy?: ProxyInfo | undefined;
   /**
-   * Set if this cluster cannot capture messages even though the lab can parse the nodes' protocol. Gives the
-   * reason.
+   * The reason why this cluster cannot capture messages. Set only if the lab could otherwise parse the nodes'
+   * protocol.
    */
   readonly captureSkipped?: Skip | undefined;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
@@ -192,9 +192,9 @@ export interface Cluster extends AsyncDisposable {
   /** Returns all of a node's output with timestamps. A marker line precedes each start of the node. */
   log(node: NodeId): Promise<string>;
   /**
-   * Waits until the cluster is back in the configuration that the test plan expects, or can no longer return
-   * to it. Call it after `links.reset()`; until it resolves, the voters are unknown. Only simulated clusters
-   * have this method, because only they make membership changes that are not in the plan.
+   * Waits until the cluster's membership matches the test plan again, or until that has become impossible.
+   * Call this after `links.reset()`. The voters are unknown until the promise resolves. Only simulated
+   * clusters have this method, because only they make unplanned membership changes.
    */
   atRest?(): Promise<void>;
   /**
@@ -217,8 +217,8 @@ export interface Cluster extends AsyncDisposable {
 export type CreateCluster = (options: ClusterOptions) => Promise<Cluster>;
 
 /**
- * A node failed to start through its own fault: it exited, was not ready in time, or returned an invalid
- * status.
+ * Thrown if a node fails to start and the node itself is to blame: it exited, was not ready in time, or
+ * returned an invalid status.
  */
 export class NodeStartError extends Error {
   override readonly name = 'NodeStartError';

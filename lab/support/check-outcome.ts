@@ -1,15 +1,15 @@
 /**
- * The two outcomes of a check that found no violation: passed and skipped. Properties, conformance tests,
- * reproducers and grades all use these types, so that none of them can report a pass for something that was
- * never tested.
+ * The two outcomes of a check that found no violation: passed and skipped. A pass must state what the check
+ * examined. All of the lab's checks use these types, so none of them can report a pass without having tested
+ * anything.
  */
 
 declare const nonEmpty: unique symbol;
 
 /**
  * What a check examined, counted by kind: `{ operations: 4648, keys: 5 }`. Kinds are plural nouns. Only
- * `conclude` creates values of this type, and only from positive counts. So a result that requires this type
- * proves that the check examined something.
+ * `conclude` creates values of this type, and only from positive counts. So a value of this type proves that
+ * the check examined something.
  */
 export type Examined = Readonly<Record<string, number>> & { readonly [nonEmpty]: true };
 

@@ -8,8 +8,8 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
   ['acknowledges-when-appended', 'early-ack'],
   ['believes-torn-writes', 'keeps-torn-writes'],
   ['commits-what-the-union-holds', 'commits-what-union-holds'],
-  // This does not map to the similarly named `forgets-vote`: the old mutant forgot its vote within a term,
-  // not after a restart.
+  // This does not map to the similarly named `forgets-vote`, which loses its vote in a restart. The old
+  // mutant forgot its vote while running.
   ['forgets-its-vote', 'votes-twice'],
   ['is-elected-by-half', 'elected-by-half'],
   ['is-elected-by-the-union', 'elected-by-union'],
@@ -36,8 +36,8 @@ export const formerSections: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Maps a test case to the Raft rules under which an earlier release listed it. Naming such a rule in `--only`
- * or in a grading rubric still selects the test case.
+ * Maps a test case to the Raft rules under which an earlier release listed that test case. If `--only` or a
+ * grading rubric names one of those rules, the test case is still selected.
  */
 export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Map([
   ['configuration-survives-restart', ['log-remembered']],

@@ -24,8 +24,8 @@ export class StallDetector implements Disposable {
   }
 
   /**
-   * The total length of all stalls so far. It includes a stall that has just ended, because the caller's timer may
-   * fire before the detector's.
+   * The total length of all stalls so far. Right after a stall, the caller's timer may fire before the
+   * detector's timer has recorded that stall. The total includes such a stall too.
    */
   get stalledMs(): number {
     return this.#recordedMs + this.#unrecordedMs();
@@ -54,8 +54,8 @@ export interface LoadSource {
 }
 
 /**
- * Starts measuring the machine's load. Returns a function that reports the load from now until that function
- * is called.
+ * Starts measuring the machine's load. Call the returned function to get the load since the start of the
+ * measurement.
  * @param stalls the detector for event loop stalls; omitted in the simulator, where stalls have no effect
  */
 export function measureLoad(source: LoadSource, stalls?: Pick<StallDetector, 'stalledMs'>): () => Load {

@@ -2,9 +2,9 @@ import { createServer } from 'node:net';
 import { LabError } from './lab-error.ts';
 
 /**
- * Takes a machine-wide lock, or resolves with undefined if another process holds it. The lock is a socket in
- * Linux's abstract namespace, so the kernel releases it even if its owner is killed. Like a port, it is
- * scoped to one network namespace.
+ * Takes a machine-wide lock, or resolves with undefined if another process holds the lock. The lock is a
+ * socket in Linux's abstract namespace, so the kernel releases it even if the holder is killed. Processes in
+ * different network namespaces do not share locks, just as they do not share ports.
  */
 export function lockName(name: string): Promise<Disposable | undefined> {
   return new Promise((resolve, reject) => {

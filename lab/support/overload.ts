@@ -21,8 +21,8 @@ export interface Load {
 export const stallMsMin = 100;
 
 /**
- * If processes waited for a CPU for less than this within one second, the wait is not recorded in the run's
- * history. It is too short to explain a failure.
+ * The shortest CPU wait that is recorded in the run's history, measured per second of the run. Shorter waits
+ * cannot explain a failure.
  */
 export const cpuWaitMsMin = 100;
 
@@ -45,14 +45,14 @@ const stalledShareMax = 1 / 10;
 export const limitFactorMax = 3;
 
 /**
- * A stall of the lab's event loop restarts a time limit, but the total wait is capped at this multiple of the
- * limit. That is enough for one restart of a fully extended limit.
+ * Caps the total wait at this multiple of a time limit. A cap is needed because each stall of the lab's event
+ * loop restarts the timer. The value lets the longest extended limit (`limitFactorMax`) elapse twice.
  */
 export const waitFactorMax = 2 * limitFactorMax;
 
 /**
- * On a slow machine, all time limits are multiplied by a measured factor. This is its maximum, so that
- * grading still finishes.
+ * On a slow machine, all time limits are multiplied by a measured factor. The factor is capped at this value,
+ * so that grading still finishes.
  */
 const calibratedFactorMax = 4;
 
@@ -100,12 +100,12 @@ export function calibratedFactor(slowdown: number): number {
 export interface TimingFailure {
   /**
    * - `timeout`: a step exceeded its time limit.
-   * - `ordering`: a violation was inferred from the order of captured messages. A stall of the lab can cause
-   *   this, because the lab then receives many messages at once, possibly reordered. CPU waits alone cannot
-   *   cause it.
-   * - `no-progress`: a node with fake peers did not reach an expected state. Overload can cause this, and so
-   *   can a single stall of the lab: the fake peers are silent during a stall, so the node may lose its
-   *   leadership.
+   * - `ordering`: a violation was inferred from the order of captured messages. After a stall of its event
+   *   loop, the lab receives many messages at once, possibly in the wrong order. CPU waits alone cannot cause
+   *   this failure.
+   * - `no-progress`: a node with fake peers did not reach an expected state. Overload can cause this failure,
+   *   and so can a single event loop stall. The fake peers are silent during a stall, so the node may lose
+   *   its leadership.
    */
   readonly kind: 'timeout' | 'ordering' | 'no-progress';
   readonly load: Load;
@@ -139,8 +139,8 @@ export interface Confirmation<Result> {
 }
 
 /**
- * Repeats `attempt` until it passes, fails in a way that machine load cannot explain, or has used up the
- * schedule `repeat`. Errors are not caught.
+ * Repeats `attempt` as long as it fails in a way that machine load could explain. The schedule `repeat`
+ * limits the number of attempts. Errors are not caught.
  * @param attempt must multiply its time limits by `limitFactor`, which is 1 unless `repeat` is
  * `longer-limits`
  */
@@ -150,8 +150,8 @@ export async function confirm<Result>(
 ): Promise<Confirmation<Result>> {
   const run = async (limitFactor: number): Promise<Confirmation<Result>> => {
     const { result, timingFailures } = await attempt(limitFactor);
-    // With the longest time limits, CPU waits no longer excuse a failure, because those limits already allow
-    // for them. Otherwise a faulty node could avoid failing by keeping all CPUs busy.
+    // The longest time limits already allow for CPU waits, so ignore CPU waits in an attempt with those
+    // limits. Otherwise a faulty node could avoid a failing verdict by keeping all CPUs busy.
     const isInconclusive = timingFailures.some(({ kind, load }) =>
       loadCouldExplain({ kind, load: limitFactor === limitFactorMax ? { ...load, cpuWaitMs: 0 } : load }),
     );

@@ -97,7 +97,5 @@ async function orFolderError<Result>(path: Buffer, reading: Promise<Result>): Pr
   }
 }
 
-/**
- * Paths in error messages are truncated to this length, because the problem may be that the path is too long.
- */
+/** Paths in error messages are truncated to this length. Some errors are about paths that are too long. */
 const shownPathLengthMax = 200;

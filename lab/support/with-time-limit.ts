@@ -1,7 +1,9 @@
 /**
- * Returns a signal that aborts when `signal` does, or after `ms` at the latest. `AbortSignal.any` alone is not enough:
- * in Node 24, a combined signal without listeners never aborts if the expired timeout is garbage collected before the
- * signal is read. The same goes for signals that are combined from it.
+ * Returns a signal that aborts when `signal` does, or after `ms` at the latest.
+ *
+ * Returning `AbortSignal.any([signal, AbortSignal.timeout(ms)])` would be unreliable in Node 24. Unless the
+ * combined signal has a listener, the expired timeout can be garbage collected before anything reads the
+ * combined signal. The combined signal then never aborts, and neither do signals derived from it.
  */
 export function withTimeLimit(signal: AbortSignal, ms: number): AbortSignal {
   if (signal.aborted) return signal;

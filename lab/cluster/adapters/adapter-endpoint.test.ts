@@ -69,8 +69,8 @@ test('reports the old term of a node that rejoins with an empty disk until it ha
   expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
   expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
   expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
-  // Once the node has caught up, a decrease of its term is a bug in the node, so the endpoint does not hide
-  // it.
+  // Once the node has caught up, the endpoint no longer hides a decrease of the term. Such a decrease is a
+  // bug in the node.
   expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
 });
 

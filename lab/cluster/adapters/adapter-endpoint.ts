@@ -1,5 +1,6 @@
 /**
- * Implements the HTTP API of `docs/contract.md` for a node that has a different API, by calling its adapter.
+ * Implements the HTTP API of `docs/contract.md` for a node that has a different API. Each request is
+ * translated into calls to the node's adapter.
  */
 import type { Feature } from '../../formats/history/features.ts';
 import type { Membership, Status, NodeId } from '../../formats/history/history.ts';
@@ -21,7 +22,7 @@ export interface AdaptedNode {
   readonly peer: Endpoint;
   /** Undefined if the adapter does not support membership changes. */
   readonly joins: JoinCoordinator | undefined;
-  /** Whether this is the only real node. The lab then simulates all its peers. */
+  /** Whether this is the only real node, with all its peers simulated by the lab. */
   readonly hasFakePeers?: boolean;
 }
 
@@ -138,7 +139,8 @@ export class AdapterEndpoint implements Endpoint {
 }
 
 /**
- * Returns the `NodeHandle` for one request of the lab. The adapter may make several HTTP calls through it.
+ * Returns the `NodeHandle` for one request from the lab. The adapter may use the handle for several HTTP
+ * calls.
  */
 function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: number): NodeHandle {
   const untilMs = performance.now() + timeoutMs;

@@ -24,8 +24,8 @@ export interface LaunchSettings {
    */
   readonly peers: ReadonlyMap<NodeId, string>;
   /**
-   * Each node's advertised address, such as `n2:7002`. On each node, the host name `n2` resolves to the proxy
-   * for that node's link to n2.
+   * Each node's advertised address, such as `n2:7002`. The host name resolves differently on each node. For
+   * example, on n1 the name `n2` resolves to the proxy for the link from n1 to n2.
    */
   readonly names: ReadonlyMap<NodeId, string>;
   /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
@@ -87,7 +87,7 @@ export interface HttpOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Which of the node's ports receives the request. Defaults to `client`. */
   readonly port?: 'client' | 'peer';
-  /** A timeout for this HTTP call, if it should be shorter than `leftMs`. */
+  /** The timeout for this HTTP call. The call never waits longer than `NodeHandle.leftMs`. */
   readonly withinMs?: number;
 }
 
@@ -125,8 +125,8 @@ export interface Adapter {
   read(node: NodeHandle, key: string): Promise<string | null>;
   write(node: NodeHandle, key: string, value: string): Promise<void>;
   /**
-   * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns the current value as `{
-   * found }`, or `false` if the system does not report that value.
+   * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns `{ found }` with the
+   * current value, or `false` if the system does not report that value.
    */
   compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */

@@ -1,5 +1,6 @@
 /**
- * Validates a user's adapter before a run starts, so that invalid settings never reach the run's plan file.
+ * Validates a user's adapter before a test run starts, so that invalid settings are never written into the
+ * test plan.
  */
 import { inspect } from 'node:util';
 import * as z from 'zod';
@@ -9,8 +10,8 @@ import type { Adapter } from './adapter.ts';
 
 const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
 /**
- * The maximum for an adapter's timeouts. Fault durations are multiples of the election timeout, and no time
- * in a test plan may exceed one day.
+ * The maximum for an adapter's timeouts. A test plan rejects durations above one day. Faults last a multiple
+ * of the election timeout, so the timeout must stay far below that limit.
  */
 const timeMsMax = 600_000;
 

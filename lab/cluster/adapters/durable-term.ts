@@ -5,8 +5,8 @@
 import type { AdapterStatus } from './adapter.ts';
 
 /**
- * The applied index must advance this many times before a new term counts as durable. Once is not enough,
- * because the first advance may come from entries that were written to disk before the new term was.
+ * A new term counts as durable once the node's applied index has advanced this many times in that term. One
+ * advance is not enough: the node may be applying entries that it wrote to disk before it wrote the new term.
  */
 const appliedTimes = 2;
 

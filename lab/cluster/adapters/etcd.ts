@@ -39,8 +39,8 @@ const roles = {
 const refusals = /too many requests|request is too large/;
 const changeRefusals = /can only promote|unhealthy cluster|re-configuration failed|too many learner/;
 /**
- * The timeout for a status request. It is short because etcd blocks requests to its client port until it has
- * had a first leader.
+ * The timeout for a status request. Until the first leader is elected, etcd does not respond on its client
+ * port, so a longer wait would be wasted.
  */
 const statusMs = 300;
 

@@ -52,7 +52,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 }
 
-/** One request in flight. The first of response, error and timeout settles it; later events are ignored. */
+/** One request in flight. It ends with a response, an error or a timeout, whichever comes first. */
 class Call implements Dispatcher.DispatchHandler {
   readonly response = Promise.withResolvers<EndpointResponse>();
   readonly #label: string;

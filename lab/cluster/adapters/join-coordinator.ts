@@ -1,8 +1,8 @@
 /**
- * Membership changes for systems such as etcd, in which a node must be added before it starts and exits when
- * it is removed. The lab uses the opposite order: it starts the node, then adds it. So this module defers the
- * start of a node until the node has been added. A removed node stays down until it is added again, and then
- * starts with an empty disk.
+ * Membership changes for systems such as etcd. In these systems, a node must be added to the cluster before
+ * it starts, and exits when it is removed. The lab normally starts a node first and adds it afterwards, so
+ * this module defers the start until the node has been added. A removed node stays down until it is added
+ * again, and then starts with an empty disk.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSameMembership } from '../../formats/history/configurations.ts';
@@ -40,8 +40,9 @@ export class JoinCoordinator {
   /** The highest configuration index that each node has reached. */
   readonly #configIndexes = new Map<NodeId, number>();
   /**
-   * For each configuration index, the lowest applied index at which some node is known to have had that
-   * configuration. Any node that has applied at least that many entries has reached the configuration.
+   * Maps each configuration index to the lowest applied index at which any node was seen with that
+   * configuration. For example, if one node had configuration 2 at applied index 10, every node that has
+   * applied 10 entries has reached configuration 2.
    */
   readonly #appliedAt: number[] = [];
   /**
@@ -86,8 +87,8 @@ export class JoinCoordinator {
   }
 
   /**
-   * Whether the node is outside the cluster. A newly added node stays outside until another member lists it,
-   * because the request to add it may have been lost.
+   * Whether the node is outside the cluster. A request to add a node may be lost. So a new node counts as
+   * outside until it appears in another node's member list.
    */
   isOutside(node: NodeId): boolean {
     return this.#unstarted.has(node) || !isIn(this.#latest, node);
@@ -143,8 +144,8 @@ export class JoinCoordinator {
   /** Reaches the configuration `to` by removing, adding and promoting one node at a time. */
   async #changeInSteps(node: NodeHandle, to: Membership): Promise<MembershipResponse> {
     const now = await this.#members.list(node);
-    // Start from the actual configuration, because an earlier request with an unknown outcome may have
-    // failed.
+    // Start from the configuration that the node reports. An earlier change whose outcome is unknown may not
+    // have taken effect.
     this.#append(now);
     const isDemoted = (id: NodeId): boolean => now.voters.includes(id) && !to.voters.includes(id);
     const gone = [...now.voters, ...now.learners].filter((id) => !isIn(to, id) || isDemoted(id));
@@ -160,7 +161,7 @@ export class JoinCoordinator {
     // A system may allow only one learner at a time, so promote each new node before adding the next.
     for (const id of [...to.voters, ...to.learners].toSorted((a, b) => +isNew(a) - +isNew(b))) {
       if (isNew(id)) await this.#add(node, id);
-      // An earlier request may have added the node although its response was lost.
+      // An earlier request may have added the node, even though the lab never received the response.
       if (this.#unstarted.has(id) && this.#wanted.has(id)) await this.#startNewNode(id);
       if (to.voters.includes(id) && !now.voters.includes(id)) await this.#promote(node, id);
     }
@@ -178,9 +179,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Starts a new node, and retries if it exits, because it may have contacted a member that does not know it
-   * yet. Gives up if the node was removed in the meantime: it would not find itself in the member list, and
-   * would exit.
+   * Starts a new node, and starts it again if it exits. A new node exits if it contacts a member that has not
+   * yet learned of the addition. Gives up if the new node has been removed in the meantime, because then
+   * every start would fail.
    */
   async #startNewNode(newNode: NodeId): Promise<void> {
     this.#unstarted.delete(newNode);
@@ -200,9 +201,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Promotes a learner after a leader has contacted it. Some libraries promote a learner on request even if
-   * it is not ready, and leave the waiting to the operator, which here is the lab. Without the wait, the lab
-   * would blame the system for the effects of a premature promotion.
+   * Waits until a leader has contacted the learner, then promotes the learner. Some Raft libraries do not
+   * check that a learner is ready, and expect the operator to wait. The lab is the operator here. If it
+   * promoted too early, it would blame the system for the consequences.
    */
   async #promote(node: NodeHandle, learner: NodeId): Promise<void> {
     const { voters, learners } = this.#latest;
@@ -240,8 +241,10 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns a lower bound on the configuration index of a node with this applied index. Also updates
-   * `#appliedAt`: the node reached the configuration of its previous status poll at or before `appliedIndex`.
+   * Returns the configuration index that a node must at least have reached, given its `appliedIndex`.
+   *
+   * Also updates `#appliedAt`. The node already had its last polled configuration before this poll, so
+   * `appliedIndex` entries are enough to reach that configuration.
    */
   #reachedWith(node: NodeId, appliedIndex: number): number {
     const before = this.#lastPolledIndexes.get(node);
@@ -251,9 +254,9 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns the index of the configuration that has these `members`. Nodes pass through the configurations in
-   * order. If a node was added and removed again, two configurations have the same members; the first one at
-   * or after index `least` is then preferred.
+   * Returns the index of the configuration that has these `members`. Several configurations can match, for
+   * example if a node was added and then removed again. Nodes pass through the configurations in order, so
+   * the first match at or after index `least` is preferred.
    */
   #configIndexOf(node: NodeId, members: Membership, least: number): number {
     const from = this.#configIndexes.get(node) ?? 0;

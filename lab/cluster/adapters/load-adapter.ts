@@ -16,8 +16,8 @@ const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
 export const adapterNames = Object.keys(builtInAdapters);
 
 /**
- * Returns the options for generating a test plan for a system with an adapter: the adapter's timeouts, and
- * membership changes of only one node at a time.
+ * Returns the test plan options that an adapter requires. The plan uses the adapter's timeouts, and each
+ * membership change adds or removes only one node.
  */
 export async function planOptionsForAdapter(
   source: string | Adapter | undefined,
@@ -28,8 +28,8 @@ export async function planOptionsForAdapter(
 }
 
 /**
- * Returns the fault kinds to leave out by default, because the system's documentation does not guarantee that
- * its data survives them.
+ * Returns the kinds of fault that are not injected by default. The documentation of the system under test
+ * does not guarantee that data survives these faults.
  */
 export async function unsupportedFaultsOf(source: string | undefined): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);

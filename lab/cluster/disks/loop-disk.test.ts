@@ -10,8 +10,9 @@ import { LoopDisk, localShell } from './loop-disk.ts';
 import { hasLoopDevices } from '../testdata/loop-devices.ts';
 
 /**
- * How many disk failures the test injects. This is enough to catch the race with an `fsync` in flight: if the
- * file system is not frozen first, about one failure in seven loses a flushed line.
+ * How many disk failures the test injects. Some failures must coincide with an `fsync` in flight. Without the
+ * freeze in `loop-disk.ts`, about one failure in seven loses flushed data, so this many failures expose that
+ * bug.
  */
 const failures = 25;
 

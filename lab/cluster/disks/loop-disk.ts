@@ -4,10 +4,12 @@
  * directory through a loop device. The image contains the flushed data, while unflushed data is only in the
  * page cache. So a copy of the image is what the disk would contain after a power cut.
  *
- * Flushed data always survives. Recent unflushed data is lost, unless a `sync` flushed all file systems of
- * the machine. Some unflushed data survives in two other cases, on which a node must not rely. First, ext4
- * commits all new file names and sizes whenever any file is flushed, so a file may exist but be empty.
- * Second, the kernel starts writing data back after half a minute.
+ * Flushed data always survives. Unflushed data is normally lost. It can survive in three cases, on which a
+ * node must not rely:
+ * - Some process calls `sync`, which flushes all file systems of the machine.
+ * - Another file is flushed. ext4 then commits all new file names and sizes, so a file may exist but be
+ *   empty.
+ * - The data is older than half a minute, after which the kernel starts writing it back.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -31,8 +33,8 @@ export const localShell: RootShell = (script, ...parameters) =>
   run('/bin/sh', ['-c', script, 'sh', ...parameters], { timeout: shellTimeoutMs, killSignal: 'SIGKILL' });
 
 /**
- * The size of the disk image, which is a sparse file. It is twice a node's disk limit, so that the node is
- * killed for exceeding the limit before its disk is full.
+ * The size of the disk image, which is a sparse file. The size is twice a node's disk usage limit. So a node
+ * that writes too much is killed for exceeding the limit before its disk is full.
  */
 const imageMebibytes = (2 * diskBytesMax) / 2 ** 20;
 
@@ -46,8 +48,8 @@ const mountOptions =
   'errors=remount-ro,loop,noatime,nodev,nosuid,commit=86400,noauto_da_alloc,noinit_itable,nobarrier';
 
 /**
- * A shell function that mounts a disk image. If mounting fails, it creates the loop device's file in `/dev`,
- * which may be missing inside a container, and tries again.
+ * A shell function that mounts a disk image. Inside a container, the loop device's file in `/dev` may be
+ * missing. So if mounting fails, the function creates that file and tries again.
  */
 const mountFunction = `
 mount_image() {
@@ -71,8 +73,8 @@ mount_image "$image" "$directory"`;
 
 /**
  * Simulates a power cut by replacing the disk with a copy of its image. The kernel may still be writing to
- * the image, for the node's last `fsync` or for a `sync`. So the script repeats the copy until it is
- * consistent: no write was in flight when the copy began, and none completed while it was made.
+ * the image, for the node's last `fsync` or for a `sync`. So the script copies again until no write overlaps
+ * with the copying.
  */
 const powerCutScript = `${preamble}${mountFunction}
 directory=$1 image=$2 copy=$3
@@ -93,9 +95,9 @@ mount_image "$copy" "$directory"
 rm -f "$directory/lost+found/full" "$directory/lost+found/rest"`;
 
 /**
- * Freezes the file system, which blocks all writes. A timer thaws it after `stallMsMax`, because a process
- * that is blocked on a frozen file system cannot be killed. A file next to the image holds the number of the
- * current stall, so that the timer of an earlier stall does not end this one.
+ * Freezes the file system, which blocks all writes. A timer thaws the file system after `stallMsMax`, because
+ * a process cannot be killed while it is blocked there. Each stall has a number, stored in a file next to the
+ * image. The timer checks that number, so that it never ends a later stall.
  */
 const stallScript = `${preamble}
 directory=$1 stalled=$2 stall=$3
@@ -121,8 +123,8 @@ cat /dev/zero 2>/dev/null >"$directory/lost+found/rest" || true`;
 
 /**
  * Makes the disk read-only by triggering an ext4 error through sysfs. The file system is frozen while the
- * error is triggered. Otherwise the kernel could report success for an `fsync` in flight and still lose its
- * data.
+ * error is triggered. Otherwise the kernel could report that an `fsync` in flight succeeded, and still lose
+ * the written data.
  */
 const readOnlyScript = `${preamble}
 directory=$1
@@ -208,8 +210,8 @@ export class LoopDisk {
   }
 
   /**
-   * Returns a new image path. Paths are never reused, because `mount` could confuse the new image with an
-   * earlier one that it mounted from the same path.
+   * Returns a new image path. Paths are never reused, because `mount` could confuse two images that had the
+   * same path.
    */
   #nextImage(): string {
     this.#images += 1;

@@ -1,6 +1,6 @@
 /**
- * Runs the cluster conformance tests with message capture turned on. Network faults must have the same effect
- * although every link then passes through an additional proxy.
+ * Runs the cluster conformance tests with message capture turned on. Capture adds a second proxy to every
+ * link, which must not change the effect of network faults.
  */
 import { describeCluster } from '../testing/cluster.conformance.ts';
 import { createDockerCluster } from './docker-cluster.ts';

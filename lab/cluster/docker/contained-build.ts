@@ -18,8 +18,8 @@ import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 
 /**
- * The size of `/tmp`, which holds `HOME` and the compilers' temporary files so that they stay out of the
- * submission.
+ * The size of `/tmp`. `HOME` and the compilers' temporary files are in `/tmp`, to keep them out of the
+ * submission's folder.
  */
 const temporaryBytes = 512 * 2 ** 20;
 const noBaseImage =

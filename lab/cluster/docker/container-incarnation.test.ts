@@ -3,8 +3,8 @@ import { incarnationOf } from './container-incarnation.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 
 /**
- * Simulates a container that exits although the lab did not stop it, and returns the exit that is reported.
- * `events` is the container engine's event log.
+ * Simulates a container that exits without being stopped by the lab, and returns the reported exit. `events`
+ * is the container engine's event log.
  */
 async function endWith(events: string) {
   const responses: Readonly<Record<string, unknown>> = {
@@ -22,7 +22,7 @@ test('distinguishes a node that exits from a node that the engine kills while sh
   expect(await endWith('')).toMatchObject({ code: 0, failure: undefined });
   const stopped = await endWith('{"Action":"kill"}\n');
   expect(stopped.failure).toMatchObject({ code: 'engine' });
-  // No `cause` shows that the kill event was detected. An unreachable container engine gives the same error
-  // code, but with the connection error as its `cause`.
+  // The error must come from the kill event, so it has no `cause`. An unreachable container engine would give
+  // the same error code, but with a connection error as the `cause`.
   expect(stopped.failure?.cause).toBeUndefined();
 });

@@ -32,8 +32,8 @@ export function incarnationOf(
     async kill() {
       isEndedByLab = true;
       await tolerate(container.kill({ signal: 'SIGKILL' }), 404, 409);
-      // A paused container dies only after it is unpaused. With SIGKILL pending, it runs no further
-      // instruction.
+      // A paused container dies only after it is unpaused. SIGKILL has already been sent, so the node runs no
+      // further instruction.
       await tolerate(container.unpause(), ...notPaused);
     },
     async stop() {
@@ -48,9 +48,9 @@ export function incarnationOf(
 }
 
 /**
- * Returns an error if the container was killed from outside the lab. This checks the container engine's event
- * log for a kill, because an engine that is shutting down first stops all containers and keeps responding
- * meanwhile. The node would otherwise appear to have exited by itself.
+ * Returns an error if the container was killed from outside the lab. A container engine that is shutting down
+ * kills all containers, but still responds to requests. That looks as if the node had exited by itself. To
+ * tell the two cases apart, this function searches the engine's event log for a kill.
  */
 async function failureBehind(engine: Docker, container: Docker.Container): Promise<LabError | undefined> {
   try {

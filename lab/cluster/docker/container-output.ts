@@ -13,8 +13,8 @@ import { dial, engineStatus } from './engine.ts';
  */
 const lastOutputLimitMs = 1_000;
 /**
- * How often the `wait` request is tried. A container engine that restarts is back within about ten seconds,
- * so further attempts would not help.
+ * The maximum number of attempts at the `wait` request. They span about ten seconds, which is enough for the
+ * container engine to restart.
  */
 const waitsMax = 40;
 const waitAgainMs = 250;
@@ -37,8 +37,8 @@ export interface OutputSink {
 /**
  * Attaches to a container before it starts, and sends its output to `log`. Testcontainers' log consumer
  * cannot be used: it reads the container engine's log files, which `limits.ts` turns off.
- * @returns a function to call after the container has started. Its promise resolves when the container has
- * exited and all output has arrived, and never rejects.
+ * @returns a function to call after the container has started. The function's promise resolves when the
+ * container has exited and all output has arrived. The promise never rejects.
  */
 export async function captureOutput(
   engine: Docker,
@@ -73,9 +73,9 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
 }
 
 /**
- * Waits for the container's exit code. This avoids dockerode's `container.wait()`, which can hang: the
- * container engine sends the response headers at once and the body at the exit, and `wait()` never settles if
- * the connection breaks in between.
+ * Waits for the container's exit code. dockerode's `container.wait()` is not used, because it can hang. The
+ * container engine sends the response headers at once, but the body only when the container exits. If the
+ * connection breaks in between, `wait()` never settles.
  */
 async function exitCodeOf(container: Docker.Container): Promise<number> {
   const response = await dial(container, {

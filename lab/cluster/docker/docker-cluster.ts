@@ -1,7 +1,7 @@
 /**
  * The container cluster. Each node has its own network, shared only with Toxiproxy, so no traffic can bypass
- * the fault injection. The lab also reaches the nodes through Toxiproxy, over one more network, the "front
- * network", whose ports are published on this machine.
+ * the fault injection. The lab's own requests also pass through Toxiproxy. They use a separate network, the
+ * "front network", whose ports are published on this machine.
  */
 import { randomBytes } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -122,7 +122,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
         await removeLabelled(runId);
         const starting = supervisors.flatMap((supervisor) => supervisor.starting ?? []);
         if (starting.length > 0) {
-          // A start that was in progress may have created its container after the first removal.
+          // A node that was still starting may have created its container after the cleanup above.
           await Promise.allSettled(starting);
           await removeLabelled(runId);
         }

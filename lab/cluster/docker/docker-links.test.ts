@@ -11,7 +11,8 @@ import type { LabNetwork } from './networks.ts';
 import { probePort } from './ports.ts';
 
 /**
- * The first three bytes of a loopback address, unique to this test process, so that the fixed ports are free.
+ * The first three bytes of a loopback address. Each test process gets its own address, so that concurrent
+ * tests can use the same port numbers.
  */
 const own = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
 /** An address reserved for documentation. No machine has it, so listening on it fails and nothing is sent. */

@@ -35,7 +35,10 @@ interface LinkSetting extends Route {
 
 interface DockerLinks {
   readonly links: ToxiproxyLinks;
-  /** The address on this machine at which each fake peer listens. The node reaches it through Toxiproxy. */
+  /**
+   * The address on this machine at which each fake peer listens. The node connects to these addresses through
+   * Toxiproxy.
+   */
   readonly fakePeers?: ReadonlyMap<NodeId, string>;
   readonly captureSkipped?: Skip;
 }
@@ -82,8 +85,8 @@ function linksThrough(
 }
 
 /**
- * Starts the built-in proxy on the lab's machine. It captures the messages that Toxiproxy sends to it, and
- * forwards them back to Toxiproxy.
+ * Starts the lab's built-in proxy on this machine. Toxiproxy sends each message between nodes to the built-in
+ * proxy, which records the message and passes it back to Toxiproxy for delivery.
  */
 async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => string): Promise<ProxyServer> {
   const { options, networks, machine, server, watchdog, resources } = setting;

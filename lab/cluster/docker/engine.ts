@@ -106,8 +106,8 @@ function explain(error: unknown): string {
 }
 
 /**
- * Reads a field of an error without `instanceof Error`, which is false under Jest for errors that Node
- * creates.
+ * Reads a field of an error. This avoids `instanceof Error`, because under Jest that check is false for
+ * errors from Node's own modules.
  */
 function fieldOf(error: unknown, name: string): unknown {
   return typeof error === 'object' && error !== null ? Reflect.get(error, name) : undefined;

@@ -6,8 +6,8 @@ import { VolumeSizes } from './volume-sizes.ts';
 
 /**
  * Warns if the container engine does not isolate nodes.
- * @param isUntrusted whether the node is untrusted code. If so, the engine must also allow limiting disk
- * usage, and any shortcoming causes a `LabError('engine')` instead of a warning.
+ * @param isUntrusted whether the node is untrusted code. If so, the engine must both isolate nodes and report
+ * their disk usage. Otherwise this function throws a `LabError('engine')` instead of warning.
  */
 export async function requireIsolation(
   engine: Docker,
@@ -24,7 +24,7 @@ export async function requireIsolation(
 /**
  * Returns a message if the container engine is Podman. Podman ignores the network options `inhibit_ipv4` and
  * `enable_ip_masquerade` (`CreateNetwork` in its pkg/api/handlers/compat/networks.go). So the host keeps an
- * address on each node's network, and the node can reach it.
+ * address on each node's network, and nodes can connect to the host.
  */
 async function whyNotIsolated(engine: Docker): Promise<string | undefined> {
   const { Components: components } = await engine.version();

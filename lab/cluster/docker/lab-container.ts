@@ -59,7 +59,7 @@ export class LabContainer extends GenericContainer {
   }
 
   /**
-   * Sets options that Testcontainers has no method for. Each replaces an earlier setting of the same name.
+   * Sets options for which Testcontainers has no method. Setting an option again replaces its earlier value.
    */
   withHostConfig(hostConfig: HostConfig): this {
     Object.assign(this.hostConfig, hostConfig);

@@ -1,5 +1,6 @@
 /**
- * How Toxiproxy's container reaches the lab's machine, on which the message capture and the fake peers run.
+ * Finds out how Toxiproxy's container can connect to the machine that runs the lab. The fake peers and the
+ * proxy that captures messages listen on that machine.
  */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
@@ -30,8 +31,9 @@ export interface LabMachine {
 
 /**
  * Returns the addresses by which containers reach this machine. With a native container engine on Linux, this
- * machine is the gateway of the `front` network. Docker Desktop (even on Linux and WSL 2) and all engines on
- * other systems run in a virtual machine, which reaches this machine as `host.docker.internal`.
+ * machine is the gateway of the `front` network. On other systems, the engine runs in a virtual machine, and
+ * containers use the name `host.docker.internal`. Docker Desktop always uses a virtual machine, even on Linux
+ * and WSL 2.
  */
 export function labMachineOf(
   { OperatingSystem: system = '' }: EngineSystem,
@@ -50,7 +52,8 @@ export interface Route {
 }
 
 /**
- * Checks that containers can reach the lab's machine, by connecting through Toxiproxy to `port` on it.
+ * Checks that containers can reach the lab's machine. Listens on `port` and connects to that port through
+ * Toxiproxy.
  * @returns the reason why the connection failed, or undefined if it succeeded
  */
 export async function whyUnreachable(

@@ -42,8 +42,8 @@ export async function requireSameEngine(ours: Docker, ofTestcontainers: Docker):
 }
 
 /**
- * Returns the session ID of Testcontainers' reaper. If the reaper cannot start, this disables it, because the
- * reaper is only a backup and must never fail a run.
+ * Returns the session ID of Testcontainers' reaper, the container that removes leftovers. Disables the reaper
+ * if it cannot start. The reaper is only a backup, and must never make a test run fail.
  */
 async function reaperSession(engine: Docker): Promise<string> {
   // Disable the reaper if its image is missing. Otherwise Testcontainers would try to pull the image, and
@@ -61,8 +61,8 @@ async function reaperSession(engine: Docker): Promise<string> {
 }
 
 /**
- * Takes effect even after a failed start, because Testcontainers reads the variable on every `getReaper`
- * call.
+ * Disabling works even after the reaper has failed to start, because Testcontainers reads the variable on
+ * every `getReaper` call.
  */
 function disableReaper(): void {
   process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';

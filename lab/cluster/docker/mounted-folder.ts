@@ -11,14 +11,14 @@ export interface MountedFolder {
 }
 
 /**
- * The value of `HOME` inside the container. The command runs as the folder's owner, who has no home directory
- * in the image, and `/tmp` is writable in all the lab's containers.
+ * The value of `HOME` inside the container. The command runs as the user who owns the mounted folder, and
+ * that user has no home directory in the image. `/tmp` is writable in all the lab's containers.
  */
 export const homeInside = '/tmp';
 
 /**
- * Returns the mount settings. The command runs as the folder's owner, so that the owner can read and delete
- * the files that it creates.
+ * Returns the mount settings. The command runs as the folder's owner, so that this user can later read and
+ * delete the command's files.
  * @param target the folder's path inside the container
  */
 export async function mountedFolder(

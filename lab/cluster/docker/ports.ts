@@ -94,8 +94,9 @@ export function peerProxies(
 }
 
 /**
- * Returns the proxies that carry captured messages from the lab's machine on to their destination nodes.
- * There is one for each directed pair of nodes, and faults that delay or drop requests are injected there.
+ * Returns the proxies that forward captured messages from the lab's machine to their destination nodes. Each
+ * directed pair of nodes has one such proxy. Faults that delay or drop requests are injected in these
+ * proxies.
  */
 export function returnProxies(networks: LabNetworks): DirectedProxy[] {
   return pairsOf(networks).map((pair) => ({

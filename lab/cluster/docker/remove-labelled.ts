@@ -1,14 +1,14 @@
 /**
- * Removes the containers, networks and volumes of a run. The cluster calls this when it is disposed of. If
- * the lab is killed, the watchdog runs this file with the run ID as its argument.
+ * Removes the containers, networks and volumes of a test run. The cluster calls this code during its cleanup.
+ * If the lab is killed, the watchdog process runs this file instead, with the run ID as the argument.
  */
 import type Docker from 'dockerode';
 import { openEngine, runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
 /**
- * The maximum number of cleanup rounds. Cleanup repeats until it finds nothing to remove, because a request
- * that was in flight when the lab died may still create a resource.
+ * The maximum number of cleanup rounds. One round is not enough: if the lab was killed, its last request to
+ * the container engine may still create a container, network or volume afterwards.
  */
 const roundsMax = 20;
 const roundMs = 250;

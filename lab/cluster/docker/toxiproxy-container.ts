@@ -9,7 +9,7 @@ import type { LabNetworks } from './networks.ts';
 import { adminPort } from './ports.ts';
 
 /**
- * This is generous because the lab's built-in proxy, the fallback for Toxiproxy, starts slowly on a busy
+ * The timeout is long because the lab's built-in proxy, the fallback for Toxiproxy, starts slowly on a busy
  * machine.
  */
 const startupTimeoutMs = 60_000;
@@ -55,7 +55,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
     // A remote container engine must publish the ports on all interfaces, so that the lab can reach them.
     .withExposedPortsOn(isLocal ? '127.0.0.1' : '0.0.0.0', ports)
     // Turn off IP forwarding, so that the container does not route between the nodes' networks. Set no CPU
-    // limit, because it would slow down all links.
+    // limit, because a throttled proxy would slow down all links.
     .withHostConfig({ Sysctls: { 'net.ipv4.ip_forward': '0' } })
     // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
     .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())

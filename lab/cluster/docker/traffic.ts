@@ -1,7 +1,7 @@
 /**
  * Counts the bytes that each node has sent, by reading the counters of Toxiproxy's interface on the node's
- * network. These counters survive a restart of the node. The container engine's statistics do not, and they
- * take a second per call.
+ * network. The container engine's statistics are not used: they reset when a node restarts, and each query
+ * takes a second.
  */
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';

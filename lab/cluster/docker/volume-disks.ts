@@ -26,8 +26,8 @@ export async function volumeDisks(
     const [[, first] = ['', '']] = created;
     const shell = await openEngineShell(engine, labels, first);
     await Promise.all(created.map(([, directory]) => shell(makeDirectoryScript, directory)));
-    // The disk's image file is next to the volume's directory, so the container engine removes it together
-    // with the volume.
+    // Put the disk's image file next to the volume's directory, so that the container engine removes the file
+    // together with the volume.
     return await mountDisks(
       new Map(
         created.map(([node, directory]) => [

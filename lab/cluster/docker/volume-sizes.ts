@@ -7,7 +7,8 @@ import { retry } from '../../support/retry.ts';
 import { dial } from './engine.ts';
 
 /**
- * How often a request for sizes is tried. Some container engines reject it while another one is in progress.
+ * The maximum number of attempts at a request for volume sizes. Some container engines reject concurrent
+ * requests of this kind.
  */
 const triesMax = 20;
 const busyMs = 50;

@@ -18,8 +18,8 @@ export interface Flow {
 
 /**
  * The three ways to cut a link. `close` closes connections. `black-hole` drops all bytes while the cut lasts.
- * `hold` buffers the bytes and delivers them in order when the cut is lifted. Only `hold` makes stale RPCs
- * arrive, because the links use TCP.
+ * `hold` buffers the bytes and delivers them in order when the cut ends. TCP never reorders bytes, so `hold`
+ * is the only cut after which a node receives stale RPCs.
  */
 export type CutKind = 'close' | 'black-hole' | 'hold';
 
@@ -28,8 +28,8 @@ export type LinkEffect = LinkRule['effect'];
 export type MessageEffect = Extract<LinkEffect, { kind: 'message' }>;
 
 /**
- * Injects faults into the links of a cluster. Faults with different names add up, and lifting one leaves the
- * others active.
+ * Injects faults into the links of a cluster. Several faults can be active at once, each under its own name.
+ * Lifting (ending) one fault leaves the others active.
  */
 export interface Links {
   /** Injects `rules` as the fault `name`. Resolves when all of them are active. */
@@ -44,8 +44,8 @@ export interface Links {
    */
   lift(name: string): Promise<void>;
   /**
-   * Whether the fault `name`, which targets a single message, has hit such a message yet. Implementations
-   * that cannot parse messages omit this method and reject such faults.
+   * Whether the fault `name` has hit a message yet. Applies only to faults that target a single message.
+   * Implementations that cannot parse messages omit this method and reject such faults.
    */
   hasMet?(name: string): Promise<boolean>;
   reset(): Promise<void>;

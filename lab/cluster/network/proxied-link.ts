@@ -11,8 +11,9 @@ export interface NamedToxic extends ToxicBody {
 }
 
 /**
- * Reports whether the proxy is dropping all bytes. It is called with `true` after dropping has started, and
- * with `false` before dropping stops. So a delivered message is never reported as dropped.
+ * Reports whether the proxy is dropping all bytes. The listener is called with `true` after dropping has
+ * started, and with `false` before dropping stops. This order ensures that a delivered message is never
+ * reported as dropped.
  */
 export type DropListener = (isDropped: boolean) => Promise<unknown>;
 
@@ -26,13 +27,15 @@ const relaxed: Partial<Record<ToxicBody['type'], ToxicBody['attributes']>> = {
 const relaxMs = 40;
 
 /**
- * One directed link: a Toxiproxy proxy and the state that it should have. Its API calls run one at a time.
+ * One directed link: a Toxiproxy proxy, and the toxics that the proxy should have. API calls for one link run
+ * one at a time.
  *
- * When Toxiproxy removes a toxic, it flushes the toxic's buffered bytes while holding the proxy's lock. If
- * the receiving node has abandoned the connection, as nodes do during a long `hold`, the flush blocks, and so
- * does every API call on the proxy, possibly forever. So before removing a buffering toxic, this class sets
- * its delay to zero, which releases the bytes without the lock. If the proxy still gets stuck, it is deleted
- * and recreated.
+ * Removing a toxic can hang. Toxiproxy holds the proxy's lock while it flushes the toxic's buffered bytes.
+ * That flush blocks if the receiving node has abandoned the connection, as nodes do during a long `hold`
+ * fault. Every later API call on the proxy then blocks too, possibly forever.
+ *
+ * So this class first sets the toxic's delay to zero, which releases the bytes without the lock. If the proxy
+ * still gets stuck, the class deletes and recreates the proxy.
  */
 export class ProxiedLink {
   readonly #proxy: Proxy;
@@ -126,8 +129,8 @@ export class ProxiedLink {
 }
 
 /**
- * Whether these toxics are certain to drop every byte. A downstream `reset_peer` does not qualify: a response
- * that is in flight when that toxic is removed still arrives, and the leader may count it.
+ * Whether these toxics are certain to drop every byte. A downstream `reset_peer` gives no such certainty. If
+ * that toxic is removed while a response is in flight, the response still reaches the leader.
  */
 function dropsAll([first]: Iterable<NamedToxic>): boolean {
   return first?.type === 'timeout' || (first?.type === 'reset_peer' && first.stream === 'upstream');
@@ -143,8 +146,9 @@ async function unlessGone(call: Promise<unknown>): Promise<void> {
 }
 
 /**
- * How often an API call is tried if it times out. Timeouts are expected while Toxiproxy is connecting to a
- * dead node: it stops a proxy only after that attempt has failed, which takes three seconds.
+ * The maximum number of attempts at an API call that times out. Timeouts are expected if a node is dead.
+ * Toxiproxy cannot stop a proxy while connecting to that node, and the connection attempt takes three seconds
+ * to fail.
  */
 const attemptsMax = 4;
 
@@ -156,8 +160,8 @@ const isTimeout = (error: unknown): boolean => error instanceof ProxyCallError &
 
 /**
  * Whether a `reset_peer` toxic comes after another toxic on the same stream. If so, the proxy must be
- * recreated instead of updated. While a connection is being reset, the earlier toxic blocks because nothing
- * reads its output, and an API call that updates or removes that toxic would block too.
+ * recreated instead of updated. During a connection reset, nothing reads the earlier toxic's output, so that
+ * toxic blocks. An API call that updates or removes it would block too.
  */
 function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
   return inOrder.some(
@@ -167,10 +171,12 @@ function resetsBehind(inOrder: readonly NamedToxic[]): boolean {
 }
 
 /**
- * Whether a toxic that stays was added after one of the `leaving` toxics on the same stream. If so, the proxy
- * must be recreated to avoid a bug in Toxiproxy 2.12. When the sender has closed a connection, a removed
- * toxic leaves a stub in that connection's chain. If a later toxic still buffers bytes, the chain's indexes
- * are wrong, and adding the next toxic crashes the server (index out of range in `AddToxic`).
+ * Whether one of the `leaving` toxics is followed, on the same stream, by a toxic that stays. If so, the
+ * proxy must be recreated, because a plain removal can trigger a crash in Toxiproxy 2.12.
+ *
+ * The bug affects connections that the sender has closed while a later toxic still buffers bytes. The removed
+ * toxic leaves a stub in the connection's list of toxics, so the list's indexes are wrong. Adding the next
+ * toxic then crashes the server (index out of range in `AddToxic`).
  */
 function hasLater(inOrder: readonly NamedToxic[], leaving: ReadonlySet<string>): boolean {
   return inOrder.some(

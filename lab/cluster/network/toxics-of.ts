@@ -2,23 +2,24 @@
 import type { Flow, LinkEffect, LinkRule } from './links.ts';
 
 /**
- * A proxy through which `from` connects to the node `to`. `from` is a node, `clients`, or a sender whose link
- * is never given faults, such as `observer`.
+ * A proxy through which `from` connects to the node `to`. `from` is a node, `clients` or another sender in
+ * the lab, such as `observer`. Faults are injected only into the links of nodes and `clients`.
  */
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
   /**
    * This proxy's position on a link whose messages are captured. Toxiproxy cannot parse messages, so such a
-   * link has three proxies in a row: Toxiproxy, the capture proxy, and Toxiproxy again. Toxics must act only
-   * on bytes that were already captured, so toxics for requests go on the last proxy, and toxics for
-   * responses on the first.
+   * link has three proxies in a row: Toxiproxy, the capture proxy, and Toxiproxy again. A message must be
+   * captured before a toxic delays or drops it. So toxics for requests go on the last proxy. Responses travel
+   * the other way, so their toxics go on the first proxy.
    */
   readonly hop?: 'before-capture' | 'capture' | 'after-capture';
 }
 
 /**
- * Whether this proxy, rather than another proxy of the same link, gets the toxics for the direction `stream`.
+ * Whether the toxics for the direction `stream` belong on this proxy. A link can consist of several proxies,
+ * and only one of them gets those toxics.
  */
 export function takesToxics({ hop }: DirectedProxy, stream: ToxicPlacement['stream']): boolean {
   return hop === undefined || hop === (stream === 'upstream' ? 'after-capture' : 'before-capture');
@@ -45,9 +46,9 @@ type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' }>;
  */
 const holdMs = 1_000_000_000;
 /**
- * A toxic that resets connections immediately. For a delayed reset, a latency toxic is put in front of it.
- * The `timeout` attribute is not used for the delay, because Toxiproxy cannot interrupt it: toxic removals
- * and new connections would block until it expired.
+ * A toxic that resets connections immediately. To delay a reset, the lab puts a latency toxic in front of
+ * this one. The `timeout` attribute could also delay the reset, but Toxiproxy cannot interrupt that wait.
+ * Toxic removals and new connections would block until the wait ended.
  */
 const reset: ToxicBody = { type: 'reset_peer', attributes: { timeout: 0 } };
 const blackHole: ToxicBody = { type: 'timeout', attributes: { timeout: 0 } };
@@ -65,8 +66,8 @@ export function toxicsOf({ flow, effect }: LinkRule): ToxicPlacement[] {
   if (effect.kind === 'message') return [];
   const { from, to } = flow;
   const toxics = toxicsFor(effect);
-  // A one-way `close` must not close the connections that `to` opened, because that would also cut the
-  // opposite direction. On those connections, it only drops the responses from `from`.
+  // A one-way `close` fault must leave the direction from `to` to `from` working. So connections that `to`
+  // opened stay open, and only the responses from `from` on them are dropped.
   const responseToxics = effect.kind === 'close' && to !== 'clients' ? [blackHole] : toxics;
   return [
     ...(to === 'clients' ? [] : [{ from, to, stream: 'upstream', toxics } as const]),
@@ -90,7 +91,7 @@ function toxicsFor(effect: ToxicEffect): ToxicBody[] {
       return [{ type: 'bandwidth', attributes: { rate: effect.kilobytesPerSecond } }];
     case 'slicer': {
       const { averageBytes, variationBytes, delayUs } = effect;
-      // Cap the variation, because the whole Toxiproxy server crashes if it exceeds the average.
+      // Cap the variation below the average size. A larger variation crashes the whole Toxiproxy server.
       const size_variation = Math.min(variationBytes, averageBytes - 1);
       return [{ type: 'slicer', attributes: { average_size: averageBytes, size_variation, delay: delayUs } }];
     }

@@ -112,8 +112,8 @@ describe('links', () => {
     });
   });
 
-  // Toxiproxy would block on a call that changes a toxic in front of a `reset_peer`, and then on all later
-  // calls. So the lab must make no call for an individual toxic here.
+  // If a toxic is in front of a `reset_peer` toxic, changing the first toxic would block Toxiproxy's API. So
+  // the lab must recreate the whole proxy instead of changing individual toxics.
   test('are recreated if a reset comes after another toxic', async () => {
     const changed = jest.spyOn(toxiproxy.api, 'post');
     const removed = jest.spyOn(toxiproxy.api, 'delete');

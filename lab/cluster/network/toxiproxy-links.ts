@@ -24,8 +24,9 @@ export interface ProxyServer {
 }
 
 /**
- * Implements `Links` on servers with Toxiproxy's API. Each injected fault gets a sequence number, which is
- * part of the names of its toxics. So overlapping faults add up, and lifting one leaves the others active.
+ * Implements `Links` on servers with Toxiproxy's API. Each injected fault gets its own toxics, whose names
+ * contain the fault's sequence number. So several faults can affect one link, and lifting one fault leaves
+ * the others active.
  */
 export class ToxiproxyLinks implements Links {
   /** Each link with the description of its proxy. */
@@ -43,9 +44,9 @@ export class ToxiproxyLinks implements Links {
   }
 
   /**
-   * Creates the proxies on their servers. They start disabled, because the nodes are not up yet; `resume`
-   * enables the proxies to a node. Rejects with `LabError('links')` if a server does not respond or cannot
-   * listen.
+   * Creates the proxies on their servers. The proxies start disabled, because the nodes are not up yet.
+   * `resume` later enables the proxies that lead to a node. Rejects with `LabError('links')` if a server does
+   * not respond or cannot listen.
    */
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
     const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
@@ -116,8 +117,10 @@ export class ToxiproxyLinks implements Links {
 
   /**
    * Closes all links to a node that is about to be killed, and refuses new connections until `resume`. Faults
-   * stay active. Toxiproxy opens connections one at a time and without a timeout, so without this step, its
-   * attempts to reach the dead container would block the links for seconds after the node restarts.
+   * stay active.
+   *
+   * Otherwise Toxiproxy would keep trying to connect to the dead container. It makes these attempts one at a
+   * time and without a timeout. They would block the links for seconds after the node has restarted.
    */
   async suspend(node: NodeId): Promise<void> {
     await this.#enable(node, false);
@@ -157,8 +160,8 @@ export class ToxiproxyLinks implements Links {
   }
 
   /**
-   * Removes the toxics with one `remove` call per link, so that each link waits only once for its buffered
-   * bytes to drain.
+   * Removes the toxics with one `remove` call per link. Each call waits for buffered bytes to drain, so one
+   * call per toxic would be slower.
    */
   async #remove(placements: readonly LinkToxics[]): Promise<void> {
     const byLink = Map.groupBy(placements, ({ link }) => link);

@@ -40,7 +40,7 @@ async function startToxiproxy(path: string): Promise<RunningProxy> {
   };
 }
 
-/** Returns a free port. The test opens no other connection before using it, so it stays free. */
+/** Returns a free port. The port stays free, because the test opens no other connection in the meantime. */
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,6 +1,7 @@
 /**
- * Fake peers for a real etcd member. In etcd's peer protocol, each member receives messages over a long-lived
- * HTTP stream that it requests from the sender. Snapshots are sent as separate HTTP requests.
+ * Fake peers for a real etcd member. In etcd's peer protocol, the receiver of messages opens a long-lived
+ * HTTP request, and the sender streams its messages in the response. Snapshots are sent as separate HTTP
+ * requests.
  */
 import { Agent, createServer, get, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
@@ -42,7 +43,10 @@ interface PeerLink {
   /** The fake peer's advertised URL. */
   readonly url: string;
   readonly members: FakeMembers;
-  /** Whether the peer is in the initial configuration. If not, the real member does not know it at first. */
+  /**
+   * Whether the fake peer is in the initial configuration. If not, the real member initially does not know
+   * this peer.
+   */
   readonly isMember: boolean;
 }
 
@@ -112,7 +116,8 @@ class EtcdPeer implements FakePeer {
       'x-etcd-cluster-id': this.#link.members.cluster,
       'x-server-version': version,
       'x-min-cluster-version': '3.0.0',
-      // This header lets the member respond even if it has lost its log and therefore knows no peers.
+      // This header gives the member the fake peer's URL. A member that has lost its log knows no peers, and
+      // could not respond otherwise.
       'x-peerurls': this.#link.url,
     };
   }
@@ -159,8 +164,8 @@ class EtcdPeer implements FakePeer {
     this.#fromMember.once('response', (stream) => {
       let rest: Buffer = Buffer.of();
       stream.on('error', () => undefined);
-      // The member refuses the stream if it does not know this peer. Keep the pending RPCs, because the
-      // member may still send its responses as separate POST requests.
+      // The member refuses the stream if it does not know this peer. Keep waiting for responses to the RPCs
+      // already sent, because the member may send those responses as POST requests.
       if (stream.statusCode !== 200) return void stream.resume();
       stream.once('close', this.#abandonCalls);
       stream.on('data', (data: Buffer) => {
@@ -195,8 +200,8 @@ class EtcdPeer implements FakePeer {
     for (const open of this.#open) {
       const response = readResponse(message, open.call, open.isHeartbeat);
       if (response === undefined) continue;
-      // etcd sends a single response for appends that arrive together, so this response resolves all
-      // identical pending RPCs. Otherwise a retransmitted RPC would wait forever for a second response.
+      // etcd sends only one response for appends that arrive together. So use this response for every
+      // identical RPC that is still waiting. Otherwise a retransmitted RPC would wait forever.
       const isRepeated = (pending: OpenCall): boolean =>
         pending.isHeartbeat === open.isHeartbeat && isDeepStrictEqual(pending.call, open.call);
       this.#close(isRepeated, response);

@@ -19,8 +19,9 @@ export async function openPeers(
 }
 
 /**
- * Wraps the fake peers for etcd and hashicorp/raft, which expect a whole snapshot in one message. The wrapper
- * buffers `InstallSnapshot` chunks until the last one, and sends a heartbeat in place of each earlier chunk.
+ * Wraps the fake peers for etcd and hashicorp/raft. These libraries expect a whole snapshot in one message.
+ * So the wrapper collects the `InstallSnapshot` chunks, and sends them together when the last chunk arrives.
+ * For each earlier chunk, it sends a heartbeat instead.
  */
 function withWholeSnapshots(peers: PeerSimulator): PeerSimulator {
   const partial = new Map<NodeId, string>();

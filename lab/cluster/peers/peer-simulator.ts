@@ -7,9 +7,10 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 
 export interface PeerEvents {
   /**
-   * Called when the node sends an RPC to the peer `to`. `respond` may be called at once, later or never; only
-   * its first call counts.
-   * @param lose drops the RPC. This closes the connection in protocols that match responses by order.
+   * Called when the node sends an RPC to the peer `to`. The handler can call `respond` at once, later or
+   * never. Only the first call of `respond` has an effect.
+   * @param lose drops the RPC. If the protocol matches responses to requests by their order, `lose` closes
+   * the connection.
    */
   onCall(to: NodeId, call: Call, respond: (response: RpcResponse) => void, lose?: () => void): void;
   /** Called when the node sends data that is invalid in its peer protocol. */
@@ -51,8 +52,8 @@ export interface FakePeer {
   call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined>;
   hangUp(): void;
   /**
-   * Closes the connections and never reconnects. A later RPC could otherwise reach a different node that has
-   * started listening on the same address.
+   * Closes the connections for good. If the fake peer reconnected, a late RPC could reach a different node
+   * that now listens on the same address.
    */
   end(): void;
 }

@@ -18,9 +18,11 @@ export async function killMarked(variable: string): Promise<void> {
 }
 
 /**
- * Kills all processes that `search` finds, and resolves when none is left. It first pauses them all with
- * SIGSTOP, and only then sends SIGKILL. This defeats processes that respawn each other: paused processes
- * still count towards their user's process limit, so new forks eventually fail.
+ * Kills all processes that `search` finds, and resolves when none is left.
+ *
+ * Processes that respawn each other could outrun SIGKILL. So all processes are first paused with SIGSTOP, and
+ * then killed together. Paused processes still count towards their user's process limit, so new forks
+ * eventually fail.
  * @param name describes the processes in the error message
  * @throws LabError `environment` if some processes cannot be killed
  */

@@ -20,7 +20,8 @@ export async function listenersOn(
   const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
   if (listeners.length > 0) return listeners;
   if (files.includes(undefined)) return 'unknown';
-  // Read the sockets again: the listener may have been one of `processes` that has exited meanwhile.
+  // Check that the port still has a listener. The listener may have been one of `processes`, and may have
+  // exited during the search.
   return (await socketsOn(port)).length > 0 ? 'outsider' : 'nobody';
 }
 

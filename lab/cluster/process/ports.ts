@@ -5,8 +5,8 @@ import { lockName } from '../../support/lock-name.ts';
 import { ephemeralPorts, type EphemeralPorts } from './proc.ts';
 
 /**
- * Ports are locked in aligned blocks of this size. So two runs whose port ranges overlap always compete for
- * the same lock, even if they need different numbers of ports.
+ * Ports are locked in aligned blocks of this size. If the port ranges of two test runs overlap, they share at
+ * least one block, and only one run can lock that block.
  */
 const blockPorts = 64;
 const lowestPort = 10_240;
@@ -16,8 +16,8 @@ const blocksTriedMax = 1000;
 /** The source address of all loopback connections. */
 const usualHost = '127.0.0.1';
 /**
- * The fallback address. No connection originates from it, so even ports in the ephemeral range stay free on
- * it.
+ * The fallback address. Outgoing connections never use this address as their source, so they cannot occupy
+ * its ports, not even those in the ephemeral range.
  */
 const otherHost = '127.0.0.2';
 
@@ -29,10 +29,12 @@ export interface PortRange extends Disposable {
 }
 
 /**
- * Reserves `count` consecutive ports outside the kernel's ephemeral port range. Ephemeral ports are unsafe
- * for nodes: a connection to a dead node's port can connect to itself, and a restarting node may find its
- * port taken. If all ports are ephemeral, the ports are reserved on 127.0.0.2 instead. Rejects with
- * `LabError('port')`, which names the busy port if `firstPort` was given.
+ * Reserves `count` consecutive ports outside the kernel's ephemeral port range. If all ports are ephemeral,
+ * reserves ports on 127.0.0.2 instead. Rejects with `LabError('port')`, which names the busy port if
+ * `firstPort` was given.
+ *
+ * Ephemeral ports are unsafe, because the kernel can give a dead node's port to an outgoing connection. The
+ * node then cannot restart. A socket that dials the dead node can even connect to itself.
  * @param random returns a number in [0, 1), so that concurrent runs start their search at different ports
  */
 export async function reservePorts(

@@ -66,16 +66,17 @@ export function processIds(): number[] {
 }
 
 /**
- * A zombie counts as alive while it has other threads, because it keeps its files and ports until they exit.
+ * A zombie process counts as alive while some of its threads are still running, because those threads keep
+ * its files and ports open.
  */
 export function isAlive({ state, threads }: ProcessStat): boolean {
   return !'ZX'.includes(state) || threads > 1;
 }
 
 /**
- * Whether SIGSTOP has taken effect on all threads of a process. A thread in state D counts as stopped,
- * because it will stop before it runs again. Such a thread is waiting for the disk, or for a child that was
- * stopped between `vfork` and `exec`.
+ * Whether SIGSTOP has paused all threads of a process. A thread in state D (uninterruptible wait) counts as
+ * paused, because the signal takes effect as soon as the wait ends. Such a thread may be waiting for the
+ * disk. It may also be waiting in `vfork` for a child that was paused before `exec`.
  */
 export function isStopped({ pid, state }: ProcessStat): boolean {
   if ('RS'.includes(state)) return false;

@@ -42,16 +42,16 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   const mark = { RAFT_LAB_RUN: options.runId };
   const ports = building.use(await reservePorts(portsNeeded(options.nodes.length), options.firstPort));
   const topology = createTopology(options.nodes, ports, { isDirect: options.alone !== undefined });
-  // The proxy may safely start before the watchdog is ready: if the lab dies in between, the proxy exits
-  // because its standard input closes.
+  // Start the proxy without waiting for the watchdog. If the lab dies before the watchdog is ready, the
+  // proxy's standard input closes, and the proxy exits by itself.
   const starts = [
     Watchdog.start(mark).then((started) => building.use(started)),
     options.alone === undefined
       ? ProxyProcess.start(topology.proxyAddress, mark).then((started) => building.use(started))
       : Promise.resolve(undefined),
   ] as const;
-  // Wait until both starts have settled. If one failed while the other was still in progress, the other
-  // process would never be disposed of.
+  // Wait for both starts, even if one fails. Otherwise the slower process could finish starting after the
+  // cleanup, and would be left running.
   await Promise.allSettled(starts);
   const [watchdog, proxy] = await Promise.all(starts);
   if (proxy !== undefined) watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
@@ -105,8 +105,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       // Do not throw if a kill failed: that error would hide the node's earlier start error. The watchdog
       // will try the kill again.
       if (kills.some(({ status }) => status === 'rejected')) return;
-      // Also kill processes that have this cluster's token in their environment but do not descend from a
-      // node, because an external service started them.
+      // Also kill any other process that has this cluster's token in its environment. If a node asked an
+      // external service to start a process, that process is not among the node's descendants.
       await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
     },
     resources: building,
@@ -128,8 +128,8 @@ async function disksFor(options: ClusterOptions, runDirectory: string): Promise<
 }
 
 /**
- * Returns the bytes that each node sent: upstream on connections that it dialled, and downstream on those
- * that it accepted.
+ * Returns the bytes that each node has sent. This adds the upstream bytes of the connections that the node
+ * opened and the downstream bytes of the connections that it accepted.
  */
 function sentBytes(
   nodes: readonly NodeId[],

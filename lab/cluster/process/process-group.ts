@@ -19,8 +19,8 @@ export function processGroupOf(pid: number): ProcessGroup {
 /** Sends SIGKILL to a running or paused process group, and resolves when all its processes have exited. */
 export async function killGroup({ pid }: ProcessGroup): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
-  // A group that has only zombies left still accepts signals. Detecting that case means reading every process
-  // in /proc, so do it only after a few tries; most groups are gone by then.
+  // Sending a signal still succeeds if the group has only zombies left. Detecting that case is slow, because
+  // it reads every process in /proc. So check only after a few signals, when most groups are gone anyway.
   for (let signals = 1; signalTo(-pid, 'SIGKILL'); signals++) {
     if (signals > signalsBeforeScan && !livingProcesses().some(({ processGroup }) => processGroup === pid))
       return;

@@ -116,8 +116,8 @@ class ProcessIncarnation implements Incarnation {
   }
 
   async quit(): Promise<void> {
-    // Signal only processes that have a SIGQUIT handler. SIGQUIT would kill the others, such as a wrapper
-    // shell, at once.
+    // Send SIGQUIT only to processes that have a handler for it. A process without a handler, such as a
+    // wrapper shell, would die at once.
     const processes = this.#tree.search().find();
     const catchers = processes.filter(({ pid }) => catchesSignal(pid, 'SIGQUIT'));
     if (catchers.length > 0) this.#options.log.note(stacksMark);
@@ -180,8 +180,9 @@ class ProcessIncarnation implements Incarnation {
 }
 
 /**
- * Builds the node's command. With an adapter, each node gets its own hosts file. A peer has the same host
- * name for all nodes, but each node must resolve it to a different proxy, so that faults can target one link.
+ * Builds the node's command. If the node runs through an adapter, it also gets its own hosts file. That file
+ * maps each peer's host name to the proxy for the link from this node to that peer. So a fault can target a
+ * single link, although all nodes use the same host names.
  */
 async function commandOf(options: ProcessHostOptions): Promise<Command> {
   const { command, launch, hosts, hostsFile, directory, user, log } = options;

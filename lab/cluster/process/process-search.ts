@@ -1,15 +1,15 @@
 import { isAlive, processIds, readStat, type ProcessStat } from './proc.ts';
 
 /**
- * How often one search may list /proc. Without a limit, it would never end on a machine where processes keep
- * exiting before they can be read.
+ * The maximum number of times that one search lists /proc. A search lists again whenever a listed process
+ * exits before it is read. On a busy machine, that could go on forever.
  */
 const listingsMax = 100;
 
 /**
- * Finds the live processes that match a condition. Only the first `find` reads every process (14 µs each);
- * later calls read only the earlier matches and new pids. So use an instance only for one short polling loop:
- * if the pid of a process that did not match is reused between two calls, the new process is missed.
+ * Finds the live processes that match a condition. The first `find` reads every process (14 µs each), and
+ * remembers the pids that did not match. Later calls skip those pids, and would miss a new process that
+ * reuses one. So use each instance only for one short polling loop.
  */
 export class ProcessSearch {
   readonly #matches: (stat: ProcessStat, found: ReadonlyMap<number, ProcessStat>) => boolean;
@@ -36,8 +36,8 @@ export class ProcessSearch {
         .toSorted((a, b) => a.startTime - b.startTime);
       for (const stat of living) if (this.#matches(stat, found)) found.set(stat.pid, stat);
       this.#others = new Set(listed.filter((pid) => !found.has(pid)));
-      // List again if a process exited before it was read, because it may have left a child that the listing
-      // missed.
+      // List /proc again if a process exited before it could be read. That process may have started a child
+      // after the listing.
       if (living.length === unread.length) break;
     }
     return [...found.values()];

@@ -1,9 +1,12 @@
 /**
  * Tracks a command and all its descendants. That is hard, because a descendant can change its process group,
- * session, parent and environment (`timeout`, `setsid`, a double fork, `env -i`), and an unprivileged user
- * cannot create a cgroup. So each command is tagged by setting its RLIMIT_LOCKS to a random number. Linux has
- * not enforced that limit since 2.4.25, every descendant inherits it, and any user can read it in /proc. If
- * the tag is lost (`su` resets limits), the session and the parent still identify the process.
+ * session, parent and environment (`timeout`, `setsid`, a double fork, `env -i`). A cgroup would solve the
+ * problem, but an unprivileged user cannot create one.
+ *
+ * So the lab tags each command by setting the resource limit RLIMIT_LOCKS to a random number. Every
+ * descendant inherits that limit, and any user can read it in /proc. The tag is harmless, because Linux has
+ * not enforced the limit since 2.4.25. `su` resets limits and so removes the tag. Such a process is still
+ * recognized by its session or its parent.
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -47,8 +50,8 @@ export class ProcessTree {
   /** Returns a search that finds the tree's live processes. */
   search(): ProcessSearch {
     const root = this.#root;
-    // The session ID equals the root's pid. If another process now has that pid, the session has ended, and
-    // the ID no longer identifies this tree.
+    // The session ID equals the pid of the tree's root process. If another process has since reused that pid,
+    // the tree's session has ended, and the ID no longer identifies this tree.
     const hasSession = (readStat(root.pid) ?? root).startTime === root.startTime;
     return new ProcessSearch(({ pid, parent, session, startTime }, found) => {
       const belongs =
@@ -81,8 +84,8 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGSTOP, and resolves when all processes are paused. Parents are paused before their children's
-   * process groups, because a running shell with job control would treat a paused job as finished.
+   * Sends SIGSTOP, and resolves when all processes are paused. Parents are paused before their children.
+   * Otherwise a shell with job control would see its child stop, and would treat the child as finished.
    * @throws LabError `environment` if a process keeps running
    */
   async pause(): Promise<void> {
@@ -94,8 +97,8 @@ export class ProcessTree {
     let stoppedBefore = new Set<number>();
     for (;;) {
       const all = search.find();
-      // A process may fork after it was listed and before it stops. So finish only if every process in this
-      // listing was already stopped in the previous round.
+      // A process can still fork just before it is paused. So return only if every process found now was
+      // already paused in the previous round.
       if (all.every(({ pid }) => stoppedBefore.has(pid))) return;
       stoppedBefore = new Set(
         all
@@ -119,9 +122,9 @@ export class ProcessTree {
 }
 
 /**
- * Sends the signal to the process group of each process, so that it also reaches a child that is just being
- * forked. This hits no unrelated process: a process can join only a group in its own session, and all these
- * sessions were started within the tree.
+ * Sends the signal to the process group of each process. Signalling the group also reaches a child that is
+ * just being forked. These groups contain no unrelated processes: a group never spans Unix sessions, and the
+ * tree's processes started all of these sessions.
  */
 function signalGroups(processes: readonly ProcessStat[], signal: NodeJS.Signals): ReadonlySet<number> {
   // A process that is being reaped shows group 0, which `kill` would interpret as the lab's own group.

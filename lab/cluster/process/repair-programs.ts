@@ -19,8 +19,8 @@ export async function repairPrograms(copy: string): Promise<void> {
     await chmod(file, (await stat(file)).mode | 0o755);
     if (head.includes('\0') || !/^\xEF\xBB\xBF|\r\n/.test(head)) continue;
     const text = (await readFile(file, 'latin1')).replace(/^\xEF\xBB\xBF/, '');
-    // A NUL byte means that binary data, such as an archive, is appended to the script. Editing would corrupt
-    // it.
+    // A NUL byte means that binary data, such as an archive, is appended to the script. Changing line endings
+    // would corrupt that data.
     if (text.includes('\0')) continue;
     const end = lineEndingsMatterUntil(text);
     await writeFile(file, text.slice(0, end).replaceAll('\r\n', '\n') + text.slice(end), 'latin1');

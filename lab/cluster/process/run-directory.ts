@@ -16,15 +16,16 @@ export function runDirectoryOf(runId: string): string {
 }
 
 /**
- * Returns the folder for a run's disk images. Its name includes the machine's boot ID, so that images from
- * before a reboot can be recognized. Those are no longer mounted and can be deleted.
+ * Returns the folder for a run's disk images. The folder's name includes the machine's boot ID. This
+ * identifies images from before a reboot, which are no longer mounted and can be deleted.
  */
 export function imagesOf(runDirectory: string): string {
   return join(runDirectory, imagesPrefix + bootId());
 }
 
 /**
- * Removes the disk images of runs that a reboot interrupted. The reboot also killed their cleanup processes.
+ * Removes the disk images of test runs that were interrupted by a reboot. Those runs had no chance to clean
+ * up.
  */
 export async function removeOldImages(): Promise<void> {
   const runs = (await readdir(tmpdir())).filter((name) => name.startsWith(directoryPrefix));

@@ -1,7 +1,7 @@
 /**
  * When grading runs as root, each student's submission runs as a sandbox user: a random user ID that has no
  * account and runs nothing else. The submission can then write only to its own folder, and all its processes
- * can be found afterwards. The lab stores this ID nowhere except as the owner of the submission's folder.
+ * can be found afterwards. The sandbox user owns the submission's folder, and the lab looks the ID up there.
  */
 import { randomInt } from 'node:crypto';
 import { chmod, lchown, readdir, stat } from 'node:fs/promises';
@@ -49,8 +49,8 @@ export async function giveToSandboxUser(directory: string): Promise<SandboxUser>
 }
 
 /**
- * Returns the sandbox user who owns this folder. If there is none, its programs run as the same user as the
- * lab.
+ * Returns the sandbox user who owns this folder, or undefined if the owner is not a sandbox user. In that
+ * case, programs in the folder run as the same user as the lab.
  */
 export async function sandboxUserOf(directory: string): Promise<SandboxUser | undefined> {
   const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
@@ -85,9 +85,9 @@ export async function killUser({ uid }: Pick<SandboxUser, 'uid'>): Promise<void>
 const holders = new Map<number, number>();
 
 /**
- * Registers a cluster or build that runs as `user`; dispose of the result when it ends. Several may be
- * registered at once. When the last registration is disposed of, all remaining processes of the user are
- * killed.
+ * Registers a cluster or build that runs as `user`. Dispose of the result when the cluster or build ends.
+ * Several clusters and builds can share a user. When the last of them ends, all remaining processes of that
+ * user are killed.
  */
 export function runAs(user: SandboxUser): AsyncDisposable {
   const { uid } = user;

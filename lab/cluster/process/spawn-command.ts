@@ -1,7 +1,7 @@
 /**
- * Starts a node's command through a shell that prepares the process and then calls `exec`. The shell reports
- * its progress on file descriptor 3, so that a failure of the shell is never confused with an exit of the
- * node.
+ * Starts a node's command through a wrapper shell, which prepares the process and then calls `exec`. The
+ * shell reports its progress on file descriptor 3. These reports let the lab distinguish a failure of the
+ * shell from an exit of the node.
  */
 import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
@@ -45,15 +45,15 @@ export interface SpawnedCommand {
   /** Resolves when the command's own process has exited. */
   readonly exited: Promise<NodeEnd>;
   /**
-   * Call this after all the command's processes have exited. Resolves with the last output, and with whether
-   * the shell's `exec` of the command succeeded.
+   * Call this after all the command's processes have exited. Resolves with the last output, and with
+   * `wasExecuted`, which is false if the wrapper shell failed to `exec` the command.
    */
   readonly finish: () => Promise<{ readonly output: string; readonly wasExecuted: boolean }>;
 }
 
 /**
- * Starts the wrapper shell, and resolves just before the shell calls `exec` on the command. That call may
- * still fail, which `finish` in the result reports.
+ * Starts the wrapper shell, and resolves just before the shell calls `exec` on the command. The `exec` can
+ * still fail. Call `finish` on the result to find out.
  * @throws LabError `environment`
  */
 export async function spawnCommand(command: Command): Promise<SpawnedCommand> {

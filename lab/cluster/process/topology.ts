@@ -23,7 +23,7 @@ const clientsAt = 100;
 
 /**
  * Assigns all addresses. The proxies that lead to one node share a port but have different loopback
- * addresses. So the node can advertise a single `name:port`, and each peer resolves the name to its own
+ * addresses. So the node can advertise a single `name:port`, and each peer resolves that name to a different
  * proxy.
  * @param ports a range of `portsNeeded` consecutive ports
  * @param isDirect whether nodes and clients connect to the nodes directly, without a proxy

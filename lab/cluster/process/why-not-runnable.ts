@@ -36,9 +36,9 @@ export async function whyNotEnterable(directory: string): Promise<string | undef
 }
 
 /**
- * Returns a message with the reason why the command cannot start and the fix, or undefined if nothing is
- * wrong with its files. Call this only after the command has failed, because some commands start despite such
- * a defect, for example under an emulator.
+ * Looks for a defect in the command's files that would keep it from starting. Returns a message with the
+ * cause and the fix, or undefined if there is no defect. Call this only after the command has failed. Some
+ * commands start despite a defect: for example, a binary for another CPU can run under an emulator.
  * @param path the command's `PATH`
  */
 export async function whyNotRunnable(

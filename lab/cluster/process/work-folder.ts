@@ -6,17 +6,18 @@ import { usage } from '../../support/lab-error.ts';
 import { isRoot } from './sandbox-user.ts';
 
 /**
- * Creates the folder for copies of students' submissions. Other accounts cannot list it, because a build
- * could leave a setuid program there. If the lab runs as root, they may traverse it, so that each sandbox
- * user can reach its own submission.
+ * Creates the folder for copies of students' submissions. Other users may not list the folder, because a
+ * build could leave a setuid program there. If the lab runs as root, each submission runs as a separate
+ * sandbox user. Other users then get permission to traverse the folder, so that each can reach its own
+ * submission.
  */
 export async function makeWorkFolder(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: isRoot() ? 0o711 : 0o700 });
 }
 
 /**
- * Returns the folder with this name in the temporary directory, and creates it if necessary.
- * @throws LabError `usage` if another user owns it
+ * Returns the folder with this name in the temporary directory, and creates the folder if necessary.
+ * @throws LabError `usage` if another user owns the folder
  */
 export async function ownTemporaryFolder(name: string): Promise<string> {
   const folder = join(tmpdir(), name);

@@ -1,6 +1,6 @@
 /**
  * The interface for encoding and decoding the peer messages of a Raft library. `known-protocols.ts` lists the
- * implementations. They know nothing about the test cases that use them.
+ * implementations, which do not depend on any test case.
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -10,8 +10,8 @@ export interface PeerProtocol {
   /** The TLS settings, if connections are encrypted. */
   readonly tls?: SecureContextOptions | undefined;
   /**
-   * Whether responses must arrive in the order of their RPCs, because they carry no ID. If so, the lab can
-   * drop a message only by also closing its connection.
+   * Whether responses carry no ID and must therefore arrive in the order of their RPCs. If so, the lab must
+   * close the connection when it drops a message, or later responses would be matched to the wrong RPCs.
    */
   readonly respondsInOrder: boolean;
   /** The bytes that start each connection. */
@@ -60,8 +60,8 @@ export interface ParsedResponse {
 type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';
 
 /**
- * Thrown if a test case sends an RPC that the node's peer protocol cannot express. The message gives the
- * reason.
+ * Thrown if a test case sends an RPC that the node's peer protocol cannot express. The error message gives
+ * the reason.
  */
 export class Untranslatable extends Error {
   override readonly name = 'Untranslatable';

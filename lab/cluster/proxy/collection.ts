@@ -22,7 +22,10 @@ export class ProxyCollection {
    * counting.
    */
   readonly traffic = new Map<string, Traffic>();
-  /** The message capture, if enabled. Only proxies that are created after it is set use it. */
+  /**
+   * The message capture, if enabled. Set it before creating proxies, because existing proxies do not pick it
+   * up.
+   */
   messageCapture: MessageCapture | undefined;
 
   get(name: string): Proxy {

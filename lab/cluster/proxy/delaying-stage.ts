@@ -79,8 +79,8 @@ export class DelayingStage implements ToxicStage {
       this.#forward(bytes);
       this.#schedule();
     };
-    // Forward each chunk in a separate event loop iteration, so that it is a separate write to the kernel.
-    // Timers cannot wait less than 1 ms, so shorter delays add up until they reach 1 ms.
+    // Forward each chunk in a separate event loop iteration, so that each chunk is a separate write to the
+    // kernel. Timers cannot wait less than 1 ms. So a chunk that is due sooner is forwarded without a timer.
     const waitMs = dueMs - performance.now();
     if (waitMs < 1) {
       const turn = setImmediate(pass);

@@ -81,8 +81,8 @@ export class Proxy {
 
   async #start(): Promise<void> {
     if (this.#server !== undefined) return;
-    // Allow half-open sockets, so that a close is forwarded only after the bytes that toxics are still
-    // delaying.
+    // Allow half-open sockets. If one side closes while a toxic still delays some bytes, the other side must
+    // receive those bytes before the close.
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) =>
       this.#accept(client),
     );
@@ -96,7 +96,8 @@ export class Proxy {
   }
 
   /**
-   * Stops listening and drops all connections. It does not wait for them to close, because one may be stuck.
+   * Stops listening and drops all connections. It does not wait for the connections to close, because a stuck
+   * connection may never do so.
    */
   #stop(): void {
     this.#server?.close();

@@ -46,7 +46,8 @@ export function launchOf(
 
 /**
  * Whether the nodes use the peer protocol of `docs/rpc.md`. A node with fake peers always does. Otherwise the
- * user's `RAFT_RPC` decides; by default, the protocol is used if messages are captured.
+ * user can choose by setting `RAFT_RPC`. If the user has not, the nodes use that protocol only if messages
+ * are captured.
  */
 export function usesRpc({ env, alone, strikesMessages }: ClusterOptions): boolean {
   return alone !== undefined || (env.RAFT_RPC ?? (strikesMessages === true ? 'on' : 'off')) === 'on';

@@ -39,7 +39,7 @@ export class NodeLog implements AsyncDisposable {
 
   /**
    * Call this before each start of the node. It clears the output kept in memory, and writes a marker line to
-   * the file. Code that reads stored log files parses that line.
+   * the file. Other code parses the marker line, so its format must not change.
    */
   startIncarnation(): void {
     this.#incarnations += 1;

@@ -73,8 +73,8 @@ export class NodeSupervisor {
   }
 
   async kill(): Promise<void> {
-    // Also resume the disk, because a process that is blocked on a stalled disk cannot die. SIGKILL is
-    // already pending by then, so the node does not continue to run.
+    // Also resume the disk, because a process cannot die while it is blocked on a stalled disk. SIGKILL is
+    // sent first, so the node does not continue to run.
     await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
   }
 
@@ -161,8 +161,8 @@ export class NodeSupervisor {
       this.#onEnd(running, whole);
     });
     try {
-      // Open the links only now that the node has an address. Until the node listens, connection attempts are
-      // then refused at once instead of hanging in Toxiproxy.
+      // Open the links only now, when the node has an IP address. Toxiproxy's connection attempts are then
+      // refused at once until the node listens. Without an address, those attempts would hang.
       await gate.resume(id);
       await untilReady({
         node: id,
@@ -193,9 +193,9 @@ export class NodeSupervisor {
   }
 
   /**
-   * Reports the exit if it was unexpected. The links to the node are left open, because closing them would be
-   * slow: Toxiproxy first waits for its pending connection attempts to the node, and each takes three seconds
-   * to fail.
+   * Reports the exit if it was unexpected. The links to the node stay open, because closing them would be
+   * slow. Toxiproxy would first wait for its connection attempts to the dead node, and each attempt takes
+   * three seconds to fail.
    */
   #onEnd(running: Running, end: NodeEnd): void {
     const { id, log, onExit, onFailure } = this.#options;

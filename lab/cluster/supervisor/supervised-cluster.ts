@@ -136,8 +136,8 @@ export class SupervisedCluster implements Cluster {
         const peers = fakePeersOf(node);
         const addresses = { peers, name: node, node: new URL(originOf(node, 'peers')).host };
         const fakePeers = await openPeers(adapter?.wire, addresses, events, { voters, names, token });
-        // The links to these peers are closed, because no real node runs there. Open them now that the fake
-        // peers are listening.
+        // The links to these peers are still closed, because a link normally opens when a real node starts.
+        // Open them now that the fake peers are listening.
         await Promise.all([...peers.keys()].map((peer) => links.resume(peer)));
         return fakePeers;
       });
@@ -208,7 +208,8 @@ export class SupervisedCluster implements Cluster {
       const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
       return launchOf(id, options, token, { ...addresses, names, ...membership }, parts.inherited);
     };
-    // Only systems with an adapter need host names, because their members exchange addresses.
+    // Only systems with an adapter need host names. Their nodes send each other addresses, so an address must
+    // be valid on every node.
     const hosts = adapter && hostsOf(addresses.peers);
     const disk = parts.disks.disks.get(id);
     const supervisor = new NodeSupervisor({

@@ -25,9 +25,10 @@ export interface ReadinessOptions {
 
 /**
  * Waits until `GET /status` returns 200 with a JSON object. Rejects with the signal's reason or with a
- * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body. To
- * allow for a busy machine, the timeout is extended by the time that processes wait for a CPU, and it
- * restarts if the lab's event loop stalls.
+ * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body.
+ *
+ * The timeout allows for a busy machine. Time that processes spend waiting for a CPU extends the timeout, and
+ * a stall of the lab's event loop restarts it.
  */
 export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
@@ -45,8 +46,8 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     try {
       response = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {
-      // The last poll may time out only because the deadline shortened it. In that case, keep the earlier
-      // problem, which is more informative.
+      // The last poll gets only the time left until the deadline, so its timeout says little about the node.
+      // In that case, report the error of the previous poll.
       const cutShort =
         timeoutMs < pollTimeoutMs && error instanceof EndpointError && error.code === 'timeout';
       if (!cutShort || lastProblem === undefined) lastProblem = messageOf(error);

@@ -3,7 +3,10 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Cluster, AccessPath, NodeExit } from '../cluster.ts';
 import { eventually } from './eventually.ts';
 
-/** A peer counts as cut off after this much silence, in which it should have sent twelve `hello` messages. */
+/**
+ * A peer counts as cut off if no message from it arrives for this long. Normally twelve `hello` messages
+ * arrive in that time.
+ */
 export const silenceMs = 600;
 /** The timeout for a request that the test expects to be lost. */
 export const lostRequestTimeoutMs = 400;

@@ -6,8 +6,8 @@ import { optionsOf } from './options.ts';
 
 const [runId = '', logDirectory = ''] = process.argv.slice(2);
 const node = fileURLToPath(new URL('./echo-node.mjs', import.meta.url));
-// The daemon keeps RAFT_DATA only so that the test can find it. The lab does not use the variable for
-// cleanup.
+// The daemon keeps RAFT_DATA in its environment only so that the test can find the process. The lab's cleanup
+// does not use that variable.
 const daemon = '(env -i RAFT_DATA="$RAFT_DATA" setsid sleep 600 &)';
 const cluster = await createProcessCluster({
   runId,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { livingProcesses } from '../process/proc.ts';
 
 /**
- * Lists what still exists on this machine of one process cluster: its directory, its node processes
+ * Lists everything that a process cluster has left on this machine: its directory, its node processes
  * (identified by `RAFT_DATA`), its proxy and watchdog processes, and its loop devices.
  */
 export function leftoversOf(runId: string): string[] {

@@ -14,9 +14,9 @@ const startTimeoutMs = 120_000;
 export type Release = () => void;
 
 /**
- * A child process that outlives the lab just long enough to clean up after it. It waits for the pipe from the
- * lab to close, which happens even on `kill -9`. Disposing of the watchdog also closes the pipe, and so
- * cleans up every resource that is still registered.
+ * A child process that cleans up after the lab has exited. The watchdog waits for its pipe from the lab to
+ * close, which happens even on `kill -9`. It then cleans up every resource that is still registered, and
+ * exits. Disposing of this object also closes the pipe.
  */
 export class Watchdog implements AsyncDisposable {
   readonly #child: ChildProcess;
@@ -65,7 +65,7 @@ export class Watchdog implements AsyncDisposable {
 
   /**
    * Registers `leftover` for cleanup when the lab exits. The registration is written to the watchdog's pipe
-   * before this returns, so it holds even if the lab is killed right afterwards.
+   * before this method returns. So the cleanup happens even if the lab is killed right afterwards.
    */
   guard(leftover: Leftover): Release {
     const id = ++this.#leftovers;

@@ -1,6 +1,6 @@
 /**
- * The adapter for NATS JetStream. The key-value store is a stream with one subject per key, which retains
- * only the last message of each subject. A message's sequence number is the version of its key.
+ * The adapter for NATS JetStream. The key-value store is a stream with one subject per key. The stream
+ * retains only the last message of each subject. That message's sequence number serves as the key's version.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Adapter, NodeHandle, AdapterStatus } from '../adapter.ts';

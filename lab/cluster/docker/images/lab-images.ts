@@ -33,8 +33,8 @@ export async function prepareNodeImage(engine: Docker, progress: ShowLine): Prom
 }
 
 /**
- * An image that adds files of this checkout to the Node.js base image. Its tag is a hash of those files, so
- * it is rebuilt only when they change.
+ * An image that adds files of this source checkout to the Node.js base image. The tag is a hash of those
+ * files, so the image is rebuilt only when they change.
  */
 interface CheckoutImage {
   /** The image's name without a tag, such as `raft-lab/node`. */

@@ -30,7 +30,7 @@ const goBuildTimeoutMs = 300_000;
 
 /**
  * The file that records why Toxiproxy could be neither pulled nor built. An attempt can take minutes, so
- * after a failure it is not repeated for every cluster.
+ * later clusters read this file instead of trying again at once.
  */
 const failureFile = '.cache/toxiproxy-unavailable';
 const retryAfterMs = 15 * 60_000;

@@ -85,8 +85,8 @@ interface ContainerSize {
 
 /**
  * Tracks the container that runs the current Dockerfile command. Docker's builder does not limit that
- * container's processes or disk usage. But it prints the container's ID before starting it, so the lab can
- * set a process limit and measure the disk usage itself.
+ * container's processes or disk usage. But the builder prints the container's ID, with which the lab can set
+ * a process limit and measure the disk usage.
  */
 class BuildStep {
   readonly #engine: Docker;
@@ -119,7 +119,8 @@ class BuildStep {
         this.#lastBytes = bytes;
       }
     } catch {
-      // The command has exited. Its files are counted in the next command's container.
+      // The Dockerfile command has exited. The files that it wrote are counted when the next command's
+      // container is measured.
     }
     return { bytes: this.#lastBytes - (this.#firstBytes ?? 0), files: 0 };
   }

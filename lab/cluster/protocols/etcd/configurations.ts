@@ -14,7 +14,9 @@ import { readConfChange, readConfState, type ConfChange } from './raftpb.ts';
 
 /** The values of etcd's `ConfChangeType`. */
 export const changes = { addVoter: 0, remove: 1, addLearner: 3 };
-/** etcd's bootstrap term. It has no leader; every member starts with the same log entries in this term. */
+/**
+ * etcd's bootstrap term, which has no leader. Every member starts with the same log entries from this term.
+ */
 const firstTerm = 1;
 
 export class EtcdConfigurations {
@@ -45,8 +47,8 @@ export class EtcdConfigurations {
   }
 
   /**
-   * Returns the configuration of a log whose last entry has this index and term, or undefined if it is
-   * unknown.
+   * Returns the cluster configuration as of the log entry with this index and term, or undefined if that
+   * configuration is unknown.
    */
   at(index: number, term: number): Configuration | undefined {
     return term <= firstTerm ? this.#first : this.#at.get(positionKey(index, term));

@@ -1,7 +1,7 @@
 /**
- * The membership of an etcd cluster in which all members but one are fake peers. The lab's configuration
- * entries list all members, while etcd's describe a change of one member; this module translates between the
- * two.
+ * The membership of an etcd cluster with one real member, whose peers are all fake. In the lab's format, a
+ * configuration entry lists all members. In etcd's format, it describes a change to one member. This module
+ * translates between the two formats.
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../../formats/history/history.ts';
@@ -41,24 +41,24 @@ export class FakeMembers {
   }
 
   /**
-   * Records the ID that the real member uses for a peer in its messages. This may be the only way to learn
-   * the ID, because a sole voter can add a member without sending the configuration entry to any peer.
+   * Records the ID that the real member uses for a peer in its messages. The ID does not always appear in a
+   * configuration entry that a peer receives: a sole voter can add a member without replicating that entry.
    */
   setId(name: NodeId, id: string): void {
     this.#configurations.setName(id, name);
   }
 
   /**
-   * Translates an RPC from the real member: each etcd configuration change gets the whole resulting
-   * configuration.
+   * Translates an RPC from the real member into the lab's format. Each configuration change is extended with
+   * the full member list that results from it.
    */
   read(call: Call): Call {
     return call.type === 'AppendEntries' ? this.#configurations.ofEntries(call) : call;
   }
 
   /**
-   * Translates a fake peer's RPC for the real member: each whole configuration becomes an etcd configuration
-   * change.
+   * Translates an RPC from a fake peer into etcd's format. Each full member list becomes a change to one
+   * member.
    * @throws Untranslatable if a configuration cannot be reached by a single etcd change
    */
   write(call: Call): Call {

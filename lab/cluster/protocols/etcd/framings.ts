@@ -36,8 +36,9 @@ export function frameOf(content: Buffer): Buffer {
 const kinds = { alive: 0, entries: 1, whole: 2 };
 
 /**
- * Returns the framing of the `msgapp` stream, which carries only appends. An append that directly continues
- * the previous one is encoded as just its entries and the commit index (`msgappv2_codec.go` of etcd).
+ * Returns the framing of etcd's `msgapp` stream, which carries only appends. If an append starts where the
+ * previous append ended, its frame contains only the entries and the commit index (`msgappv2_codec.go` of
+ * etcd).
  */
 export function appendsOnly(): Framing {
   let [term, last] = [0, 0];
@@ -64,8 +65,9 @@ export function appendsOnly(): Framing {
     }
     if (bytes.length < end + lengthBytes) return undefined;
     const entries = contents.map(readEntry);
-    // Take the term and the previous log index from the first entry. The values from the preceding frame are
-    // missing if parsing started in the middle of the stream.
+    // This kind of frame omits the term and the previous log index, so derive both from the first entry. The
+    // preceding frame also implies them, but that frame is unknown if parsing started in the middle of the
+    // stream.
     const [first] = entries;
     if (first !== undefined) [term, last] = [first.term, first.index - 1];
     const fields = { type: types.app, term, logTerm: term, index: last, entries };

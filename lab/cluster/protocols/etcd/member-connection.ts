@@ -1,6 +1,7 @@
 /**
- * Parses one connection between two etcd members. The dialling member either requests a long-lived stream on
- * which the other member sends messages, or sends its own messages as one POST request each.
+ * Parses one connection between two etcd members. The member that opened the connection uses it in one of two
+ * ways. It receives messages by requesting a long-lived stream, or it sends messages with one POST request
+ * each.
  */
 import { lengthPrefixed, appendsOnly, type Framing } from './framings.ts';
 import { HttpReader, type BodyReader } from './http-reader.ts';
@@ -8,8 +9,8 @@ import { readMessage, type Message } from './raftpb.ts';
 
 export class MemberConnection {
   /**
-   * The framing to expect in each pending HTTP response. Undefined if the response will carry no Raft
-   * messages.
+   * For each HTTP request that has no response yet, the framing that its response will use. Undefined if the
+   * response will carry no Raft messages.
    */
   readonly #responseFramings: (Framing | undefined)[] = [];
   readonly #readers = {

@@ -15,8 +15,8 @@ const transfer = Buffer.from('CampaignTransfer');
 const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
 
 /**
- * Given only a response, returns a placeholder for its request, with the matching RPC type and the response's
- * term.
+ * Builds a placeholder for the request to which this etcd message responds. Only the RPC type and the term
+ * are derived from the response; the other fields are made up.
  */
 export function callInferredFrom({ type, term }: Message): Call | undefined {
   switch (type) {
@@ -149,8 +149,9 @@ export function readResponse(message: Message, call: Call, isHeartbeat: boolean)
         return type === types.heartbeatResp ? { term, success: term === call.term } : undefined;
       if (type !== types.appResp || (reject ? index !== call.prevLogIndex : index < call.prevLogIndex))
         return undefined;
-      // The match index may differ from the end of the append: if an append starts before the member's commit
-      // index, etcd ignores its entries and returns the commit index.
+      // Use the match index that the response reports, which may differ from the index of the last entry
+      // sent. If an append starts before the member's commit index, etcd ignores the entries and reports the
+      // commit index.
       return reject ? { term, success: false } : { term, success: true, matchIndex: index };
     }
     case 'InstallSnapshot':

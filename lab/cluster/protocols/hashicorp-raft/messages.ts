@@ -36,7 +36,8 @@ export class Messages {
         this.#noteTerm(node, term);
         return { type, term, ...last, transfer: fields.LeadershipTransfer === true };
       case 'RequestPreVote':
-        // On the wire, a pre-vote carries the candidate's next term. The lab's RPC has its current term.
+        // hashicorp/raft puts the candidate's next term into a pre-vote. The lab's RPC format uses the
+        // candidate's current term.
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
         const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);

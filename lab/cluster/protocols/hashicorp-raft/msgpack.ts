@@ -1,7 +1,7 @@
 /**
- * The subset of MessagePack that hashicorp/raft sends. The library uses the old format, which does not
- * distinguish strings from binary data, so MessagePack packages would decode log entries as text and corrupt
- * them.
+ * The subset of MessagePack that hashicorp/raft sends. hashicorp/raft uses the old MessagePack format, which
+ * does not distinguish strings from binary data. The usual MessagePack packages would therefore decode log
+ * entries as text and corrupt them.
  * https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 
@@ -52,8 +52,8 @@ export class Unpacker {
     if (head < 0xa0) return this.#list(head - 0x90);
     if (head < 0xc0) return this.bytes(head - 0xa0);
     if (head >= 0xe0) return head - 0x100;
-    // The variants of each MessagePack type have consecutive codes, and each code doubles the size in bytes
-    // of the length or value that follows.
+    // Each MessagePack type has several variants with consecutive codes. For example, the codes 0xd9, 0xda
+    // and 0xdb start a string whose length field has 1, 2 and 4 bytes.
     if (head >= 0xde) return this.#fields(this.natural(2 << (head - 0xde)));
     if (head >= 0xdc) return this.#list(this.natural(2 << (head - 0xdc)));
     if (head >= 0xd9) return this.bytes(this.natural(1 << (head - 0xd9)));

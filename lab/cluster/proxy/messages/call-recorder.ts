@@ -8,7 +8,8 @@ import type { Chunk } from './spool.ts';
 const callsMax = 2 ** 16;
 
 /**
- * The last heartbeat that was recorded on a link, and the last response to it or to an identical heartbeat.
+ * The last heartbeat recorded on a link, and the latest response. Repeats of either are counted instead of
+ * recorded.
  */
 interface Beat {
   /** The heartbeat as JSON, for comparison. */
@@ -55,8 +56,8 @@ export class CallRecorder {
   }
 
   /**
-   * Records an RPC and returns its ID in `messages.jsonl`. If the RPC is a heartbeat identical to the
-   * previous one on its link, it is only counted, and gets the ID of that previous heartbeat.
+   * Records an RPC and returns its ID in `messages.jsonl`. A heartbeat that repeats the link's previous
+   * heartbeat is counted instead of recorded, and gets the ID of that previous heartbeat.
    */
   #idOf(link: NodeLink, call: Call, chunk: Chunk): RecordedCall {
     if (call.type !== 'AppendEntries' || call.entries.length > 0)

@@ -5,8 +5,8 @@ import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 
 /**
- * Made-up HTTP response headers. They are fed to a parser that starts mid-stream and has missed the real
- * ones.
+ * Made-up HTTP response headers. A parser that starts in the middle of a stream has missed the real headers,
+ * and gets these instead.
  */
 const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n');
 
@@ -45,7 +45,7 @@ export class EtcdInterceptor extends Interceptor {
       }
       return this.#reader.read(side, bytes);
     } catch {
-      // Parsing began in the middle of a message, because the fault was injected then. Try again with the
+      // Parsing starts when a fault is injected, which can be in the middle of a message. Try again with the
       // next chunk, which may begin at a message boundary.
       return this.#forget();
     }

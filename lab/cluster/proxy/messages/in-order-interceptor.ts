@@ -5,16 +5,16 @@ import { Interceptor, type InterceptorOptions } from './interceptor.ts';
 
 interface CallInChunk {
   readonly call: Call;
-  /** The offset of the RPC's first byte in the chunk that completes it. */
+  /** The offset at which the RPC starts in the current chunk, or 0 if it started in an earlier chunk. */
   readonly from: number;
   /** The bytes to send on a new connection to duplicate this RPC. */
   readonly again: Buffer;
 }
 
 /**
- * Intercepts a connection whose responses come in the order of the RPCs. A response does not reveal its RPC
- * type, so a fault that targets a response is triggered by the request. The node receives that request, and
- * from then on all responses are dropped or held.
+ * Intercepts a connection whose responses come in the order of the RPCs. A fault can target the response to
+ * one type of RPC, but a response does not state its type. So the interceptor watches for the matching
+ * request instead. It delivers that request, and from then on drops or holds all responses.
  */
 export class InOrderInterceptor extends Interceptor {
   readonly #protocol: PeerProtocol;
@@ -66,7 +66,7 @@ export class InOrderInterceptor extends Interceptor {
       this.#partialBytes = bytes.length - end;
       return calls;
     } catch {
-      // Parsing began in the middle of a request, because the fault was injected then. Try again with the
+      // Parsing starts when a fault is injected, which can be in the middle of a request. Try again with the
       // next chunk, which may begin at a request boundary.
       this.#reader = undefined;
       return [];

@@ -43,8 +43,8 @@ export abstract class Interceptor implements Outlet {
   }
 
   /**
-   * Applies the fault to all further bytes. A `lose` fault drops them and closes the connection. A `hold`
-   * fault buffers them until it is lifted.
+   * Applies the fault to all further bytes. A `lose` fault drops the bytes and closes the connection. A
+   * `hold` fault buffers the bytes until the fault is lifted.
    */
   inject(fault: MessageFault): void {
     if (fault.how === 'lose') {

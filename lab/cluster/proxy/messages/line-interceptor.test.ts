@@ -27,8 +27,8 @@ function recorded(): unknown[] {
 }
 
 /**
- * Returns an interceptor for each direction of a connection from n1 to n2, with the bytes that it has
- * forwarded.
+ * Returns both directions of a connection from n1 to n2. Each direction has an interceptor and a record of
+ * the bytes that the interceptor has forwarded.
  */
 function connection() {
   const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');

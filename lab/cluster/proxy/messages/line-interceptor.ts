@@ -57,16 +57,17 @@ export class LineInterceptor extends Interceptor {
       this.inject(fault);
       this.forward(line);
     } else {
-      // Drop or hold only this response. Later responses can pass it, because each carries the ID of its RPC.
+      // Drop or hold only this response. Later responses may overtake it, because each response carries the
+      // ID of its RPC.
       connection.capture(side, line, fault.how === 'lose' || isLost());
       if (fault.how === 'hold') fault.onLifted(() => next.write(line));
     }
   }
 
   /**
-   * Returns the RPC in this protocol line or, if the line is a response, the RPC to which it responds.
-   * Returns undefined for other lines, and for responses to RPCs that were sent before the fault was
-   * injected.
+   * Parses one line of the peer protocol. For a request, returns that RPC. For a response, returns the RPC
+   * that it responds to. Returns undefined for any other line. Also returns undefined if the response belongs
+   * to an RPC from before the fault, because RPCs are tracked only while a fault is active.
    */
   #callOf(line: Buffer): Call | undefined {
     const { openCalls } = this.options.connection;

@@ -18,8 +18,8 @@ export const captureSchema = z.object({
   /** When the run began, on the machine's monotonic clock. */
   beganNs: z.string().regex(/^-?\d+$/),
   /**
-   * For each proxy between two nodes, by proxy name: the node that opens connections, and the node that
-   * accepts them.
+   * The two nodes that each proxy connects, by proxy name. `from` opens the connections, and `to` accepts
+   * them.
    */
   links: z.record(z.string(), z.object({ from: z.string(), to: z.string() })),
   /** The voters of the initial configuration, which cannot be derived from etcd's messages. */
@@ -34,8 +34,8 @@ export const captureSchema = z.object({
 });
 
 /**
- * A notification that Toxiproxy, which comes after the capture, has started or stopped dropping one direction
- * of a link.
+ * A notification that Toxiproxy has started or stopped dropping one direction of a link. Toxiproxy drops
+ * messages after they were captured, so the capture could not detect the loss by itself.
  */
 export const droppedSchema = z.object({
   link: z.string(),
@@ -54,7 +54,8 @@ export interface CapturedConnection {
   /** The active faults, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
   /**
-   * The pending RPCs by ID, used to identify their responses. RPCs are added only while a fault is active.
+   * The RPCs that have no response yet, by ID. This map gives the RPC type of each response. RPCs are added
+   * only while a fault is active.
    */
   readonly openCalls: Map<number, Call>;
   /** The interceptor for the responses, in protocols that match responses by order. */

@@ -10,8 +10,8 @@ export const messageFaultSchema = z.object({
 });
 
 /**
- * Returns the first fault that targets this message. It tests every fault, even after a hit, because each
- * fault counts the matching messages to find its nth.
+ * Returns the first fault that targets this message. A fault targets the nth message of some kind, so it must
+ * count every message. Therefore all faults are tested, even after one has matched.
  */
 export function faultOn(
   faults: ReadonlyMap<string, MessageFault>,
@@ -23,15 +23,15 @@ export function faultOn(
   return fault;
 }
 
-/** A fault that targets one message: the nth one that matches its filter, counted over all its links. */
+/**
+ * A fault that targets one message, such as the second AppendEntries request. Matching messages are counted
+ * across all the fault's links.
+ */
 export class MessageFault {
   readonly #flows: ReadonlySet<string>;
   readonly #effect: z.infer<typeof messageEffectSchema>;
   readonly #onLifted: (() => void)[] = [];
-  /**
-   * How many more matching messages must arrive until the fault hits. It hits the one that brings this count
-   * to 0.
-   */
+  /** The number of matching messages still to come, including the one that the fault targets. */
   #left: number;
 
   constructor({ flows, effect }: Omit<z.infer<typeof messageFaultSchema>, 'name'>) {

@@ -17,8 +17,8 @@ export function requestResponseReaders(
   return (link) => {
     const exchange = new CallRecorder(record);
     const reader = protocol.open(link);
-    // A second parser, for the responses to requests that a fault has duplicated. If the protocol matches
-    // responses to requests by order, these responses cannot be matched, and are ignored.
+    // A fault can send a duplicate of a request. This second parser reads the responses to such duplicates.
+    // They can be matched to their requests only by ID, so they are ignored if the protocol has no IDs.
     const repeatsReader = protocol.respondsInOrder ? undefined : protocol.open(link);
     return (chunk) => {
       const { side, bytes } = chunk;

@@ -16,8 +16,8 @@ export class MessageRecord implements Disposable {
   #calls = 0;
   #beats = 0;
   /**
-   * The marker for a gap in the capture that began before the first message. It is written only if a message
-   * follows.
+   * The line that marks the capture as incomplete, if that happened before the first message was recorded.
+   * The line is written only if a message is recorded later.
    */
   #missed: MessageLine | undefined;
   #hasGap = false;
