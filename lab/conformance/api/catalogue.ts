@@ -54,8 +54,8 @@ export function checksIn(sections: readonly string[]): readonly Check[] {
 }
 
 /**
- * The checks for a system that is tested through an adapter. Checks of the HTTP request and response format
- * are omitted.
+ * The checks for a system with its own client API, which the lab tests through an adapter. Checks of the HTTP
+ * request and response format do not apply to such a system.
  */
 export const checksOfSystems: readonly Check[] = checksIn([
   ...['readiness', 'status', 'promises', 'registers', 'compare-and-set', 'reading', 'outcomes'],

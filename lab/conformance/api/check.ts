@@ -18,8 +18,9 @@ export interface Check {
   /** Run the check even if some nodes failed to start. All other checks begin with every node running. */
   readonly runsWithNodesDown?: true;
   /**
-   * Throws `Mismatch` if a node violates the requirement, and `SkipError` if the check cannot decide. It can
-   * return counts of what it examined, which default to the number of responses received during the check.
+   * Throws `Mismatch` if a node violates the requirement, and `SkipError` if the check cannot decide. Can
+   * return counts of what the check examined. By default, the responses received during the check are
+   * counted.
    */
   readonly run: (nodes: ExaminedNodes) => Promise<Evidence> | Promise<void> | Evidence;
 }
@@ -43,9 +44,10 @@ export function inSection(
 export type Probe = readonly [request: ApiRequest, expected: Expectation];
 
 /**
- * Builds a check that sends requests to the leader one after another. A failure report also shows the request
- * and response before the failing one.
- * @param probes returns the requests, given an unused register key; any key with that prefix is unused too
+ * Builds a check that sends requests to the leader one after another. If a response is wrong, the report also
+ * shows the previous request and its response.
+ * @param probes is given an unused register key, and returns the requests. Keys that start with the given key
+ * are unused too.
  */
 export const sequence =
   (probes: (key: string) => readonly Probe[]): Check['run'] =>

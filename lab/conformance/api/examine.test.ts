@@ -19,8 +19,9 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
 }
 
 /**
- * The checks that are skipped in these tests: the simulator has no sockets, and the reference node forwards
- * writes instead of rejecting them with the leader's name.
+ * The checks that are skipped in these tests. The connection checks need sockets, which the simulator does
+ * not have. The last check needs a rejected write, but the reference node forwards writes to the leader
+ * instead.
  */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
 const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);

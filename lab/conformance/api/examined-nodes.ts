@@ -82,8 +82,8 @@ export class ExaminedNodes {
 
   /**
    * Sends a request to the leader, and returns the last exchange. Follows `not-leader` redirects, and retries
-   * while there is no leader. Also retries after an unknown outcome, except for a compare-and-set, whose
-   * retry would fail if the first attempt took effect.
+   * while there is no leader or the outcome is unknown. A compare-and-set with an unknown outcome is not
+   * retried: if the first attempt took effect, the retry would fail.
    */
   async sendToLeader(
     request: ApiRequest,
@@ -187,8 +187,8 @@ export class ExaminedNodes {
   }
 
   /**
-   * Restarts the given nodes, if they are down, with their existing data. Throws `Mismatch` if one fails to
-   * start.
+   * Restarts those of the given nodes that are down, with their existing data. Throws `Mismatch` if a node
+   * fails to start.
    */
   async restart(nodes: readonly NodeId[]): Promise<void> {
     await Promise.all(

@@ -43,8 +43,8 @@ const shortLengthMax = 80;
 const contextLength = 8;
 
 /**
- * Describes where two long values first differ, because the report truncates them and could hide the
- * difference. Returns undefined for short values.
+ * Describes where two long values first differ. The report truncates long values, which could otherwise hide
+ * the difference. Returns undefined for short values.
  */
 function differenceOf(wanted: string, text: string): string | undefined {
   if (wanted.length <= shortLengthMax) return undefined;

@@ -50,8 +50,11 @@ export interface SkippedCheck extends CheckInfo {
 export type CheckFinding = PassedCheck | FailedCheck | SkippedCheck;
 
 /**
- * Returns the exit code of `raft-lab doctor`. The first that applies: 1 if a check failed; 4 after an error
- * in the lab; 3 if the node prevented checks from running, or all were skipped; otherwise 0.
+ * Returns the exit code of `raft-lab doctor`. The first case that applies decides:
+ * - 1: a check failed.
+ * - 4: an error occurred in the lab itself.
+ * - 3: an earlier failure prevented checks from running, or every check was skipped.
+ * - 0: none of the above.
  */
 export function exitCodeOf(findings: readonly CheckFinding[]): 0 | 1 | 3 | 4 {
   if (findings.some(({ outcome }) => outcome === 'fail')) return 1;

@@ -17,8 +17,8 @@ export const defaultLimits = {
    */
   effectMs: 10_000,
   /**
-   * Timeout for a whole check. Every wait within a check has its own timeout, so reaching this one is an
-   * error in the lab.
+   * Timeout for a whole check. Every wait within a check has its own timeout, so even a faulty node cannot
+   * make a check take this long. Reaching this limit is therefore reported as an error in the lab.
    */
   checkMs: 180_000,
 };

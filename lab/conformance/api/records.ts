@@ -1,6 +1,6 @@
 /**
  * Collects observations across all checks, such as content types and `/status` values. The checks that run
- * last evaluate them.
+ * last evaluate these observations.
  */
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';

@@ -50,8 +50,8 @@ export function skippedFinding(check: Check, { skipCause, message }: SkipError):
 }
 
 /**
- * How often a check is attempted if it fails on a `maybe` (outcome unknown) response, which a correct node
- * can send on an overloaded machine.
+ * The maximum number of attempts at a check that fails because of a `maybe` (outcome unknown) response. A
+ * correct node can send that response on an overloaded machine.
  */
 const triesMax = 3;
 

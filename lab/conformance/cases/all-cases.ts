@@ -22,8 +22,8 @@ import { transfers } from './transfers.ts';
 import { votes } from './votes.ts';
 
 /**
- * The test case for basic leader behaviour. All test cases that write depend on this behaviour, because the
- * lab first makes the node lead and commit in order to record how it encodes commands.
+ * The test case for basic leader behaviour. Every test case with writes depends on this behaviour: the lab
+ * learns how the node encodes commands by making the node lead and commit writes.
  */
 const basics: CaseDefinitions = {
   'leads-and-commits': {
@@ -31,8 +31,8 @@ const basics: CaseDefinitions = {
     says: 'A node whose peers all respond becomes leader and commits client writes, including a very large value.',
     withoutWrites: true,
     async run(harness) {
-      // Turn off the invariant checks on the node's messages. They need the entries that a new log starts
-      // with, which may not have been recorded yet.
+      // Turn off the invariant checks on the node's messages. Those checks must know which entries a new log
+      // starts with, and the harness may not have recorded these entries yet.
       harness.judge.isLearning = true;
       const { obstacle } = await learnCommands(harness, false);
       if (obstacle !== undefined) throw obstacle;

@@ -153,8 +153,8 @@ export const appends: CaseDefinitions = {
       await harness.electNodeAndCommit();
       await must.readValue(harness, 'x', null, 'because no write to x was ever committed');
     },
-    // Avoid log compaction. `sendsCommitBeyondEntries` needs the node to catch up a follower with entries,
-    // not with a snapshot.
+    // Avoid log compaction. In `sendsCommitBeyondEntries`, the node must bring a lagging follower up to date
+    // with entries, not with a snapshot.
     cluster: { snapshotEntries: 1_000 },
     doesHarm: sendsCommitBeyondEntries,
   },
@@ -278,8 +278,8 @@ export const appends: CaseDefinitions = {
 };
 
 /**
- * How many entries n5 misses, which is more than most libraries send in one AppendEntries, and how many of
- * those are so large that only a few fit into one message.
+ * n5 misses `missedEntries` entries, more than most libraries send in one AppendEntries. Of these entries,
+ * `largeEntries` are so large that only a few fit into one message.
  */
 const [missedEntries, largeEntries] = [200, 24];
 /**
@@ -288,9 +288,9 @@ const [missedEntries, largeEntries] = [200, 24];
 const concurrentWrites = 8;
 
 /**
- * Returns whether the node, as leader, ever sends a leaderCommit beyond the last entry of the same
- * AppendEntries. If it never does, a follower that blindly adopts leaderCommit cannot commit a stale entry,
- * so that bug is harmless in a cluster of such nodes.
+ * Returns whether the node, as leader, ever sends an AppendEntries whose leaderCommit is beyond the last
+ * entry in that request. Only such a request makes a follower commit a stale entry by blindly adopting
+ * leaderCommit. If the leader never sends one, that follower bug is harmless.
  */
 async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
   await harness.electNodeAndCommit();

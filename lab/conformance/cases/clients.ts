@@ -9,8 +9,8 @@ import { describeOutcome } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * Elects the node and starts a write that reaches only n2, whose acknowledgement is held back. Returns the
- * pending write, and the last log index before it.
+ * Elects the node and starts a write that reaches only n2. The acknowledgement from n2 is held back. Returns
+ * the unfinished write, and the log index just before the write's entry.
  */
 async function loseLeadership(
   harness: Harness,

@@ -52,8 +52,8 @@ export const commits: CaseDefinitions = {
     says: 'A leader does not count a rejected AppendEntries as an acknowledgement.',
     async run(harness) {
       await harness.electNodeAndCommit();
-      // Drop every AppendEntries with entries that the follower would accept. The followers then reject any
-      // AppendEntries that the node has pipelined behind it.
+      // Drop an AppendEntries if it carries entries and the follower would accept it. The follower's log then
+      // has a gap, so the follower rejects the later AppendEntries that the node has pipelined.
       let refusals = 0;
       const dropEntries =
         (refused: Delivery): DeliveryFilter =>
@@ -99,8 +99,8 @@ export const commits: CaseDefinitions = {
         voters.filter((peer) => harness.peers.has(peer, length + 1)).length >= voters.length / 2;
       let sendsOldWithOwn = false;
       harness.peers.deliveryFilter = (to, call) => {
-        // Drop an AppendEntries only if it would replicate an entry from the node's term. A request that the
-        // follower rejects is delivered, so that the node moves nextIndex back to the large entries.
+        // Drop an AppendEntries only if the follower would store an entry from the node's term. Deliver
+        // requests that the follower rejects, so that the node moves nextIndex back to the large entries.
         if (!isAppend(call) || !call.entries.some(isOwn)) return 'delivered';
         if (!harness.peers.follower(to).log.matches(call)) return 'delivered';
         sendsOldWithOwn ||= call.prevLogIndex <= length;
@@ -168,7 +168,7 @@ export const commits: CaseDefinitions = {
       harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');
       await harness.commit('x', 'one');
       const { log } = harness.peers.follower('n2');
-      // Give the node time to flush. Flushing too late is the subject of the test case
+      // Give the node time to flush the entry. A late flush is checked separately, by the test case
       // `own-copy-waits-for-disk`.
       await harness.time.wait(2 * harness.heartbeatMs);
       await harness.restart();
@@ -203,8 +203,9 @@ export const commits: CaseDefinitions = {
 const largeWrites = 24;
 
 /**
- * Makes the node leader twice. In its first term it sends four writes that are not committed. Then n4, which
- * is missing those writes, deposes it. In its second term, all entries that it sends are dropped.
+ * Makes the node leader twice. In its first term, the node sends four writes that are not committed. Then n4
+ * becomes leader without those writes. Finally the node is elected again, and all entries that it sends from
+ * then on are dropped.
  * @param deliveryTo how the four writes are delivered to each peer
  */
 async function leadAgain(harness: Harness, deliveryTo: (to: NodeId) => Delivery): Promise<void> {

@@ -32,8 +32,8 @@ export const disk: CaseDefinitions = {
     reports: ['robustmq/robustmq#2039, 2026'],
     ...onFailingDisk,
     async run(harness) {
-      // Isolate n1 while its disk is being stalled. If n1 won an election now, it could append an entry that
-      // n3 is missing, and would then be correct to deny n3 the vote at the end of this test case.
+      // Isolate n1 while its disk is being stalled. Otherwise n1 could win an election and append an entry
+      // that n3 is missing. At the end of this test case, n1 would then be correct to deny n3 the vote.
       await harness.peers.whileIsolated(() => harness.disk.stall());
       const vote = requestVote(harness, 'n2', harness.peers.newTerm());
       must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled');
@@ -102,8 +102,8 @@ export const disk: CaseDefinitions = {
     ...onFailingDisk,
     async run(harness) {
       harness.peers.deliveryFilter = onlyVotesOf('n2', 'n3');
-      // Heartbeats keep the node from starting an election before its disk is stalled. When it does start
-      // one, it therefore cannot persist its own vote.
+      // Heartbeats keep the node from starting an election until the disk is stalled. In the election that
+      // follows, the node therefore cannot persist its own vote.
       await followLeader(harness);
       await harness.disk.stall();
       harness.stopLeader();
@@ -151,8 +151,8 @@ export const disk: CaseDefinitions = {
     async run(harness) {
       let log = new FakeLog(harness.commands.first);
       for (let cut = 0; cut < powerCutCount; cut += 1) {
-        // Each leader has the entries that the previous leader committed, but not those that the power cut
-        // interrupted.
+        // Each leader has the entries that the previous leader committed. It does not have the entries that
+        // the node was writing when the power was cut.
         const leader = harness.lead(cut % 2 === 0 ? 'n2' : 'n3', log);
         const write = entryFor(harness.commands, leader.term, { key: 'x', value: 'one' });
         await leader.append(write).replicateCommitted();
@@ -160,8 +160,8 @@ export const disk: CaseDefinitions = {
         const acknowledged = leader.lastIndex;
         leader.append(...Array.from({ length: pendingWrites }, () => write));
         void leader.send(acknowledged);
-        // In even rounds, stall the disk so that the power cut finds the entries unflushed. In odd rounds the
-        // power cut can hit any stage of the write.
+        // In even rounds, stall the disk so that the entries are still unflushed when the power is cut. In
+        // odd rounds the power cut can hit any stage of the write.
         if (cut % 2 === 0 && harness.disk.canFail) await harness.disk.stall();
         await harness.time.wait(cut / 2);
         try {

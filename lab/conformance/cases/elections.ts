@@ -15,8 +15,8 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
- * Lets the node run an election in which `deliveryFilter` denies it a majority, so that it must not become
- * leader. Then delivers all RPCs and elects the node.
+ * Lets the node run an election that it must not win, because `deliveryFilter` blocks too many votes. Then
+ * delivers all RPCs and elects the node.
  */
 async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): Promise<void> {
   harness.peers.deliveryFilter = deliveryFilter;
@@ -27,8 +27,8 @@ async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): 
 }
 
 /**
- * How many election timeouts must be equal before they count as not random. Even if a node picks from only
- * three values, the chance of this many equal ones is about one in a billion.
+ * If this many election timeouts are all equal, the node does not randomize its timeouts. Even for a node
+ * that picks at random from only three values, the chance of that result is about one in a billion.
  */
 const timeoutsCompared = 20;
 /** Two timeouts count as different if they differ by more than this fraction of the configured range. */

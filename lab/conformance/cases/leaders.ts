@@ -152,8 +152,8 @@ export const leaders: CaseDefinitions = {
         const startMs = harness.time.nowMs;
         await harness.commit('x', 'one');
         const heartbeats = (harness.time.nowMs - startMs) / harness.heartbeatMs;
-        // Count a write as having waited for a heartbeat only if its latency is close to one heartbeat
-        // interval. A slow disk or an overloaded machine would cause varying latencies instead.
+        // Count a write as having waited for a heartbeat only if the write took about one heartbeat interval.
+        // Delays from a slow disk or an overloaded machine vary more than that.
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
@@ -176,8 +176,8 @@ export const leaders: CaseDefinitions = {
       const [startMs, since] = [harness.time.nowMs, harness.peers.received.length];
       await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
       const heartbeats = Math.round((harness.time.nowMs - startMs) / harness.heartbeatMs);
-      // On a slow machine a correct node also takes long, but sends few, large batches. So the node is blamed
-      // only if it also sent many batches.
+      // On a slow machine, even a correct node takes long to catch up a follower, but it sends only a few
+      // large batches. So the node is blamed only if it was slow and also sent many batches.
       const batches = new Set(
         harness.peers.received
           .slice(since)

@@ -47,9 +47,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
     async run(harness) {
-      // Leave an uncommitted entry in the node's log. In some designs a configuration takes effect only when
-      // it is applied, and a new leader that has applied its whole log is then allowed to start a change at
-      // once.
+      // Leave an uncommitted entry in the node's log, so that the node cannot have applied its whole log.
+      // Otherwise an immediate membership change could be legal: designs in which a configuration takes
+      // effect only when it is applied allow such a change.
       await followLeader(harness, 'one');
       harness.peers.deliveryFilter = onlyAppendsTo();
       const term = await harness.electNode();
@@ -258,7 +258,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A leader that is being removed does not count itself toward the majority of the new voters.',
     reports: ['RedisLabs/raft#5, 2021', 'nats-io/nats-server#7600, 2025'],
     needs: ['joint'],
-    // There are four new voters, so n2 and n3 are not a majority unless the leader wrongly counts itself too.
+    // The new configuration has four voters, and the leader is not one of them. n2 and n3 look like a
+    // majority only if the leader wrongly counts itself too.
     run: (harness) => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3']),
   },
   'outgoing-voter-campaigns': {
@@ -328,9 +329,9 @@ async function jointElection(harness: Harness, voters: readonly NodeId[]): Promi
 }
 
 /**
- * Checks that the node does not acknowledge a write that only the peers in `holders` receive. The cluster is
- * in a joint configuration from five old voters to the new `voters`. With the node, `holders` form a majority
- * of the old voters, but not of the new ones.
+ * Checks that a write needs both majorities of a joint configuration, which changes five old voters to the
+ * new `voters`. Only the peers in `holders` receive the write. Together with the node, these peers are a
+ * majority of the old voters but not of the new voters. So the node must not acknowledge the write.
  */
 async function jointCommit(harness: Harness, voters: NodeId[], holders: readonly NodeId[]): Promise<void> {
   await replicateConfiguration(harness, { voters, outgoing: fiveVoters });

@@ -33,8 +33,8 @@ async function captureSnapshot(
   const call = await harness.peers.waitForRpc(
     'n1 sends a snapshot to n5',
     ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
-    // A timeout is no violation if n5 has the log: a node is allowed to retain the entries that its snapshot
-    // covers, and to send those instead.
+    // A timeout is no violation if n5 has caught up without a snapshot. A node is allowed to keep old entries
+    // after taking a snapshot, and to send those entries instead.
     { since, requiredBy: () => (hasLog() ? undefined : 'snapshot-sent') },
   );
   return { leader, call };

@@ -16,8 +16,8 @@ import type { Harness } from '../harness/harness.ts';
 
 /**
  * A wide range of election timeouts. A leader's lease expires after the minimum timeout, but the leader need
- * not step down before the maximum. Test cases send their read between these two times, when serving it from
- * local state is incorrect with or without leases.
+ * not step down before the maximum. Test cases send their read between these two times. The node may then
+ * still consider itself leader, but no lease allows it to serve the read from local state.
  */
 export const wideTimeouts = { electionMs: [300, 3_000] } as const;
 /**
@@ -104,7 +104,8 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       await harness.electNodeAndCommit('x', 'one');
       harness.peers.deliveryFilter = (_, call) => (isHeartbeat(call) ? 'held' : 'delivered');
-      // The node is allowed to confirm this read with the delayed heartbeat responses, but not a later read.
+      // The delayed heartbeat responses are valid proof of leadership for this read, but not for a later
+      // read.
       void harness.client.read('x');
       await harness.time.wait(2 * harness.heartbeatMs);
       // The transfer target is elected immediately, before any lease of the node would expire.
@@ -267,8 +268,8 @@ export const reads: CaseDefinitions = {
 };
 
 /**
- * Replicates the writes x = one and x = two from n2 to the node, but tells the node only that x = one is
- * committed. A majority has x = two as well, so n2 may have acknowledged it.
+ * Makes n2 replicate the writes x = one and x = two to the node, with a commit index that covers only x =
+ * one. A majority has x = two as well, so n2 may already have acknowledged x = two to a client.
  */
 export async function followWithStaleCommitIndex(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').replicateCommitted();
@@ -276,8 +277,8 @@ export async function followWithStaleCommitIndex(harness: Harness): Promise<Fake
 }
 
 /**
- * Makes the node follow n2 with x = one committed. n2 then commits x = two without the node, and uses that
- * entry as its read index.
+ * Makes the node follow n2 with x = one committed. n2 then commits x = two without the node, and responds to
+ * ReadIndex requests with the index of x = two.
  */
 async function prepareFollowerRead(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').commit();

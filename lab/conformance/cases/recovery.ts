@@ -28,8 +28,8 @@ import type { Harness } from '../harness/harness.ts';
 const awaitedTimeouts = 4;
 
 /**
- * Checks that a single write is committed, although its first AppendEntries to each peer is dropped or gets
- * no response.
+ * Checks that the node retransmits. The first AppendEntries for a write is dropped or gets no response, at
+ * every peer. The write must still be committed.
  */
 async function mustRetransmit(harness: Harness, delivery: Delivery, why: string): Promise<void> {
   await harness.electNodeAndCommit();
@@ -63,7 +63,8 @@ async function leadWithoutReplication(harness: Harness): Promise<number> {
 }
 
 /**
- * Deposes the node: n2 becomes leader with the peers' log up to index `end`, and commits an entry of its own.
+ * Deposes the node. n2 becomes leader with the peers' log, truncated after index `end`, and commits a new
+ * entry.
  */
 async function depose(harness: Harness, end = harness.peers.latestLog.last.index): Promise<void> {
   const next = harness.lead('n2', harness.peers.latestLog.copy(end)).write('y', 'two');

@@ -27,7 +27,8 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
         'an entry that follows a snapshot of which it had received only half',
       );
       const whole = await sendSnapshot(harness, leader);
-      // A node in a later term rejects everything, so the rejection above would prove nothing.
+      // If the node is in a later term, it rejects every request of this leader. The rejection above then
+      // proves nothing.
       if (whole?.term !== leader.term)
         throw new Inconclusive('n1 installs the complete snapshot', 'it did not, or was in a later term');
     },

@@ -19,7 +19,8 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     cluster: { electionMs: [2_000, 3_000] },
     async run(harness) {
       const leader = await followLeader(harness);
-      // Drop the node's pre-votes. Real peers would deny them, because they still receive heartbeats from n2.
+      // Drop the node's pre-vote requests. Real peers would deny a pre-vote while n2 is still sending
+      // heartbeats.
       harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'lost' : 'delivered');
       const since = harness.peers.received.length;
       await harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });

@@ -1,7 +1,7 @@
 /**
  * Which candidates a node votes for (Raft §5.1, §5.2, §5.4.1). Many of these test cases have no assertion of
- * their own, because the harness checks every vote: it reports a second vote in the same term, and a vote for
- * a candidate with an outdated log.
+ * their own, because the harness checks every vote. The harness reports a second vote in the same term, and a
+ * vote for a candidate with an outdated log.
  */
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
@@ -224,7 +224,8 @@ export const votes: CaseDefinitions = {
     cluster: { powerCuts: true },
     async run(harness) {
       const { log } = await followLeader(harness, 'one');
-      // The node learns this term only from a heartbeat, so no entry or vote persists it as a side effect.
+      // The node learns this term only from a heartbeat. It stores no entry and no vote, either of which
+      // could persist the term as a side effect.
       const leader = harness.lead('n4', log);
       await leader.sendUntilResponse(leader.lastIndex);
       await restartWithoutLeader(harness);
@@ -239,8 +240,9 @@ export const votes: CaseDefinitions = {
 };
 
 /**
- * The candidates that request the node's vote, in order. There are several requests because some faulty nodes
- * vote twice only in the short time between losing their leader and starting the next term.
+ * The candidates that request the node's vote, in order. Some faulty nodes vote twice only during a short
+ * time: after they lose their leader, and before they start the next term. Several requests make it more
+ * likely to hit that time.
  */
 const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
 

@@ -46,7 +46,10 @@ interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
     (Scenario & { readonly seed: number; readonly result: FailedResult<CheckName> }) | undefined;
 }
 
-/** Limits on fake leaders' writes and on client requests. No generated sequence reaches them. */
+/**
+ * Upper bounds for one sequence of steps: the writes of fake leaders per key (`pairs`), and the client
+ * requests. No generated sequence reaches these bounds.
+ */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;
 /** The time limit for shrinking a failing sequence. */
@@ -102,8 +105,8 @@ async function search(
     const steps = generateSteps(seed, features, hasDiskFaults);
     // Some bugs need an even number of voters.
     if (steps[0]?.do !== 'behind') return { voters: seed % 2 === 0 ? 4 : 5, snapshotEntries, steps };
-    // The step `behind` needs a snapshot recorded from the node, which is possible only with five voters. If
-    // no snapshot was recorded, that step is dropped.
+    // The step `behind` gives the peers a snapshot that the node itself produced earlier. Recording that
+    // snapshot is possible only with five voters. If no snapshot was recorded, the step is dropped.
     const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
     return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
   };

@@ -73,7 +73,7 @@ const asLeader: readonly Move[] = [
     ...random.pick([write, read])(random),
   ],
   (random) => [{ do: 'retry', back: random.pick([0, 1]) }, ...read(random)],
-  // The node receives a write after it has learned of a new leader, while its own messages are lost.
+  // The node learns of a new leader and then receives a write. All messages from the node are lost.
   (random) => [
     { do: 'connect', to: [], hears: peers },
     { do: 'lead', peer: random.pick(peers) },

@@ -32,15 +32,15 @@ export function urgentVoteRequest({ features }: Harness, term: number, last: Pos
 export const afterRestart = { powerCuts: true, electionMs: [1_000, 1_500] } as const;
 
 /**
- * How long to watch for a response that the node must not send yet. The wait is long enough to catch such a
- * response, but too short for a leader to step down.
+ * How long to watch for a response that the node must not send yet. This is long enough for a faulty node to
+ * respond, and short enough that a leader does not step down in the meantime.
  */
 export const prematureWaitMs = 150;
 
 /**
  * Waits for a response that a correct node must not send yet, and resolves with undefined if none comes. On
- * an overloaded machine the node may get no CPU time during `ms`, so the wait continues until the node has
- * responded to a /status request.
+ * an overloaded machine the node may get no CPU time during `ms`. So after `ms`, the wait continues until the
+ * node has responded to a /status request, which shows that the node has run.
  */
 export async function prematureResponse<T>(
   harness: Harness,
@@ -170,9 +170,9 @@ export async function getVote(
 }
 
 /**
- * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. If the node is
- * already in a later term, its rejections prove nothing, so `prepare` and the requests are repeated. This
- * function does not check the votes: the harness checks every message against the invariants.
+ * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. Rejections prove
+ * nothing if the node is already in a later term. In that case, `prepare` and the requests are repeated. The
+ * votes are checked by the harness, not by this function.
  * @returns the node's last response in the prepared term, or undefined if the node ignored the request
  */
 export async function requestVoteIn(
@@ -202,8 +202,8 @@ const laterTermsMax = 10;
 
 /**
  * Finds out the node's current term: sends an AppendEntries with an outdated term, and returns the response.
- * A response also shows that the node has processed the earlier requests of the peer `from`, even if it
- * rejected them silently.
+ * The response also shows that the node has processed all earlier requests of the peer `from`, including
+ * requests that got no response.
  */
 function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<RpcResponse | undefined> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };

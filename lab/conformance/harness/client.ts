@@ -87,7 +87,7 @@ export class HarnessClient {
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
     judge.record('client', realNode, 'request', request);
     const sentNs = time.nowNs;
-    // The harness polls /status for its own bookkeeping, so a response to /status does not count as evidence
+    // The harness polls /status for its own bookkeeping. Such a response therefore does not count as evidence
     // that the test case checked anything.
     const countResponse = path === '/status' ? undefined : evidence.clientCalls();
     const response = await cluster.endpoint(realNode, 'observer').send({

@@ -1,6 +1,7 @@
 /**
- * Log entries and snapshots in the node's own encoding. The harness cannot construct them, so fake leaders
- * reuse those that the same implementation produced when it was probed (`learn.ts`).
+ * Log entries and snapshots in the node's own encoding, which the harness does not know. Before the tests,
+ * the harness records entries and a snapshot that the node produces (`learn.ts`). Fake leaders then send
+ * these recordings.
  */
 import type { InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
 import { Inconclusive } from './outcome.ts';
@@ -25,8 +26,8 @@ export interface Commands {
   readonly first: readonly LogEntry[];
   readonly writes: readonly LearnedWrite[];
   /**
-   * True if the node appends commands of its own at startup, without any client request, and serves clients
-   * only once those commands are committed.
+   * True if the node appends commands at startup, without any client request. Such a node serves clients only
+   * after those commands are committed.
    */
   readonly hasOwnEntries: boolean;
   readonly snapshot?: LearnedSnapshot | undefined;
@@ -65,6 +66,7 @@ export const standardWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
   { key: 'x', value: 'once', request: 'c1/1' },
   { key: 'y', value: 'other', request: 'c2/1' },
   ...['x', 'y'].flatMap((key) => ['one', 'two', 'three', 'four'].map((value) => ({ key, value }))),
-  // The large write is last, because a node that cannot handle its size may fail all later writes too.
+  // The large write is last, because a node that cannot handle such a large value may fail all later writes
+  // too.
   { key: 'x', value: largeValue },
 ];

@@ -1,6 +1,6 @@
 /**
  * A final check for test cases in which the node may have lost a write or applied one twice. The node is
- * elected again, and its registers and acknowledged writes must match its committed log.
+ * elected again. Its committed log must then agree with the register values and with the acknowledged writes.
  */
 import { checkRetryAppliedOnce } from '../../check/invariants/rules/client-responses.ts';
 import { checkCommittedEntryKept } from '../../check/invariants/rules/commits.ts';
@@ -25,8 +25,8 @@ interface LoggedWrite extends LearnedWrite {
 }
 
 /**
- * Returns whether the node's state is at risk of differing from its log: the node has rebuilt its state after
- * a restart or from a snapshot, or a client has retried a request.
+ * Returns whether the node's state machine is at risk of differing from the log. The risk exists if the node
+ * has restored its state after a restart or from a snapshot, or if a client has retried a request.
  */
 export function mayContradictLog({ judge }: Harness): boolean {
   const requests = judge.responses.toClients.flatMap(({ request }) => request ?? []);

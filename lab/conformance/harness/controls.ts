@@ -1,7 +1,7 @@
 /**
- * Positive controls. A node that never serves reads would trivially pass a test case that forbids stale
- * reads. Such a test case therefore ends by checking that the node does take the action when Raft allows it.
- * If the node does not, the test case is skipped.
+ * Positive controls, which keep a node from passing by doing nothing. For example, a node that serves no
+ * reads at all never serves a stale read. So a test case about stale reads finally checks that the node
+ * serves a read when Raft allows it. If the node does not, the test case is skipped.
  */
 import { statusSchema } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -48,8 +48,8 @@ export async function takesSnapshot(harness: Harness): Promise<number> {
     await harness.time.wait(2 * harness.heartbeatMs);
     index = await snapshotIndex(harness);
   }
-  // /status may omit `snapshotIndex`. In that case, assume that the node has taken a snapshot if it sent one
-  // when it was probed, which shows that it compacts a log of this length.
+  // /status may omit `snapshotIndex`. In that case, rely on the probing before the tests: if the node sent a
+  // snapshot then, assume that it has compacted its log now too.
   if (index === undefined ? harness.commands.snapshot === undefined : index === 0) {
     const remedy =
       'Compact the log after RAFT_SNAPSHOT_ENTRIES entries, and report snapshotIndex in /status.';

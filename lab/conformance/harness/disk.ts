@@ -1,6 +1,6 @@
 /**
- * Injects crashes and disk faults into the node. If this machine cannot inject a fault, that is recorded, so
- * that the test case cannot pass.
+ * Injects crashes and disk faults into the node. If this machine cannot inject a required fault, the test
+ * case is skipped instead of passed.
  */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -57,8 +57,8 @@ export class HarnessDisk {
   }
 
   /**
-   * Blocks all disk writes until `resume`. Throws `Skipped` if this machine cannot inject disk faults. Use it
-   * instead of `tryStall` where a disk that keeps working would make a correct node look faulty.
+   * Blocks all disk writes until `resume`. Throws `Skipped` if this machine cannot inject disk faults. Use
+   * this method instead of `tryStall` if the test case would fail a correct node without the stall.
    */
   async stall(): Promise<void> {
     this.#requireFaults();

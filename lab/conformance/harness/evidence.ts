@@ -1,6 +1,6 @@
 /**
  * Counts the messages and faults in a test case, as evidence that the test case checked something. Also
- * tracks whether the node was still active after the last message or fault that it was given.
+ * tracks whether the node still showed activity after the last message or fault, to detect a node that hangs.
  */
 import { conclude, type Examined } from '../../support/check-outcome.ts';
 import { Skipped } from './outcome.ts';
@@ -20,19 +20,21 @@ export class HarnessEvidence {
   #lastCall = -1;
   /** The value of `#inputs` when the node last sent an RPC. */
   #calledAfter = -1;
-  /** The value that `#inputs` had when the latest request that got a response from the node was sent. */
+  /**
+   * The value of `#inputs` when a request was sent to the node, for the latest request that got a response.
+   */
   #respondedAfter = -1;
   #gap: Skipped | undefined;
 
   /**
    * Distinguishes a node that deliberately ignores a message from a node that hangs.
-   * @returns a function that returns whether the node has shown activity since the latest input that it
-   * received before this call
+   * @returns a function that reports whether the node has shown activity since its last input. Inputs that
+   * arrive after `watchForActivity` was called are ignored.
    */
   watchForActivity(): () => boolean {
     const [inputs, lastCall] = [this.#inputs, this.#lastCall];
-    // A node that has stopped reading messages may still send RPCs when its timers fire. So the node must
-    // also have responded to the last RPC from a peer, or to a later request.
+    // RPCs from the node are not enough, because timers can still fire in a node that has stopped reading
+    // messages. The node must also have responded to the last RPC from a peer, or to a later request.
     return () =>
       this.#respondedAfter >= lastCall && Math.max(this.#respondedAfter, this.#calledAfter) >= inputs;
   }
@@ -84,8 +86,8 @@ export class HarnessEvidence {
    * case can still fail, but it is skipped instead of passing.
    */
   noteGap(gap: Skipped): void {
-    // Of several reasons to skip, report a disk fault that this machine cannot inject, because neither a
-    // retry nor a fix to the node would remove that reason.
+    // Keep the first reason to skip, unless the new reason is a disk fault that this machine cannot inject.
+    // That reason takes priority, because it would remain after a retry or a fix to the node.
     if (this.#gap === undefined || gap.skipCause === 'disk-faults') this.#gap = gap;
   }
 

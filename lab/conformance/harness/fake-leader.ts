@@ -82,8 +82,8 @@ export class FakeLeader {
   }
 
   /**
-   * Returns whether the leader left a gap of more than `ms` between two heartbeats at some time from `fromMs`
-   * to `toMs`. Such gaps occur on an overloaded machine.
+   * Returns whether two consecutive heartbeats of this leader were more than `ms` apart, at any time from
+   * `fromMs` to `toMs`. Such gaps occur on an overloaded machine.
    */
   wasSilentFor(ms: number, { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean {
     return this.#heartbeatTimesMs.some((timeMs, index) => {

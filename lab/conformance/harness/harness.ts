@@ -39,8 +39,8 @@ export interface HarnessOptions {
 /** How many of the node's last output lines are quoted when it crashes. */
 const outputLines = 3;
 /**
- * Some nodes append entries of their own at startup. Such a node is assumed to have finished once it has
- * appended nothing for this long.
+ * Some nodes append entries at startup, without any client request. After this long without a new entry, the
+ * harness assumes that all startup entries have been appended.
  */
 const quietMs = 250;
 
@@ -101,15 +101,15 @@ export class Harness implements AsyncDisposable {
     this.cluster.onExit((exit) => this.#onExit(exit));
     await this.peers.listen();
     await this.#startNode();
-    // A node that appends entries of its own at startup commits them now. The exception is a test case that
-    // installs a snapshot: it needs an empty log, because the snapshot would contradict those entries.
+    // If the node appends entries at startup, let it commit them now. Skip this for a test case that installs
+    // a snapshot: the snapshot would contradict the startup entries, so the log must stay empty.
     const { hasOwnEntries, snapshot } = this.commands;
     if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
       await this.#commitOwnEntries();
   }
 
   /**
-   * Elects the node so that it commits the entries that it appends by itself at startup, then deposes it. The
+   * Elects the node, lets it commit the entries that it appends at startup, and then deposes it. The
    * resulting log becomes `commands.first`, the prefix of every fake leader's log.
    */
   async #commitOwnEntries(): Promise<void> {
@@ -129,8 +129,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Waits until the node, as leader, has committed its startup entries and serves a read. Until then the node
-   * may block client requests, and it would propose those entries again after losing its leadership.
+   * Waits until the node, as leader, has committed its startup entries and serves a read. Until then, the
+   * node may block client requests. If deposed before then, the node would also propose its startup entries
+   * again.
    */
   async waitUntilServing(): Promise<void> {
     await this.time.succeeds(async () => (await this.client.read('z')).type === 'ok');
@@ -224,9 +225,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Returns the liveness rule that the node violates if it is still not leader, based on its RPCs from index
-   * `since` of `peers.received` on. Returns undefined if the node could not have won an election, for example
-   * because too many peers have a newer log.
+   * Returns the liveness rule that the node violates by still not being leader. Returns undefined if the node
+   * could not have won an election, for example because too many peers have a newer log.
+   * @param since RPCs before this index of `peers.received` are ignored
    */
   ruleRequiringElection(since: number): RaftRuleName | undefined {
     const { peers } = this;
@@ -239,16 +240,16 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Throws `ViolationError` if the node has lost an acknowledged entry, left a client without a response, or
-   * sent a client or the operator a response that its RPCs contradict.
+   * Throws `ViolationError` if the node has lost an acknowledged entry or left a client without a response.
+   * Also throws if a response to a client or the operator contradicts the node's RPCs.
    */
   checkResponses(): Promise<void> {
     return this.judge.checkResponses(this.voters, this.settings.electionMs[0]);
   }
 
   /**
-   * Checks that the node does not hang. Throws `Inconclusive` if the node has sent nothing since its last
-   * input, and does not respond to a newly started fake leader either.
+   * Checks that the node does not hang. If the node has sent nothing since the last message or fault, a fake
+   * leader is started. Throws `Inconclusive` if the node does not respond to that leader either.
    */
   async requireResponsive(): Promise<void> {
     if (this.mayExit || this.isRemoved) return;
@@ -272,9 +273,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Starts the node, and drops its RPCs until it is ready. On an overloaded machine the node could otherwise
-   * win an election before the test case continues, and commit entries that the next fake leader does not
-   * have.
+   * Starts the node, and drops the node's RPCs until the node is ready. Otherwise, on an overloaded machine,
+   * the node could win an election before the test case continues. It would then commit entries that the next
+   * fake leader does not have.
    */
   #startNode(): Promise<void> {
     return this.peers.whileIsolated(() => this.cluster.start(realNode));

@@ -1,6 +1,6 @@
 /**
- * Records every message of a test case as evidence, and checks it against the invariants that apply to all
- * test cases.
+ * Records every message of a test case as evidence, and checks each message against the invariants that apply
+ * to all test cases.
  */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { checkResentCommands, checkSender } from '../../check/invariants/messages/check-message.ts';
@@ -59,8 +59,9 @@ export class HarnessJudge {
   readonly #time: HarnessTime;
   readonly #initialConfigs: readonly VoterConfig[];
   /**
-   * The first violation in which the node lost an acknowledged entry. It is reported only at the end of the
-   * test case, so that a violation of the test case's own rule takes precedence.
+   * The first violation in which the node lost an acknowledged entry. This violation is reported only at the
+   * end. If the node also violates the rule that the test case is about, that violation is thus reported
+   * instead.
    */
   #lostEntry: ViolationError | undefined;
 
@@ -76,7 +77,8 @@ export class HarnessJudge {
   }
 
   /**
-   * Whether the voters differ from the initial ones. A test case that changes them must check quorums itself.
+   * Whether the voters differ from the initial voters. A test case that changes the voters must do its own
+   * quorum checks.
    */
   get hasChangedVoters(): boolean {
     return this.messages.voterConfigs !== this.#initialConfigs;
@@ -87,9 +89,9 @@ export class HarnessJudge {
   }
 
   /**
-   * Returns the error to report for a test case that threw `error`. A recorded violation takes precedence,
-   * because it explains later errors. A `LabError` is the exception, because it may have caused the
-   * violation.
+   * Returns the error to report for a test case that threw `error`. If a violation was recorded earlier, the
+   * violation is returned, since it explains later errors. But a `LabError` is always returned unchanged,
+   * since a failure of the lab may have caused the violation.
    */
   causeOf(error: unknown): unknown {
     return error instanceof LabError ? error : (this.violation ?? error);
@@ -128,8 +130,8 @@ export class HarnessJudge {
   }
 
   /**
-   * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry, sent a
-   * response that its messages contradict, or left a client without a response.
+   * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry or left
+   * a client without a response. Also throws if one of the node's responses contradicts the node's RPCs.
    */
   async checkResponses(voters: readonly NodeId[], pauseMs: number): Promise<void> {
     this.violation ??= this.#lostEntry;

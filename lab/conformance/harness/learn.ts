@@ -10,8 +10,8 @@ import { Inconclusive } from './outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from './profile.ts';
 
 /**
- * To trigger a snapshot, the harness sends this multiple of `snapshotEntries` writes. `snapshotEntries`
- * writes may be too few, because a node may retain its latest entries when it compacts its log.
+ * To trigger a snapshot, the harness sends this many times `snapshotEntries` writes. A factor of 1 may be too
+ * low, because some nodes retain their latest entries when they compact the log.
  */
 const snapshotsWritten = 3;
 /**
@@ -34,16 +34,16 @@ const finalWrites = 2;
 const fillerBatch = 10;
 
 /**
- * `paceMs`, the time allowed for a response, is this multiple of the 90th percentile of the measured write
- * latency. It is clamped between `paceMsMin` and `paceMsMax`.
+ * The time allowed for a response (`paceMs`) is this factor times the 90th percentile of the measured write
+ * latency. The result is clamped between `paceMsMin` and `paceMsMax`.
  */
 const paceRounds = 4;
 export const paceMsMin = 60;
 const paceMsMax = 400;
 
 /**
- * Probes the node and returns its profile. The node must be running, with its RPCs to n5 being dropped, so
- * that n5 falls behind and needs a snapshot.
+ * Probes the node and returns its profile. The node must be running, and the caller must already be dropping
+ * the node's RPCs to n5. That makes n5 fall behind and need a snapshot.
  */
 export async function learnProfile(harness: Harness, request: ProfileRequest): Promise<NodeProfile> {
   const { features } = harness;
@@ -98,8 +98,8 @@ async function learnInitialEntries(harness: Harness): Promise<readonly LogEntry[
 async function learnWrite(harness: Harness, write: Omit<LearnedWrite, 'entry'>): Promise<LearnedWrite> {
   const before = replicatedCommands(harness).length;
   await harness.commit(write.key, write.value, write.request);
-  // Wait for the entry, because a faulty node may acknowledge a write before it replicates it. The entry
-  // would then be confused with that of the next write.
+  // Wait for the entry, because a faulty node may acknowledge a write before replicating it. Without the
+  // wait, the late entry would be attributed to the next write.
   const isReplicated = (): boolean => replicatedCommands(harness).length > before;
   await harness.time.until('n1 sends the write to its followers', isReplicated);
   const added = replicatedCommands(harness).slice(before);
@@ -141,7 +141,8 @@ async function learnSnapshot(
     await time.until('n5 has the whole log', isCaughtUp);
     const { installed } = lagging;
     if (installed === undefined) continue;
-    // Each write created one entry, so the snapshot covers all writes except those in the entries after it.
+    // Each write created one entry. So if N entries follow the snapshot, the snapshot covers all but the last
+    // N writes.
     const uncovered = replicatedCommands(harness, installed.lastIncludedIndex + 1).length;
     const covered = writes.slice(0, writes.length - uncovered);
     return { call: installed, holds: new Map(covered.map(({ key, value }) => [key, value])) };
@@ -150,8 +151,8 @@ async function learnSnapshot(
 }
 
 /**
- * Records the node's entries for writes with unique values. The writes alternate between the keys x and y,
- * and the last ones go to z, which no scenario step reads. A node may put sequence numbers into its commands,
+ * Records the node's entries for writes with unique values. The writes alternate between the keys x and y.
+ * The last writes go to z, which no scenario step reads. Some nodes put sequence numbers into their commands,
  * so fake leaders must use each entry at most once, and in this order.
  */
 async function learnUniqueWrites(
@@ -159,8 +160,9 @@ async function learnUniqueWrites(
   { pairs, requests }: Supply,
 ): Promise<{ readonly writes: readonly LearnedWrite[]; readonly paceMs: number }> {
   const { peers, time } = harness;
-  // Use up the low sequence numbers with filler writes. Otherwise a freshly started node could give a client
-  // request the same number as a recorded entry from a fake leader, and confuse the two.
+  // Some nodes number their commands. Send filler writes first, so that the recorded entries get high
+  // numbers. Otherwise a freshly started node could give a client request the number of a recorded entry, and
+  // confuse the two when a fake leader sends that entry.
   for (let count = 0; count < requests; count += fillerBatch)
     await Promise.all(Array.from({ length: fillerBatch }, () => harness.commit('z', 'skipped')));
   await time.until('n1 sends its whole log to its followers', () =>

@@ -25,8 +25,8 @@ export async function replicateConfiguration(
 }
 
 /**
- * Requests a membership change from the node. The harness cannot tell when the change takes effect, so it no
- * longer checks that the node's elections and commits have a quorum.
+ * Requests a membership change from the node. The harness cannot tell when the change takes effect. From now
+ * on, the harness therefore does not check that the node's elections and commits have a quorum.
  */
 export function changeMembers(
   harness: Harness,

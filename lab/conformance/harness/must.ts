@@ -247,8 +247,8 @@ export async function reportVoters(
 
 /**
  * Asserts that an earlier fault did no lasting damage. The node must win an election, commit a write, remove
- * and add a voter, transfer leadership, and vote for its successor. Operations that need a feature that the
- * node does not support are left out.
+ * and add a voter, transfer leadership, and vote for its successor. Operations that the node does not support
+ * are left out.
  */
 export async function remainOperational(harness: Harness, after: string): Promise<void> {
   const { features, voters, time, peers } = harness;

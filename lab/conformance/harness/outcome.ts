@@ -28,8 +28,8 @@ export function violation(expected: string, seen: string, rule?: CheckName): Vio
 }
 
 /**
- * Returns the error that fails a test case, for a violation that message order and timing cannot explain. The
- * runner reports such a violation without confirming it in a second run.
+ * Like `violation`, for a violation that is certain whatever the order and timing of messages. The runner
+ * reports such a violation without confirming it in a second run.
  */
 export function provenViolation(expected: string, seen: string, rule: CheckName): ViolationError {
   return new ViolationError({ rule, node: realNode, expected, message: seen, isTimingIndependent: true });
@@ -38,8 +38,8 @@ export function provenViolation(expected: string, seen: string, rule: CheckName)
 type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
 
 /**
- * Wraps a violation that an invariant check (`check/invariants/rules`) has found in the error that fails a
- * test case. Returns undefined if there is no violation.
+ * Converts the result of an invariant check (`check/invariants/rules`) into the error that fails a test case.
+ * Returns undefined if the check found no violation.
  */
 export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
   return found && new ViolationError({ ...found, ...details });
@@ -57,8 +57,8 @@ export class Inconclusive extends Error {
   readonly precondition: string;
   readonly seen: string;
   /**
-   * The liveness rule that obliges a correct node to meet the precondition. Set only if the harness gave the
-   * node every message that it needed, and waited for the full liveness timeout.
+   * The liveness rule that the node violates by not meeting the precondition. Set only if the harness
+   * delivered every message that the node needed, and waited for the full liveness timeout.
    */
   readonly requiredBy: RaftRuleName | undefined;
 
@@ -114,7 +114,8 @@ export function notApplicable(
 }
 
 /**
- * Skips a test case in which the node never had the opportunity to violate the rule. The runner retries it.
+ * Skips a test case in which the node never had the opportunity to violate the rule. The runner retries such
+ * a test case.
  */
 export function noEvidence(reason: string): Skipped {
   const remedy = 'Fix any failed test cases first, then run this one alone (--only) on an idle machine.';
@@ -148,7 +149,7 @@ export async function completes(wait: Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * A `catch` handler for background tasks. It ignores the errors that only mean that the test case has ended.
+ * A `catch` handler for background tasks. It ignores errors that merely signal the end of the test case.
  * Ignoring a `ViolationError` is safe, because the test case's next wait throws the same error.
  */
 export function ignoreTestEnd(error: unknown): void {

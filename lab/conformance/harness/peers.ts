@@ -1,6 +1,6 @@
 /**
- * The fake peers of the node. They send it RPCs on behalf of a test case, and respond to its RPCs as correct
- * followers.
+ * The fake peers of the node. They send RPCs to the node on behalf of a test case, and respond to the node's
+ * RPCs as correct followers.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { PeerSimulator } from '../../cluster/peers/peer-simulator.ts';

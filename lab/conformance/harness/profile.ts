@@ -8,8 +8,9 @@ export interface NodeProfile {
   readonly features: readonly Feature[];
   readonly commands: Commands;
   /**
-   * How long to wait for a client response that needs one round trip from the node to its peers. It is
-   * measured only if the `ProfileRequest` has a `supply`, and is a fixed minimum otherwise.
+   * How long to wait for a client response that needs one round trip from the node to its peers. For
+   * scenarios (`ProfileRequest.supply` is set), this time is derived from measured writes. Otherwise it is a
+   * fixed minimum.
    */
   readonly paceMs: number;
 }
@@ -27,8 +28,8 @@ export interface Supply {
 
 export interface ProfileRequest {
   /**
-   * The number of voters. A recorded snapshot contains the configuration, so it is valid only for this
-   * number.
+   * The number of voters. A recorded snapshot contains the configuration, so the snapshot can be used only in
+   * a cluster of the same size.
    */
   readonly voters: number;
   readonly wantsSnapshot: boolean;

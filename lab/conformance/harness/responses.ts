@@ -25,8 +25,8 @@ export class HarnessResponses {
   /** The writes that have no response yet. */
   readonly openWrites = new Set<WriteRequest>();
   /**
-   * The values that compare-and-set requests expected to find. Writes of these values are not checked,
-   * because a log entry that contains such a value may be the compare-and-set rather than the write.
+   * The expected values of all compare-and-set requests. Writes of these values are not checked: a log entry
+   * that contains such a value could belong to either the write or the compare-and-set.
    */
   readonly comparedValues = new Set<string>();
   readonly #index: MessageIndex;
@@ -44,8 +44,8 @@ export class HarnessResponses {
   }
 
   /**
-   * Waits until the node has responded to every pending write whose outcome it must know by now. Throws
-   * `ViolationError` if a response is still missing after the liveness timeout.
+   * Waits for the responses to open writes whose outcome the node must know by now. Throws `ViolationError`
+   * if a response is still missing after the liveness timeout.
    */
   async requireResponses(pauseMs: number): Promise<void> {
     const time = this.#time;

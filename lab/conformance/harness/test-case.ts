@@ -13,7 +13,10 @@ import type { HarnessSettings } from './settings.ts';
 export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Selects the test case: `raft-lab rules --only NAME`. */
   readonly name: string;
-  /** The rule that a failure is reported under, unless the violation names a Raft rule of its own. */
+  /**
+   * The rule that this test case checks. A failure is reported under this rule, unless the violation names
+   * another Raft rule.
+   */
   readonly rule: Rule;
   /**
    * Checks that are not Raft rules, such as "the node does not crash". If one of them fails, the failure is
@@ -37,8 +40,8 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Overrides of the default cluster settings. */
   readonly cluster?: Partial<HarnessSettings>;
   /**
-   * True if the test case stalls the disk or makes it reject writes. A kill can stand in for a power cut, but
-   * not for these faults.
+   * True if the test case stalls the disk or makes the disk reject writes. Unlike a power cut, these faults
+   * cannot be replaced by killing the node.
    */
   readonly failsDisk?: true;
   /**
@@ -54,15 +57,16 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   readonly run: (harness: Harness) => Promise<void>;
   /**
    * A follow-up test that runs on a fresh node after a violation of `rule`. Returns whether the violation
-   * would make a cluster of such nodes unsafe. If it returns false or is inconclusive, the violation is
-   * reported as a hint instead of a failure.
+   * would make a cluster of such nodes unsafe. If the follow-up test returns false or is inconclusive, the
+   * violation is reported as a hint instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
 }
 
 /**
  * Returns whether the test case must be skipped on a machine that cannot inject disk faults.
- * @param labSyncsWrites true if the lab flushes the node's writes for it, so that a kill equals a power cut
+ * @param labSyncsWrites true if the lab's own code flushes every write of the node, so that a kill loses the
+ * same data as a power cut
  */
 export function needsDiskFaults({ cluster, failsDisk }: TestCase, labSyncsWrites = false): boolean {
   return failsDisk === true || (cluster?.powerCuts === true && !labSyncsWrites);

@@ -57,8 +57,8 @@ export class HarnessTime {
   }
 
   /**
-   * Whether the machine has been so busy since the harness was created that a timeout cannot be blamed on the
-   * node.
+   * Whether the machine has been overloaded since the harness was created. If so, a timeout is not blamed on
+   * the node.
    */
   get wasOverloaded(): boolean {
     return wasOverloaded(this.load());

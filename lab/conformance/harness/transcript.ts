@@ -37,8 +37,8 @@ export class Transcript {
   }
 
   get lines(): readonly TranscriptEntry[] {
-    // A pre-vote is shown only if nothing but heartbeats and other pre-votes follows it. Otherwise it is
-    // omitted, because the real election is more informative.
+    // Show only the pre-votes at the end of the transcript, where nothing but heartbeats follows them.
+    // Earlier pre-votes are omitted, because the real election is more informative.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
     const lines = withLastHeartbeats(
       this.#lines.filter((line, index) => index > last || line.isPreVote !== true),
@@ -47,7 +47,10 @@ export class Transcript {
   }
 }
 
-/** Removes all heartbeats but the last for each sender and receiver. The last one shows their final state. */
+/**
+ * Keeps only the last heartbeat for each pair of sender and receiver. That heartbeat shows the pair's final
+ * state.
+ */
 function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
   const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
   const last = new Map(

@@ -13,8 +13,8 @@ export function reportsOf(testCase: TestCase, rule: RaftRuleName): readonly stri
 const reportsMax = 3;
 
 /**
- * Returns a few bug reports for a rule, each from a different project. They come from the rule's catalogue
- * entry or, if that lists none, from the test cases of the rule.
+ * Returns a few bug reports for a rule, each from a different project. The reports come from the rule's
+ * catalogue entry. If that entry lists none, they come from the test cases that check the rule.
  */
 export function reportsOfRule(rule: RaftRuleName): readonly string[] {
   const { reports: own }: { readonly reports?: readonly string[] } = raftRules[rule];

@@ -4,7 +4,7 @@ import { listed } from '../../check/format.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 
-/** The state of the cluster after the steps so far, which the description of the next step refers to. */
+/** The state of the cluster after the steps so far. It is needed to describe the next step. */
 interface Situation {
   leader: NodeId | undefined;
   connected: readonly NodeId[] | undefined;

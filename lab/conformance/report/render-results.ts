@@ -79,7 +79,8 @@ const labelWidth = 10;
 const namesShown = 4;
 
 /**
- * Describes the skipped test cases. Those with the same remedy share a paragraph, which lists their reasons.
+ * Describes the skipped test cases. Test cases with the same remedy share one paragraph, which lists the
+ * reasons for skipping them.
  */
 export function renderSkipped(results: readonly TestResult[]): readonly string[] {
   return [...Map.groupBy(skippedCases(results), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {

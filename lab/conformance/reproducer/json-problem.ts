@@ -6,8 +6,8 @@ import { messageOf } from '../../support/lab-error.ts';
 import type { Problem } from '../../formats/plan/located-document.ts';
 
 /**
- * Patterns for common syntax errors, for most of which `JSON.parse` reports no position. The contents of JSON
- * strings are replaced with spaces before matching, so that they cause no false matches.
+ * Patterns for common syntax errors. `JSON.parse` reports no position for most of these errors. Before
+ * matching, the contents of JSON strings are replaced with spaces, to avoid false matches inside strings.
  */
 const commonErrors: readonly (readonly [RegExp, string])[] = [
   [/```|~~~/, 'this Markdown code fence is not part of the JSON; remove the line'],

@@ -11,8 +11,8 @@ import { caseNamed } from './replay-case.ts';
 
 interface ReplayOptions {
   /**
-   * How many times the steps are replayed, in parallel. Ignored for a handwritten test case, which the runner
-   * repeats by itself to confirm a failure.
+   * How many times the steps are replayed, in parallel. Ignored for a handwritten test case, because the
+   * runner already repeats such a test case to confirm a failure.
    */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;

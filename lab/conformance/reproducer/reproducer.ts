@@ -66,8 +66,9 @@ export async function readReproducer(path: string): Promise<Reproducer> {
   const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
-  // Shrinking can leave a step that names a peer outside the cluster. That is tolerated in generated files,
-  // recognized by their `node` field, provided that the step still has an effect.
+  // A step that names a peer outside the cluster is normally an error. But shrinking can produce such a step.
+  // So the step is accepted if the file is generated (it has a `node` field) and the step still has an
+  // effect.
   const problems = absentPeers(voters, steps)
     .filter(({ voidsStep }) => voidsStep || node === undefined)
     .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));

@@ -11,8 +11,8 @@ export interface SingleNode extends Pick<ChosenCluster, 'create' | 'source' | 'k
   readonly env: Readonly<Record<string, string>>;
   /**
    * True for a student's raft.go, which saves its state only through the lab's `Persister`. The `Persister`
-   * flushes before it returns, so a kill loses exactly what a power cut would, and power cuts can be tested
-   * without root.
+   * flushes every write before returning. A kill therefore loses the same data as a power cut, so power cuts
+   * can be tested without root.
    */
   readonly labSyncsWrites?: boolean | undefined;
 }

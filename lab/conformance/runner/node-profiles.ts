@@ -32,8 +32,8 @@ export const earlySnapshotEntries = 8;
  */
 const noSnapshotEntries = 10_000;
 /**
- * A small number of writes to record if the node fails during a long series of writes. A scenario may show
- * the bug even with these few.
+ * The reduced number of writes and requests to record if the node fails during a long series of writes. Even
+ * these few may be enough for a scenario to show the bug.
  */
 const smallSupply: Supply = { pairs: 3, requests: 10 };
 
@@ -74,9 +74,9 @@ export class NodeProfiles {
   }
 
   /**
-   * Returns a profile whose snapshot was taken in `cluster` itself, or undefined if probing fails. Nodes that
-   * append entries of their own at startup need this, because their snapshots may contain member IDs that are
-   * valid in one cluster only.
+   * Returns a profile whose snapshot was taken in `cluster` itself, or undefined if probing fails. This is
+   * needed for nodes that append entries at startup. Their snapshots may contain member IDs that are valid in
+   * one cluster only.
    */
   async inCluster(cluster: Cluster, settings: HarnessSettings): Promise<NodeProfile | undefined> {
     const probing =
@@ -168,8 +168,8 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
  */
 function portable(profile: NodeProfile, { supply }: ProfileRequest): NodeProfile {
   if (!profile.commands.hasOwnEntries) return profile;
-  // Scenarios cannot use the snapshots of such a node, and only some of its membership changes can be
-  // expressed as log entries. Steps that need either feature are therefore disabled.
+  // Disable the scenario steps that need snapshots or membership changes. Scenarios cannot use the snapshots
+  // of such a node, and only some of the node's membership changes can be expressed as log entries.
   const unusable: readonly Feature[] = supply === undefined ? [] : ['snapshot', 'membership'];
   const features = profile.features.filter((feature) => !unusable.includes(feature));
   return { ...profile, features, commands: { ...profile.commands, snapshot: undefined } };

@@ -1,6 +1,6 @@
 /**
- * Repeats a test case until its result is reliable. `lab/support/overload.ts` decides when the machine is to
- * blame.
+ * Repeats a test case until its result is reliable. `lab/support/overload.ts` decides whether an overloaded
+ * machine, rather than the node, explains a result.
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { confirm } from '../../support/overload.ts';
@@ -14,17 +14,20 @@ import type { TestResult } from './test-result.ts';
 export interface RepeatOptions {
   /**
    * Whether to repeat the test case to confirm a result other than a pass. Defaults to true. If false, the
-   * first result is final, unless a stall of the lab could explain it.
+   * first result is final, unless a stall of the lab's own process could explain that result.
    */
   readonly confirms?: boolean;
   /**
-   * True if other test cases run in parallel, so that an inconclusive result may be due to their load. The
-   * caller must then either rerun the test case alone, or pass the result to `failIfRequired`.
+   * True if other test cases run in parallel, whose load could make this test case inconclusive. The caller
+   * must then either rerun an inconclusive test case alone, or pass the result to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
 }
 
-/** A failed or inconclusive result is final when two attempts agree, which takes at most three. */
+/**
+ * A failed or inconclusive result is final once two attempts have the same outcome. That takes at most three
+ * attempts.
+ */
 const attemptsMax = 3;
 const agreeingAttempts = 2;
 export const noStall = 'the lab runs without stalling';
@@ -85,7 +88,8 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
 }
 
 /**
- * Turns a confirmed inconclusive result into a failure if a rule obliged the node to meet the precondition.
+ * Turns a confirmed inconclusive result into a failure if the missing event, such as an election, is one that
+ * a liveness rule requires of the node.
  */
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)

@@ -104,8 +104,8 @@ function failure<Rule extends CheckName>(
     rule,
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
-    // A violation that names no Raft rule, such as a crash, is reported under the test case's rule. It needs
-    // a second run, to show that the test case caused it.
+    // A violation that names no Raft rule, such as a crash, is reported under the test case's rule. Such a
+    // violation must occur in a second run too, to show that the test case triggered it.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
     stepsRun,
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),

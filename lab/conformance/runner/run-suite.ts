@@ -12,8 +12,9 @@ export interface SuiteOptions {
 }
 
 /**
- * If at most this many test cases are inconclusive, the load of parallel test cases may be the cause, so they
- * are rerun one at a time. If there are more, the node is the likely cause, and they are not rerun.
+ * The maximum number of inconclusive test cases that are rerun one at a time. A few inconclusive results may
+ * be due to the load of parallel test cases. If there are more, the node is the likely cause, and nothing is
+ * rerun.
  */
 const rerunsMax = 5;
 
@@ -51,8 +52,8 @@ export async function* runSuite(
 
 /**
  * Groups test cases by their cluster settings, so that few clusters are created. The first test case stays
- * first: in the full suite it checks that the node can commit writes at all, which explains the results of
- * the others.
+ * first. In the full suite, it checks that the node can commit writes at all, and a failure there explains
+ * many later results.
  */
 function inRunOrder(cases: readonly TestCase[]): TestCase[] {
   const settingsOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});

@@ -1,6 +1,6 @@
 /**
  * Converts results to the format of `rules.json` and the Jest API. That format keeps the field names and
- * values of earlier releases, which no other module uses.
+ * values of earlier releases. No other module uses those old names.
  */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';

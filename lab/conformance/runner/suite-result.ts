@@ -24,14 +24,14 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
   readonly rule: RaftRuleName | undefined;
   /** A description of each step that remains after shrinking. */
   readonly steps: readonly string[];
-  /** Set if the steps did not fail in every confirming replay. They are then not shrunk. */
+  /** Set if at least one replay of the steps did not repeat the failure. Such steps are not shrunk. */
   readonly isUnconfirmed?: true;
 }
 
 /**
- * Returns the failed test cases, except advisory ones. They are in the order of the suite, which puts causes
- * before their consequences. A test case that failed on a rule other than its own comes last, because it
- * locates the bug less precisely.
+ * Returns the failed test cases, except those that check only a recommendation. The order is that of the
+ * suite, which puts causes before their consequences. A test case that found a violation of some other rule
+ * than the one it targets comes last, because it locates the bug less precisely.
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>

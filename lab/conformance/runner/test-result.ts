@@ -33,8 +33,8 @@ interface Failed<Rule> {
    */
   readonly stepsRun: number;
   /**
-   * The result for the test case's own rule. Set only if the test case itself had ended, and the final checks
-   * then found a violation of another rule.
+   * The result for the rule that the test case targets. Set only if the test case ran to its end, and the
+   * runner's final checks then found a violation of another rule.
    */
   readonly ownResult?: PassedOrSkipped | undefined;
 }

@@ -10,15 +10,16 @@ import { stepsOfRun } from './steps-of-run.ts';
 
 export interface Candidate extends Scenario {
   /**
-   * How many steps the whole run amounts to for this node. Undefined if the candidate is a handwritten test
-   * case.
+   * The number of steps that result from converting the whole run, as this node saw it. Undefined if the
+   * candidate is a handwritten test case.
    */
   readonly runSteps?: number;
 }
 
 /**
- * At most this many test cases for the run's secondary violations are tried before the steps that are derived
- * from the run. The rest are tried afterwards, so that they do not use up the time limit.
+ * A run can violate further rules besides its main violation. At most this many test cases for those rules
+ * are tried early. The remaining ones are tried last, so that time is left for the steps derived from the
+ * run.
  */
 const earlyCasesMax = 50;
 
@@ -35,8 +36,8 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
     cases.filter(({ rule }) => rule === violation);
   const [main = [], ...others] = run.violations.map(casesAbout);
   const secondary = roundRobin(others);
-  // If no test case is about any of the violated rules, try all test cases: the harness checks some rules in
-  // every one of them.
+  // If no test case targets any of the violated rules, try all test cases. Any of them may find the
+  // violation, because the harness checks some rules in every test case.
   const late = main.length + secondary.length === 0 ? cases : secondary.slice(earlyCasesMax);
   return [
     main.map(scenarioOfCase),
@@ -131,8 +132,8 @@ function endsJoint(step: Step, previous: Step | undefined): boolean {
 }
 
 /**
- * Given the steps before an excerpt, returns those that restore the state in which the excerpt starts: the
- * configuration, the node's leadership, and its links to the peers.
+ * Given the steps before an excerpt of the run, returns the few that are needed to set up the excerpt. These
+ * steps restore the configuration, the node's leadership, and the node's links to its peers.
  */
 function lastingSteps(steps: readonly Step[]): readonly Step[] {
   const last = (...names: readonly Step['do'][]): readonly Step[] =>

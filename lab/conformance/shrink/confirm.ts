@@ -5,8 +5,8 @@ import { reproduces, type SearchOptions } from './search.ts';
 
 /**
  * How many replays in a row a scenario must fail. The goal is a reproducer that fails 10 of 10 later replays,
- * so twice as many are required here. A scenario that fails only 80 % of its replays is accepted 1 % of the
- * time.
+ * so twice as many are required here. For example, a flaky scenario that fails in 80 % of its replays has
+ * only a 1 % chance of being accepted.
  */
 export const confirmingReplays = 20;
 

@@ -49,8 +49,8 @@ export async function findReproducer(
   const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
     if (reproduces(result, options)) return { candidate, scenario: candidate, result };
-    // Do not record the result of a cancelled candidate, so that it is tried again if the candidate that
-    // failed first turns out to be flaky.
+    // Do not record the result of a cancelled candidate. It was cancelled because another candidate failed
+    // first, and must be tried again if that other candidate turns out to be flaky.
     if (!cancelled.aborted) results.set(candidate, result);
     return undefined;
   };

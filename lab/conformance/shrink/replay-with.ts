@@ -15,8 +15,8 @@ import { throttled } from './throttle.ts';
 const pairsMax = 40;
 
 /**
- * Returns bounds on writes and client requests that cover each of the scenarios, so that the node has to be
- * probed only once for all of them.
+ * Returns upper bounds on the writes and client requests that are large enough for every scenario. With
+ * shared bounds, the node has to be probed only once.
  */
 export function commonSupply(scenarios: readonly Scenario[]): Supply {
   const supplies = scenarios.map(({ steps }) => supplyFor(steps));

@@ -61,9 +61,8 @@ const leaderCompleteness: Rules = [
 const stateMachineSafety: Rules = [...stateMachine, ...appends, 'leader-completeness', ...leaderCompleteness];
 
 /**
- * Maps a violation to the rules whose violation could be its root cause, the likeliest first. Rules about
- * votes and commits tend to come last, because the captured messages would usually have exposed their
- * violation directly.
+ * Maps a violated rule to the rules that could be the root cause, the likeliest first. Rules about votes and
+ * commits tend to come last: a violation of those would usually have been visible in the captured messages.
  */
 const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   // A cluster run shows that state is missing after a restart, but not whether it was persisted too late or
@@ -75,8 +74,8 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   'durable-before-said': [...durableVotes, ...durableLog],
   'terms-grow': durableVotes,
   'one-vote-a-term': durableVotes,
-  // In a cluster run, a vote is checked against the log that the voter has acknowledged. The vote also looks
-  // wrong if the voter has since lost or corrupted that log.
+  // In a cluster run, a vote is checked against the entries that the voter acknowledged earlier. So a vote
+  // also looks wrong if the real bug is that the voter has lost or corrupted those entries.
   'votes-for-newer-logs': [...durableLog, ...appends],
   // A node with an outdated configuration counts the wrong quorum.
   'elected-by-quorum': ['latest-configuration'],
@@ -92,8 +91,8 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
 };
 
 /**
- * For each property of a cluster run, the violations by which a single node can reproduce its failure.
- * Properties that are not listed here cannot be reproduced on a single node.
+ * Maps each property of a cluster run to the single-node violations that count as reproducing a failure of
+ * that property. Failures of other properties cannot be reproduced on a single node.
  */
 const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   linearizable: ['answers'],
@@ -108,10 +107,10 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
 
 /**
  * Returns the violations that count as reproducing a failed run, the best match first:
- * 1. the run's main violation: its diagnosed cause if there is one, or else the first violation under item 2;
- * 2. any other violation that the run reported. If a failed property names no rule, `violationsOfProperty`
- * applies;
- * 3. the rules whose violation can cause the main violation.
+ * 1. The main violation. This is the run's diagnosed cause, or else its first reported violation.
+ * 2. The other violations that the run reported. For a failed property that names no rule, they come from
+ *    `violationsOfProperty`.
+ * 3. The possible root causes of the main violation.
  *
  * The list is empty if the run failed in a way that no single node can reproduce.
  */
@@ -121,8 +120,8 @@ export function sameViolations({
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
   const failed = properties.filter(({ verdict }) => verdict === 'fail');
   const rules = failed.flatMap(({ evidence }) => evidence.flatMap(({ rule }) => rule ?? []));
-  // A failed property is represented by the rules that it names. `linearizable` also counts by itself,
-  // because responses that are not linearizable are a violation whichever rule explains them.
+  // A failed property is normally represented only by the rules that its evidence names. `linearizable` is
+  // always included as well, because a non-linearizable history is a violation whichever rule explains it.
   const unexplained = failed.filter(
     ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
   );

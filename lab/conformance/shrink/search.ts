@@ -14,7 +14,10 @@ export interface SearchOptions {
   readonly violations: readonly CheckName[];
   /** The maximum number of replays in parallel. */
   readonly concurrency: number;
-  /** Aborted by the time limit or by Ctrl-C. The best scenario so far is still confirmed after that. */
+  /**
+   * Aborted by the time limit or by Ctrl-C. The smallest scenario found until then is still replayed, to
+   * confirm that it fails reliably.
+   */
   readonly stop: AbortSignal;
   /** How long confirming the best scenario may continue after `stop` is aborted. Default: 30 s. */
   readonly graceMs?: number;

@@ -17,8 +17,8 @@ import { commonSupply, replayWith } from './replay-with.ts';
 export interface Shrunk {
   readonly reproducer: Reproducer;
   /**
-   * How many steps the whole run amounts to for the node. Undefined if the reproducer is a handwritten test
-   * case.
+   * The number of steps that result from converting the whole run, as the node saw it. Undefined if the
+   * reproducer is a handwritten test case.
    */
   readonly runSteps: number | undefined;
 }

@@ -100,7 +100,8 @@ class Shrinker {
     for (;;) {
       const steps = this.#steps;
       const candidates = steps.flatMap((step, at) => simplerThan(step).map((each) => steps.with(at, each)));
-      // Later steps go first, since simplifying an earlier one may change what they need.
+      // Simplify later steps first, because a change to an earlier step can alter the state that later steps
+      // rely on.
       if ((await this.#adoptFirstFailing(candidates.toReversed())) === undefined) return;
     }
   }
@@ -140,8 +141,8 @@ class Shrinker {
 }
 
 /**
- * Drops the steps after the violation, and the steps without effect, which a reproducer file omits. The file
- * then contains exactly the steps that were replayed.
+ * Drops the steps after the violation. Also drops steps without effect, because a reproducer file omits
+ * those. The file then contains exactly the steps that were replayed.
  */
 function trimmed({ scenario, result }: FailingScenario): FailingScenario {
   const steps = withoutVoidSteps({ ...scenario, steps: scenario.steps.slice(0, result.stepsRun) });

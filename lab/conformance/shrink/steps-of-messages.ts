@@ -116,8 +116,9 @@ function* configurationChanges(exchanges: Exchanges, { node, nameOf }: NodeMappi
 }
 
 /**
- * Yields steps for each term in which the node announced a commit that only a minority had acknowledged. The
- * steps recreate that situation: the node receives new writes, and its entries reach only that minority.
+ * Looks for terms in which the node announced a commit that only a minority had acknowledged. For each such
+ * term, yields steps that recreate the situation: the node receives new writes, and the entries reach only
+ * that minority.
  */
 function* minorityCommits(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
   const appends = exchanges.filter(isAppend);
@@ -189,8 +190,9 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
     const end = lastIndexIn(exchange.request);
     if (reachesNode && entries.length > 0 && end <= received) {
       const back = Math.min(repeatedMax, received - prevLogIndex);
-      // If the duplicate append is too long for a step, drop its first entries. What matters is how many
-      // entries come after it in the node's log, since a faulty node deletes those.
+      // If the duplicate AppendEntries is too long for a step, omit its first entries rather than its last.
+      // The step must keep the number of log entries that follow the duplicate, since a faulty node deletes
+      // those entries.
       const count = Math.min(entries.length, Math.max(1, back - (received - end)));
       yield { atNs, steps: [{ do: 'repeat', back, count }] };
     }

@@ -57,8 +57,8 @@ function add(steps: Step[], step: Step): void {
     return;
   }
   if (isSame) return;
-  // A deposed leader keeps resending until it learns of its successor. Between two elections, keep only one
-  // `late` step and one `repeat` step.
+  // A deposed leader keeps resending entries until it learns of its successor. So between two elections, keep
+  // only one delayed append (step `late`) and one duplicate append (step `repeat`).
   if (step.do === 'late' || step.do === 'repeat') {
     const since = steps.findLastIndex((each) => each.do === 'lead' || each.do === 'elect');
     const before = steps.findLastIndex((each) => each.do === step.do);
@@ -74,8 +74,8 @@ function add(steps: Step[], step: Step): void {
 }
 
 /**
- * Returns whether the step resends entries up to the very end of the log. Such a duplicate has no entries
- * after it that a faulty node could delete.
+ * Returns whether the step resends entries up to the very end of the log. A faulty node deletes the entries
+ * that follow a duplicate append, so such a step cannot expose that bug.
  */
 function reachesEnd(step: Step | undefined): boolean {
   return step?.do === 'repeat' && step.count === step.back;
@@ -120,7 +120,8 @@ function* faultSteps(
 
 /**
  * The steps that stand for a power cut in the run. The disk stalls, and the node receives an append and a
- * vote request, which a faulty node acknowledges before they are on disk. Then the power is cut.
+ * vote request. A faulty node responds to both without having written anything to disk. Then the power is
+ * cut.
  */
 const powerCut: readonly Step[] = [
   { do: 'stall' },
@@ -133,8 +134,8 @@ const powerCut: readonly Step[] = [
 const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
 /**
- * Returns steps that provoke a stale read. In the run the node may have been behind only briefly, so these
- * steps partition it, which makes the result independent of timing.
+ * Returns steps that provoke a stale read. In the run, the node may have been behind only briefly. These
+ * steps partition the node instead, so that the result does not depend on timing.
  */
 const staleRead = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'connect', to: [] },

@@ -1,7 +1,7 @@
 /**
  * Adapts the number of parallel replays to the machine. Starting many nodes at once can stall the lab's own
- * process. The observed order of messages is then unreliable, so running replays that depend on it become
- * inconclusive.
+ * process. The lab then cannot trust the order in which it observed messages, and replays that depend on that
+ * order become inconclusive.
  */
 import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { SearchOptions } from './search.ts';
@@ -9,13 +9,13 @@ import type { SearchOptions } from './search.ts';
 type Replay = SearchOptions['replay'];
 
 /**
- * The maximum number of attempts for a replay that stalls of the lab keep making inconclusive. Repeating it
- * is worthwhile, because each such attempt saw a violation and ended quickly.
+ * The maximum number of attempts at a replay that is inconclusive because the lab's process stalled. Retrying
+ * is worthwhile: each such attempt ends quickly, and has already seen a likely violation.
  */
 const stalledAttemptsMax = 5;
 /**
- * The maximum number of attempts for a replay whose precondition keeps timing out under load. It is low,
- * because each attempt takes a whole timeout.
+ * The maximum number of attempts at a replay that is inconclusive because a wait timed out under load. The
+ * number is low, because each attempt takes a whole timeout.
  */
 const timedOutAttemptsMax = 2;
 /** How much the concurrency limit grows after each replay that was not affected by a stall. */
@@ -23,8 +23,8 @@ const growth = 1 / 4;
 
 /**
  * Wraps `replay` to limit its concurrency, and to repeat attempts that overload made inconclusive. The limit
- * starts at half of `concurrency`. As in TCP congestion control, it is halved after a stall and grows slowly
- * otherwise.
+ * starts at half of `concurrency`. As in TCP congestion control, the limit is halved after a stall and grows
+ * slowly otherwise.
  * @param busyMs how long a replay counts against the limit. A replay that takes longer is mostly waiting, and
  * must not block others.
  */

@@ -1,6 +1,6 @@
 /**
- * Executes the step `members`, through a fake leader or through the node, and checks the node's
- * configuration.
+ * Executes the scenario step `members`: either a fake leader or the node changes the membership. Also checks
+ * which configuration the node uses afterwards.
  */
 import {
   checkJointConfigurationEnds,
@@ -144,8 +144,8 @@ export async function mustLeaveJoint(harness: Harness, { voters }: Configuration
 }
 
 /**
- * Updates the harness's list of voter configurations that the node might be using. A restarted node is
- * allowed to use an earlier configuration until it learns that the latest one is committed.
+ * Updates the harness's list of voter configurations that the node might be using. After a restart, a node is
+ * allowed to use an earlier configuration until it learns that the latest configuration is committed.
  */
 export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeers): Promise<void> {
   const last = voterConfigs.at(-1);

@@ -28,8 +28,8 @@ export async function checkLiveness(executor: StepExecutor): Promise<void> {
   peers.history.step = 'the end';
   await executor.resumeNode();
   await executor.resumeDisk();
-  // Wait before the peers are reconnected. If the node has responded to a client too early, the response is
-  // then recorded before the acknowledgements that would make it look legitimate.
+  // Wait before reconnecting the peers. The node may have responded to a client too early. That response must
+  // be recorded before the peers acknowledge the write, or the response would look legitimate.
   await harness.time.wait(heartbeatMs);
   await checkWithoutFakeLeader(executor);
   elections.isUnrestricted = false;
@@ -41,8 +41,8 @@ export async function checkLiveness(executor: StepExecutor): Promise<void> {
 }
 
 /**
- * If no peer is leader, the node must become or remain leader, unless a peer has a newer log or the node is
- * being removed.
+ * Asserts that the node becomes or remains leader when no fake peer is leader. This is not required if a peer
+ * has a newer log, or if the node is being removed.
  */
 async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
   const { harness, peers, elections } = executor;
@@ -61,7 +61,7 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
   if (!elections.isLeading) return;
   await checkReplication(harness);
   if (!executor.hasChangedMembers) return;
-  // This is polled, because a membership change from an earlier step may still complete.
+  // Poll the configuration, because a membership change from an earlier step may still be in progress.
   await mustSucceed(harness, 'latest-configuration', 'the latest configuration in its log', async () => {
     const { index } = harness.peers.latestLog.last;
     const { voters } = peers.configurationOf(
@@ -82,7 +82,8 @@ async function checkServing(
   // A node that appends entries of its own at startup may do so again after a restart.
   if (harness.commands.hasOwnEntries) await harness.waitUntilServing();
   const duties = new Map<string, () => Promise<boolean>>();
-  // Read before writing: a write would hide a new leader that fails to commit a no-op entry of its term.
+  // Read before writing. A new leader that omits its no-op entry could serve a stale read, and a write would
+  // hide that bug.
   for (const key of keys) duties.set(`a response to a read of ${key}`, () => clients.read({ key }));
   duties.set('an acknowledged write', async () => (await clients.write({ key: 'z' })) === 'ok');
   if (harness.features.includes('idempotency'))
@@ -207,9 +208,10 @@ async function sendsHeartbeats({ peers, time }: Harness): Promise<boolean> {
 }
 
 /**
- * Asserts that the node uses the latest configuration in its log. If that configuration removes the node, a
- * fake leader adds the node as a voter again.
- * @returns the configuration if it is joint, since the node must complete the change once it is leader
+ * Asserts that the node uses the latest configuration in the node's log. If that configuration removes the
+ * node, a fake leader adds the node as a voter again.
+ * @returns the configuration, but only if it is a joint one. The node must then complete the membership
+ * change after becoming leader.
  */
 async function checkLatestConfiguration({
   harness,

@@ -31,13 +31,14 @@ interface OpenWrite {
 /** How long to wait for the node's vote. The usual response time (`harness.paceMs`) is added to it. */
 const voteMs = 150;
 /**
- * A leader may serve lease reads for one minimum election timeout after its last acknowledged heartbeat. The
- * peers wait this multiple of that time before they elect another leader, which allows for clock drift.
+ * A leader may serve lease reads for one minimum election timeout after its last acknowledged heartbeat.
+ * Before electing another leader, the peers wait for that timeout times this factor, which allows for clock
+ * drift.
  */
 const leaseFactor = 1.2;
 /**
- * How many fake leaders in a row try to replicate an append. One may not suffice, because the node deposes a
- * fake leader when its own election timer fires.
+ * How many fake leaders in a row try to replicate an append. One leader may not suffice: if the node's
+ * election timer fires, the node's higher term makes the fake leader step down.
  */
 const appendTries = 3;
 
@@ -74,8 +75,8 @@ export class CorrectPeers {
   /** The latest term in which a peer was leader. */
   #ledTerm = 0;
   /**
-   * The fake leader that last stepped down on seeing a later term. It is the default candidate in the next
-   * election.
+   * The fake leader that most recently stepped down because it saw a later term. That peer is the default
+   * candidate in the next election.
    */
   #deposed: NodeId | undefined;
   /**
@@ -287,8 +288,9 @@ export class CorrectPeers {
       this.#isQuorum(peer, (voter) => [...some, ...votesOfNode].includes(voter));
     if (!isElectedBy(voters)) return false;
     this.stopLeader();
-    // Only a minimal quorum enters the new term, if possible without the previous leader. The other peers
-    // stay in their old terms, so that later steps can still make them candidates in this term.
+    // Only a minimal quorum of peers enters the new term, if possible without the previous leader. The other
+    // peers stay in their old terms. A later step can then still make one of them a rival candidate in the
+    // new term.
     let needed = voters;
     for (const voter of [this.formerLeader?.name, ...voters.toReversed()]) {
       const fewer = needed.filter((other) => other === peer || other !== voter);
@@ -308,14 +310,14 @@ export class CorrectPeers {
     const others = this.others.filter(
       (peer) => peer !== leader.name && members.has(peer) && this.#fakes.follower(peer).term <= leader.term,
     );
-    // With `receivers` set to `most`, the previous leader gets no entries, as if it were still partitioned.
-    // It thus retains any entries that no other peer has.
+    // If `receivers` is `most`, every peer except the previous leader gets the entries, as if that leader
+    // were still partitioned. The previous leader thus keeps any entries that only it has.
     const before = this.formerLeader?.name ?? others.at(-1);
     const allButOne = others.filter((peer) => peer !== before);
     const holding = [leader.name, ...allButOne, ...(this.isConnected(leader.name) ? [realNode] : [])];
     const isMajority = this.#isQuorum(leader.name, (voter) => holding.includes(voter));
-    // After a membership change, the other peers may be too few for a quorum. `most` then includes every
-    // peer.
+    // After a membership change, the peers without the previous leader may be too few for a quorum. `most`
+    // then means every peer.
     const most = isMajority ? allButOne : others;
     const holders = { all: others, most, one: others.slice(0, 1), none: [] }[receivers];
     for (const peer of holders) {

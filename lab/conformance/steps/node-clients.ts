@@ -19,7 +19,10 @@ interface ClientWrite {
   readonly id: string;
   /** Completes the operation in the history. Undefined once the outcome is known. */
   end: ReturnType<ClientHistory['invoke']> | undefined;
-  /** True if the write definitely had no effect so far, so that a retry is a new operation in the history. */
+  /**
+   * True if no attempt of the write can have taken effect. A retry is then recorded as a new operation in the
+   * history.
+   */
   isRefused: boolean;
   isUnknown: boolean;
   /** The number of attempts that have no response yet. */
@@ -58,8 +61,8 @@ export class NodeClients {
   /** Resolves with the type of the outcome, or with undefined if no response came in time. */
   write({ key, client, large, open }: WriteStep): Promise<Outcome['type'] | undefined> {
     const number = this.#writes.length + 1;
-    // These client names differ from the names used when the node was probed, because the snapshot that was
-    // recorded then may contain sessions for those names.
+    // Use other client names than during the probing of the node. The snapshot that was recorded during
+    // probing may contain sessions for the names used then.
     const name = `tester${client ?? 1}`;
     // A client has only one request in flight, so a concurrent write uses a new client.
     const isBusy = this.#writes.some(({ id, waiting }) => waiting > 0 && id.startsWith(`${name}/`));
@@ -76,8 +79,8 @@ export class NodeClients {
   }
 
   /**
-   * Sends a compare-and-set whose expected value is that of the last write to `key` that was sent to the
-   * node.
+   * Sends a compare-and-set. Its expected value is the last value that a client tried to write to `key` at
+   * the node.
    */
   async swap({ key, open }: StepOf<'swap'>): Promise<void> {
     const { history, harness } = this.#peers;

@@ -1,6 +1,6 @@
 /**
- * Executes the steps `elect` and `connect`, by deciding which peers receive the node's RPCs and how they
- * vote.
+ * Executes the scenario steps `elect` and `connect`. Decides which peers receive the node's RPCs, and how the
+ * peers vote.
  */
 import type { Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -41,7 +41,7 @@ export class NodeElections {
   #reached: ReadonlySet<NodeId>;
   /** Peers that receive the node's heartbeats, but not its entries. */
   #heartbeatsOnly: ReadonlySet<NodeId> = new Set();
-  /** Peers whose responses to RPCs other than heartbeats are delayed until the next `connect` step. */
+  /** Peers that delay their responses until the next `connect` step. Heartbeat responses are not delayed. */
   #slow: ReadonlySet<NodeId> = new Set();
   /** What happens to the node's vote request to each peer. Set only during an `elect` step. */
   #electors: ReadonlyMap<NodeId, Delivery> | undefined;
@@ -79,8 +79,8 @@ export class NodeElections {
       this.#electionTerm = Math.max(this.#electionTerm, call.term);
       const delivery = this.#electors?.get(to) ?? 'lost';
       if (delivery === 'delivered' && isLate) return 'held';
-      // A peer can pretend to have voted for itself only in a term that is new to it. A peer that is already
-      // in this term or a later one responds according to its actual state.
+      // `refused` makes a peer pretend to have voted for itself, which is possible only in a term that the
+      // peer has not entered yet. Otherwise the peer responds according to its actual state.
       return delivery === 'refused' && this.#harness.peers.follower(to).term >= call.term
         ? 'delivered'
         : delivery;
@@ -174,7 +174,8 @@ export class NodeElections {
   }
 
   /**
-   * Records the configurations that the node has appended as leader, since it is allowed to use them at once.
+   * Records the configurations that the node has appended as leader. A leader is allowed to use a
+   * configuration before it is committed.
    */
   #noteChanges(call: Call): void {
     const own = ownConfigurationsIn(call).map(([, configuration]) => voterConfigOf(configuration));

@@ -1,6 +1,6 @@
 /**
- * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, it moves `nextIndex`
- * back after each rejection until the logs match, and then sends the rest.
+ * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, the leader moves
+ * `nextIndex` back after each rejection until the logs match, and then sends the remaining entries.
  */
 import { checkLogSurvivesRestart } from '../../check/invariants/rules/durability.ts';
 import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
@@ -99,7 +99,8 @@ export class Replicator {
   }
 
   /**
-   * Records a violation: the node rejected entries after `index`, although it had acknowledged that index.
+   * Records a violation: the node had acknowledged the log up to `index`, but now rejects the entries that
+   * follow.
    */
   #reportRejection(index: number): void {
     const facts = { kind: 'rejected-append', prevLogIndex: index, hasRestarted: this.hasRestarted } as const;
@@ -109,8 +110,8 @@ export class Replicator {
   }
 
   /**
-   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` stops once at the first
-   * entry after the snapshot, so that the snapshot is sent only if the node rejects that entry too.
+   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` does not skip the first
+   * entry after that snapshot. The snapshot is thus sent only if the node rejects that entry too.
    */
   #backOff(previous: number): void {
     const half = Math.ceil(previous / 2);

@@ -60,8 +60,9 @@ test('fuzzing omits disk faults and reports that', async () => {
   const enough = new AbortController();
   const { open } = targetWithoutRoot();
   let opened = 0;
-  // Stop fuzzing once a few seeds have run. The number of opened clusters measures the progress: one checks
-  // the disks, one probes the node, and the first seeds open more because their numbers of voters differ.
+  // Stop fuzzing once a few seeds have run, which is measured by the number of opened clusters. One cluster
+  // checks the disks, and one probes the node. The first seeds open further clusters, because they use
+  // different numbers of voters.
   const counting: TestTarget['open'] = (settings) => {
     opened += 1;
     if (opened > 5) enough.abort();

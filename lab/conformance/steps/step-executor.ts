@@ -76,7 +76,8 @@ export class StepExecutor {
         return this.#lead(step);
       case 'append': {
         // Writes normally alternate between x and y. If the peers started with a snapshot (step `behind`),
-        // only x is written, so that a read of y shows whether the node has installed the snapshot.
+        // only x is written. The value of y then comes only from the snapshot, so a read of y shows whether
+        // the node has installed it.
         const keyAt = (_: unknown, index: number): string =>
           this.#startedBehind || index % 2 === 0 ? 'x' : 'y';
         return this.peers.append(Array.from({ length: step.writes }, keyAt), step.peers);
@@ -210,8 +211,8 @@ export class StepExecutor {
 
   async #restart({ power }: StepOf<'restart'>): Promise<void> {
     this.elections.isLeading = false;
-    // End the stalled-disk check before the kill: a process that is blocked on its disk may run for a moment
-    // before it dies, and a response that it sends then is not a violation.
+    // End the stalled-disk check before the kill. A process that is blocked on its disk may run for a moment
+    // before dying, and a response sent in that moment is not a violation.
     this.peers.disk.resume();
     if (this.peers.replicator !== undefined) this.peers.replicator.hasRestarted = true;
     try {

@@ -1,6 +1,7 @@
 /**
- * The steps of a reproducer (docs/reproducer-format.md). A step describes an input to one node without terms,
- * indices, commands or times, so that it fits any implementation. `step-executor.ts` executes them.
+ * The steps of a reproducer (docs/reproducer-format.md). A step describes an input to one node. Steps contain
+ * no terms, indices, commands or times, so they work with any implementation. `step-executor.ts` executes the
+ * steps.
  */
 import * as z from 'zod';
 import type { Feature } from '../../formats/history/features.ts';
@@ -25,23 +26,24 @@ export const stepSchema = z.discriminatedUnion('do', [
   /** The peers start with a snapshot, while the node's log is empty. Allowed only as the first step. */
   z.strictObject({ do: z.literal('behind') }),
   /**
-   * A peer requests the node's vote, by default in a new term. With `term: 'same'` it uses the term of the
-   * latest election, and with `term: 'old'` the term before that.
+   * A peer requests the node's vote, by default in a new term. `term: 'same'` selects the term of the latest
+   * election, and `term: 'old'` selects the term before that.
    */
   z.strictObject({ do: z.literal('ask'), peer, term: z.enum(['same', 'old']).optional() }),
   /**
-   * The peers elect `peer`, or another peer if the log of `peer` is outdated. They use a new term, or with
-   * `term: 'same'` the term in which the peer is already a candidate.
+   * The peers elect `peer`, or another peer if the log of `peer` is outdated. By default the election is in a
+   * new term. With `term: 'same'`, it is in the term in which the peer is already a candidate.
    */
   z.strictObject({ do: z.literal('lead'), peer, term: z.literal('same').optional() }),
   /**
-   * The fake leader appends writes and brings the node up to date. `peers` is how many other peers receive
-   * them.
+   * The fake leader appends writes and brings the node up to date. `peers` is how many of the other peers
+   * receive the writes.
    */
   z.strictObject({ do: z.literal('append'), writes: few, peers: holders }),
   /**
-   * The fake leader resends `count` entries that the node has already acknowledged. It goes back `back`
-   * entries from the last acknowledged index.
+   * The fake leader resends `count` entries that the node has already acknowledged, starting with the last
+   * `back` acknowledged entries. For example, if index 10 is acknowledged, `back: 3, count: 2` resends 8 and
+   * 9.
    */
   z.strictObject({ do: z.literal('repeat'), back: few, count: few }),
   /**
@@ -79,9 +81,10 @@ export const stepSchema = z.discriminatedUnion('do', [
       'a node cannot be both a voter and a learner',
     ),
   /**
-   * Connects the node to the peers in `to` only. Peers in `beats` still receive its heartbeats, but no
-   * entries. Peers in the field `hears` can send to the node, but receive nothing from it. Peers in `late`
-   * receive entries, but their responses are delayed until the next `connect` step.
+   * Connects the node to the peers in `to` only. The other fields add partial links:
+   * - `beats`: these peers receive the node's heartbeats, but no entries.
+   * - `hears`: these peers can send to the node, but receive nothing from the node.
+   * - `late`: these peers receive entries, but their responses are delayed until the next `connect` step.
    */
   z.strictObject({
     do: z.literal('connect'),

@@ -17,9 +17,9 @@ const putMembership = (voters: unknown, ifMatch: string | undefined, learners: u
 });
 
 /**
- * Sends a request with the cluster token to the leader, after an ordinary write. The write is needed because
- * a leader is allowed to reject changes until it has committed an entry of its term, and need not append a
- * no-op entry.
+ * Sends an ordinary write to the leader, and then the administrative request with the cluster token. A leader
+ * is allowed to reject changes until it has committed an entry of its term. Not every leader appends a no-op
+ * entry, so the write provides such an entry.
  */
 async function sendAdminRequest(nodes: ExaminedNodes, request: ApiRequest): Promise<Exchange> {
   await nodes.sendToLeader(write('doctor-command', 'first'));
@@ -71,8 +71,8 @@ async function requestSnapshot(nodes: ExaminedNodes, node: string): Promise<Exch
 }
 
 /**
- * An ETag that matches no configuration. A membership change with this ETag has no effect, even on a node
- * that fails to check the cluster token.
+ * An ETag that matches no configuration. A membership change with this ETag is harmless: even a node that
+ * forgets to check the cluster token rejects the change.
  */
 const staleTag = '"1000000000"';
 

@@ -19,8 +19,7 @@ interface StatusCall {
 async function getStatus(agent: Agent, url: string, limitMs: number): Promise<StatusCall> {
   const signal = AbortSignal.timeout(limitMs);
   const request = get(url, { agent, signal });
-  // Ignore the `error` event here. The error also rejects the wait for the response, and is handled in
-  // `catch`.
+  // Ignore the `error` event here. The same error also makes the `await` below throw, so `catch` handles it.
   request.on('error', () => undefined);
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];

@@ -22,8 +22,8 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
 }
 
 /**
- * Counts the responses other than `maybe` (outcome unknown). A `maybe` is always allowed, so it does not show
- * that the node is correct.
+ * Counts the responses other than `maybe` (outcome unknown). A node is always allowed to respond with
+ * `maybe`, so that response is no evidence that the node is correct.
  */
 function countDefinite(exchanges: readonly Exchange[]): Evidence {
   const responses = exchanges.filter((exchange) => problemTypeOf(exchange) !== 'maybe').length;
@@ -63,7 +63,7 @@ export const followerChecks: readonly Check[] = [
         const key = nodes.freshKey();
         const exchange = await nodes.send(node, write(key, 'refused'));
         const type = problemTypeOf(exchange);
-        // A follower that forwards writes never rejects one, so check that the forwarded write took effect.
+        // A forwarded write must have taken effect, and a rejected write must have had no effect.
         const isForwarded = responseOf(exchange)?.status === 200;
         if (!isForwarded && type !== 'not-leader' && type !== 'no-leader') continue;
         await nodes.expect(read(key), holds(isForwarded ? 'refused' : null), [exchange]);
@@ -126,7 +126,8 @@ export const followerChecks: readonly Check[] = [
         if (problemTypeOf(response) !== 'not-leader') continue;
         refusals += 1;
         if (name === null || name === leader) continue;
-        // If the leader has changed since, the name may have been correct when it was sent.
+        // The follower named another leader. That may have been correct if the leader changed during the
+        // check.
         if ((await nodes.leader()) !== leader)
           return { counts: {}, skipReason: 'the leader changed during the check' };
         throw new Mismatch(`the leader ${leader}, or null`, `"leader": ${JSON.stringify(name)}`, [response]);

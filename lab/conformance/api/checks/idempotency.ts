@@ -17,7 +17,10 @@ const client = (name: string) => (n: number) => ({ 'idempotency-key': `${name}/$
 
 const isOk = ({ outcome }: Exchange): boolean => outcome.kind === 'answer' && outcome.answer.status < 300;
 
-/** Resends a request to every node, and then to the leader. Only the leader has to accept it. */
+/**
+ * Resends a request to every node, and then once more to the leader. Only the leader has to accept the
+ * request.
+ */
 async function repeatEverywhere(
   nodes: ExaminedNodes,
   request: ApiRequest,

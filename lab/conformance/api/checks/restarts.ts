@@ -11,8 +11,8 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 const stopLimitMs = 5_000;
 
 /**
- * The hints that are shown if an acknowledged write is missing after a restart, keyed by the cause that
- * `/status` reveals.
+ * The hints that are shown if an acknowledged write is missing after a restart. The key is the cause of the
+ * loss, as far as the log indexes in `/status` reveal it.
  */
 export const lostWriteHints = {
   unknown:
@@ -46,8 +46,8 @@ async function writeFreshKey(nodes: ExaminedNodes, value: string): Promise<reado
 }
 
 /**
- * Checks that an acknowledged write survives a restart of all nodes. On failure, the statuses from before and
- * after the restart select the hint.
+ * Checks that an acknowledged write survives a restart of all nodes. If the write is lost, the `/status`
+ * responses from before and after the restart determine which hint the user sees.
  */
 async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Promise<void> {
   const [key, first] = await writeFreshKey(nodes, 'before');

@@ -1,6 +1,6 @@
 /**
- * Checks the RPCs of `docs/rpc.md`. The lab replaces a node's peers with fake ones, and sends a heartbeat as
- * their leader.
+ * Checks the RPCs of `docs/rpc.md`. The lab replaces a node's peers with fake peers, one of which acts as
+ * leader and sends the node a heartbeat.
  */
 import type { Check } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';

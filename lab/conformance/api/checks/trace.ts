@@ -1,6 +1,6 @@
 /**
- * Checks that a node prints the trace lines of `docs/trace.md`, and that they agree with its persistent
- * state.
+ * Checks that a node prints the trace lines of `docs/trace.md`, and that these lines agree with the node's
+ * persistent state.
  */
 import { incarnationMark, readTrace, type TraceLine } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';

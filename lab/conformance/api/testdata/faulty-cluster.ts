@@ -43,8 +43,8 @@ export interface Fault {
   /** Rewrites a trace line before it is printed. Returning undefined drops the line. */
   readonly rewriteTrace?: (line: TraceFields) => object | undefined;
   /**
-   * If set, the node appears to have sent a peer a malformed message, and this text describes what is wrong
-   * with it.
+   * If set, the cluster reports that the node has sent a peer a malformed message. This text is the reported
+   * description of the defect.
    */
   readonly badLineProblem?: string;
   /** The address of a real HTTP server, for the checks that open sockets. */
