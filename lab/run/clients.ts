@@ -35,8 +35,8 @@ const afterLossMs = 200;
  */
 const retryShare = 0.6;
 /**
- * The request timeout of clients that give up early. A short timeout keeps them from waiting on an isolated
- * leader, so that they reach the next leader early in its term, when bugs are most likely to show.
+ * The request timeout of clients that give up early. These clients do not wait long for an isolated leader.
+ * They therefore reach the next leader early in its term, when bugs are most likely to show.
  */
 const impatientMs = 500;
 
@@ -52,8 +52,8 @@ export class Clients implements ClientControl {
   readonly #client: RegisterClient;
   readonly #burstOperations: Promise<unknown>[] = [];
   /**
-   * Nodes that the workload must not send requests to. Several plan steps can exclude the same node at once,
-   * so a node is listed once for each of them.
+   * Nodes that the workload must not send requests to. If several plan steps exclude the same node at once,
+   * the node is listed once per plan step.
    */
   readonly #avoided: NodeId[] = [];
   #workload: Plan['workload'];
@@ -226,8 +226,8 @@ export class Clients implements ClientControl {
 }
 
 /**
- * Returns whether a sticky client (`isLoyal`) sends its next request to the same node. It always does after a
- * success, and sometimes after a lost response.
+ * Returns whether a sticky client (`isLoyal`) sends its next request to the same node. Such a client always
+ * stays after a success, and sometimes stays after a lost response.
  */
 function staysWith(outcome: OperationResult['outcome']['type'], random: Random): boolean {
   return outcome === 'ok' || (outcome === 'info' && random.chance(loyaltyAfterLoss));

@@ -16,12 +16,12 @@ const retryEveryMs = 50;
 const installersMax = 3;
 
 /**
- * Reads all keys at the end of a run, to detect lost data. The keys are read once per voter, with that voter
- * isolated, so that the quorums depend on every node's data. With one or two voters no node can be isolated,
- * and the keys are read only once.
+ * Reads all keys at the end of a run, to detect lost data. There is one round of reads per voter, during
+ * which that voter is isolated. The quorums thus vary, so that every node's data is needed. With one or two
+ * voters no node can be isolated, and the keys are read only once.
  *
  * Extra rounds then check the nodes that installed a snapshot. Each such node is made leader while the
- * largest possible minority is isolated, so that clients read the data from its snapshot.
+ * largest possible minority is isolated, so that clients read the data that came from the snapshot.
  */
 export async function finalReads(stage: Stage, operator: Operator, clients: Clients): Promise<void> {
   const { keeper, observer, configurations, signal } = stage;
@@ -40,7 +40,8 @@ export async function finalReads(stage: Stage, operator: Operator, clients: Clie
     if (signal.aborted) return;
     if (observer.status(needed)?.features.includes('transfer') === true)
       await operator.transferLeadership('final-reads', needed);
-    // Isolate the current leader first, so that it cannot serve the reads from its own state.
+    // Put the current leader first in the list of nodes to isolate, so that it cannot serve the reads from
+    // its own state.
     const others = voters
       .filter((node) => node !== needed)
       .toSorted((a, b) => Number(b === observer.leader) - Number(a === observer.leader));

@@ -146,8 +146,8 @@ export class ManualDriver implements RunDriver {
     const beganNs = clock.nowNs();
     const over = this.#requireNemesis().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
     this.#steps.push({ ending, over });
-    // Rejecting has no effect once the fault is active. The step finishes before that only if the whole run
-    // has ended.
+    // If the plan step finishes before its fault became active, the whole run must have ended. Once the fault
+    // is active, `injected` has already resolved, and rejecting it has no effect.
     over.then(
       () => injected.reject(new RunOver(signal.reason)),
       (error: unknown) => injected.reject(error),

@@ -16,14 +16,14 @@ const pollIntervalMs = 20;
 /** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
 const dueWithinMs = 0.001;
 /**
- * How long a plan step waits for its target, such as a leader, to exist. This is as long as a node is allowed
- * to take to start, because on a busy machine all nodes may still be restarting after a kill when the next
- * step is due.
+ * How long a plan step waits for its target, such as a leader, to exist. On a busy machine, all nodes may
+ * still be restarting from an earlier kill. The wait therefore equals the time that a node is allowed for
+ * starting.
  */
 const targetWithinMs = 10_000;
 /**
  * The longest time that an administrative request, such as a membership change, waits for a leader. This wait
- * can be longer than `targetWithinMs` because it blocks no other fault.
+ * can be longer than `targetWithinMs`, because no other fault is delayed by it.
  */
 const leaderWithinMs = 12_000;
 /**
@@ -33,12 +33,13 @@ const leaderWithinMs = 12_000;
 const openWithinMs = 500;
 const openEveryMs = 1;
 /**
- * How long after the end of the schedule plan steps can still be retried, if their faults are required for
- * coverage.
+ * How long after the end of the schedule a plan step can still be retried. A step is retried if the plan
+ * requires its fault, but the fault has not been injected yet.
  */
 const retryWithinMs = 15_000;
 /**
- * How often to check whether a fault has had its intended effect. Some faults are healed early once it has.
+ * How often to check whether a fault has had its intended effect. Some faults are healed as soon as they have
+ * had that effect.
  */
 const doneEveryMs = 20;
 
@@ -77,8 +78,9 @@ export class NemesisRunner {
   }
 
   /**
-   * Retries plan steps, one at a time, whose faults the plan's coverage requirements still need after the
-   * schedule has ended. This happens if a step found no target node, or the cluster rejected its request.
+   * Retries plan steps, one at a time, after the schedule has ended. A step is retried if its fault would
+   * meet a coverage requirement of the plan that is still unmet. For example, the step may have found no
+   * target node the first time, or the cluster may have rejected the step's request.
    * @param lacking returns the names of the coverage requirements that are not yet met
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
@@ -112,8 +114,8 @@ export class NemesisRunner {
       return;
     }
     const found: ResolvedFault = { step: step.id, fault, nodes: resolution.nodes, rules: resolution.rules };
-    // Store the targets even if this step is skipped below, because later steps can reuse them
-    // (`like:<step>`).
+    // Store the target nodes even if this step is skipped below, because a later step can refer to the same
+    // nodes (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
     if (cluster.steadyPower === undefined || !affectsDisks(fault))
@@ -190,8 +192,8 @@ export class NemesisRunner {
   }
 
   /**
-   * Moves a partition by choosing new sides every `everyMs`. The time spent changing the links does not count
-   * towards that interval, or towards the step's duration.
+   * Moves a partition by choosing new sides every `everyMs`. The time spent changing the links counts neither
+   * towards `everyMs` nor towards the step's duration.
    */
   async #whileShifting(
     { id, fault, forMs }: Step,
@@ -259,12 +261,13 @@ export class NemesisRunner {
   }
 
   /**
-   * Awaits the injection or healing of a fault. If that fails, records the error in the history and rethrows
-   * it as a `LabError`, so that the nodes are not blamed.
+   * Awaits the injection or healing of a fault. An error is recorded in the history and rethrown as a
+   * `LabError`, so that the nodes are not blamed for it.
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
-    // A slow change of the links postpones later plan steps. `message` faults are exempt, because they are
-    // slow only while they wait for a node to send the matching message.
+    // If changing the network links takes long, later plan steps are postponed. That does not apply to
+    // `message` faults, whose injection takes long only because it waits for a node to send a matching
+    // message.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
       return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);

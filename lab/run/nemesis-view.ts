@@ -14,8 +14,8 @@ export function viewOf(
   const { possible } = configurations;
   const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
   const { started, running } = keeper;
-  // Spare nodes never include an initial voter. If one was removed, the plan step that removed it will add it
-  // back.
+  // An initial voter never counts as a spare node, even while it is removed from the cluster. The plan step
+  // that removed the voter will add it back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
   const spares = outsiders.filter((node) => !members.includes(node));
   return {

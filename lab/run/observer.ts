@@ -28,7 +28,9 @@ export class Observer {
   readonly #keeper: NodeController;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, StatusPoll>();
-  /** The features that each node listed in its latest status. They are kept while the node is down. */
+  /**
+   * The features that each node listed in its latest status. A node's entry remains while the node is down.
+   */
   readonly #features = new Map<NodeId, readonly string[]>();
   /**
    * The number of snapshots that each node reports having installed. The map is ordered by the time of each
@@ -59,7 +61,8 @@ export class Observer {
   }
 
   /**
-   * Returns the node's latest status, but only if it was requested at or after the history time `sinceNs`.
+   * Returns the node's latest status, but only if the status request was sent at or after `sinceNs`. That
+   * time is in nanoseconds since the start of the run.
    */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
     return (this.#latest.get(node)?.sentNs ?? -1) >= sinceNs ? this.status(node) : undefined;

@@ -14,8 +14,8 @@ import type { Stage } from './stage.ts';
 /** How long a membership change is retried while faults are active. */
 const changeTimeoutMs = 12_000;
 /**
- * How long the final membership change of a run is retried, after all faults are healed. It covers the 30 s
- * that a new node is allowed to take to catch up.
+ * How long the final membership change of a run is retried, after all faults are healed. This exceeds the 30
+ * s that a new node is allowed for catching up.
  */
 const settleTimeoutMs = 33_000;
 const transferTimeoutMs = 3_000;
@@ -105,8 +105,8 @@ export class Operator implements ClusterOperator {
         const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
-        // An earlier attempt with an unknown outcome may have taken effect by now. If the configuration
-        // already includes that change, do not choose a different one.
+        // An earlier attempt with an unknown outcome may have taken effect by now. In that case the
+        // configuration already includes the change, and no different change must be chosen.
         if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
         const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
         if (outcome.type === 'info') isFree = false;

@@ -18,12 +18,12 @@ import { stalledNodes } from './stalled-nodes.ts';
  * leader is reported.
  */
 const firstLeaderWithinMs = 10_000;
-/** How long no client operation must have succeeded before the lab checks whether the cluster is stuck. */
+/** After this long without a successful client operation, the lab checks whether the cluster is stuck. */
 const silentMsMin = 6_000;
 const pollIntervalMs = 500;
 /**
- * How long the workload continues after healing, to see whether a running node outside the configuration
- * disrupts the cluster.
+ * How long the workload continues after healing if a node that is not a cluster member is still running. This
+ * shows whether that node disrupts the cluster.
  */
 const watchMs = 2_500;
 
@@ -91,8 +91,8 @@ export async function runPhases(
       if (hasLeader) {
         recorder.enter('faults');
         await (driver?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
-        // Coverage can be computed only if the whole history is still in memory. A run that has outgrown
-        // memory is long enough to have met all coverage requirements.
+        // Checking which required faults have occurred needs the whole history in memory. If the history no
+        // longer fits, the run is long enough to have met all coverage requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
       }
@@ -154,9 +154,9 @@ async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
 }
 
 /**
- * Waits, while the clients keep running, until there is a leader and a write that was invoked after healing
- * has succeeded. If no operation at all succeeds within the time limit for recovery, stops the run, since the
- * later phases would reveal nothing more.
+ * Waits until the cluster has recovered: there is a leader, and a write that started after healing has
+ * succeeded. The clients keep running meanwhile. If no operation at all succeeds within the time limit for
+ * recovery, the run is stopped, since later phases would reveal nothing more.
  */
 async function awaitRecovery(stage: Stage): Promise<void> {
   const { plan, recorder, observer } = stage;
@@ -204,8 +204,8 @@ async function stopWhenStuck(
 }
 
 /**
- * Waits until every voter reports that it has applied all entries that any voter has committed, or until the
- * time limit for recovery has passed. These final statuses are later used to compare the voters' state
+ * Waits until every voter has applied the log up to the highest commit index among the voters, or until the
+ * time limit for recovery has passed. The voters' final statuses are later used to compare their state
  * machines.
  */
 async function awaitQuiet(stage: Stage): Promise<void> {

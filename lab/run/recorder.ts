@@ -44,7 +44,7 @@ export class Recorder {
 
   /**
    * The events that are in memory. In a short run, these are all events. In a long run, old events are
-   * evicted, except for pending invocations and changes to the cluster's state.
+   * evicted, except for changes to the cluster's state and invocations of operations that have not completed.
    */
   get events(): readonly HistoryEvent[] {
     return this.#events;
@@ -91,8 +91,8 @@ export class Recorder {
 }
 
 /**
- * Returns the last `count` events. Older events are kept too if they are pending invocations or changes to
- * the cluster's state.
+ * Returns the last `count` events. Two kinds of older events are kept too: changes to the cluster's state,
+ * and invocations of operations that have not completed.
  */
 function withoutOld(events: readonly HistoryEvent[], count: number): HistoryEvent[] {
   const old = events.slice(0, -count);

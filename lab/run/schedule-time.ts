@@ -9,16 +9,17 @@ const promptMs = 300;
 const delayShareMax = 0.5;
 
 /**
- * The clock that determines when plan steps start. It pauses while the injection or healing of a fault is
- * taking too long. On a busy machine, the following steps then start later, instead of all becoming due at
- * once.
+ * The clock that determines when plan steps start. This clock pauses while injecting or healing a fault takes
+ * too long, as can happen on a busy machine. The following steps then start later, instead of all becoming
+ * due at once.
  */
 export class ScheduleTime {
   readonly #clock: Clock;
   readonly #beganNs: number;
   readonly #delayMaxNs: number;
   /**
-   * For each change to the network links that is in progress, the time at which it starts to count as slow.
+   * One entry for each change to the network links that is in progress. The entry is the time from which that
+   * change counts as slow.
    */
   readonly #slowFromNs = new Set<{ readonly ns: number }>();
   #delayNs = 0;
@@ -41,8 +42,8 @@ export class ScheduleTime {
   }
 
   /**
-   * Awaits the injection or healing of a fault. If that takes longer than `promptMs`, this clock pauses until
-   * it is done.
+   * Awaits the injection or healing of a fault. If `change` takes longer than `promptMs`, this clock pauses
+   * until `change` is done.
    */
   async during<T>(change: Promise<T>): Promise<T> {
     const slow = { ns: this.#clock.nowNs() + promptMs * 1e6 };

@@ -80,9 +80,9 @@ export class Stage implements Parts {
   }
 
   /**
-   * Starts a timer of `limitMs`, and returns a function that reports whether there is time left. So that the
-   * nodes are not blamed for a busy machine, CPU waits extend the timer, and a stall of the lab restarts it.
-   * The timer always expires after `atMostMs`.
+   * Starts a timer of `limitMs`, and returns a function that reports whether there is time left. The nodes
+   * must not be blamed for a busy machine. So time spent waiting for a CPU extends the timer, and a stall of
+   * the lab's process restarts the timer. The timer always expires after `atMostMs`.
    */
   fairTime(limitMs: number, atMostMs: number): () => boolean {
     const { recorder, cluster } = this;
@@ -98,8 +98,8 @@ export class Stage implements Parts {
   }
 
   /**
-   * Handles a node that crashed or failed to start. The run will fail in any case, but it continues while a
-   * majority remains, to find further violations.
+   * Handles a node that crashed or failed to start. The run's verdict will be a failure in any case. But the
+   * run continues while a majority of the voters remains, to find further violations.
    */
   #onNodeLost(node: string): void {
     const isLeft = (voter: string): boolean => this.keeper.state(voter) !== 'lost';

@@ -11,7 +11,7 @@ export interface RetryPolicy {
   next(previous: NodeId, leader: string | null | undefined): NodeId | undefined;
   /**
    * Sent with every attempt of a write, so that the write takes effect at most once. Undefined if the nodes
-   * do not support idempotency keys, in which case there is only one attempt.
+   * do not support idempotency keys. The write is then attempted only once.
    */
   readonly idempotencyKey: string | undefined;
   /** The timeout of one attempt. */

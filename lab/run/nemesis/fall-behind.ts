@@ -7,8 +7,8 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
 
 /**
- * How many log entries a node is allowed to retain after compaction, for the sake of slow followers. The unit
- * is the snapshot threshold (`snapshotEntries`).
+ * A node is allowed to keep some log entries after compaction, for slow followers. The allowance is this
+ * factor times the snapshot threshold (`snapshotEntries`).
  */
 const thresholdsKept = 1;
 

@@ -8,8 +8,8 @@ const staggerMsMax = 250;
 type Kill = Extract<Fault, { kind: 'kill' | 'power-cut' }>;
 
 /**
- * Returns a nemesis that kills all target nodes at once by calling `inject`. To heal the fault, it restarts
- * the nodes in random order, with their existing data.
+ * Returns a nemesis that kills all target nodes at once by calling `inject`. Healing the fault restarts the
+ * nodes in random order, with their existing data.
  */
 export function killedBy(inject: NodeAction<Kill>): Nemesis<Kill> {
   return {

@@ -13,8 +13,8 @@ interface LinkFaultRules<F extends Fault> {
 }
 
 /**
- * Returns a nemesis that affects only network links. It registers its link rules under the id of the plan
- * step, and removes them by that id to heal the fault.
+ * Returns a nemesis that affects only network links. The link rules are registered under the id of the plan
+ * step. Healing the fault removes the rules with that id.
  */
 export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F> {
   return {

@@ -16,14 +16,14 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type Change = Extract<Fault, { kind: 'membership' }>;
 
 /**
- * The longest time that a new node's start is delayed until the leader has compacted its log. After
- * compaction, the new node can catch up only from a snapshot.
+ * The longest time to wait for the leader to compact its log before a new node is started. After compaction,
+ * the new node can catch up only from a snapshot.
  */
 const compactedWithinMs = 5_000;
 const pollIntervalMs = 20;
 /**
- * The maximum number of retries of a change that targets the leader. It is retried if another node became
- * leader before the change was accepted.
+ * The maximum number of retries of a membership change that targets the leader. The change is retried if
+ * another node became leader before the change was accepted.
  */
 const retriesMax = 2;
 
@@ -66,8 +66,8 @@ export const membership: Nemesis<Change> = {
     const hasMoved = (): boolean =>
       fault.target === 'leader' && lastRecipient !== undefined && !chosen.includes(lastRecipient);
     let outcome = await request();
-    // Leadership moved while the request was pending, so the new leader removed the old one. Revert that
-    // change, and request the removal of the current leader.
+    // If leadership moved while the request was in flight, the removed node was no longer the leader. In that
+    // case, revert the change, and request the removal of the current leader.
     for (let again = 0; again < retriesMax && hasMoved(); again += 1) {
       if (outcome.kind !== 'done' || fault.stays === true) break;
       await membership.end({ step, fault, nodes: chosen, rules: [] }, context);
@@ -90,8 +90,9 @@ export const membership: Nemesis<Change> = {
 };
 
 /**
- * Excludes voters that another plan step has added temporarily. Otherwise this step could remove such a node,
- * and later add it back after the other step had removed it permanently.
+ * Hides voters that another plan step has added temporarily, so that this step does not target them.
+ * Otherwise this step would add such a node back at its end, possibly after the other step had removed the
+ * node for good.
  */
 function withoutTemporaryMembers(view: View): View {
   return { ...view, voters: view.voters.filter((node) => !view.temporaryMembers.includes(node)) };
@@ -120,8 +121,8 @@ function editFor({ change }: Change, leaving: readonly NodeId[], joining: readon
 }
 
 /**
- * Starts a spare node, unless it has run before. First waits a while for the leader to compact its log, so
- * that the node needs a snapshot.
+ * Starts a spare node, unless that node has run before. First waits a while for the leader to compact the
+ * log, so that the spare node needs a snapshot.
  */
 async function bringUp(node: NodeId, { control, view, snapshotEntries, sleep }: Context): Promise<void> {
   if (view().nodes.includes(node)) return;

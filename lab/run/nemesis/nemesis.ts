@@ -61,9 +61,9 @@ export type RequestOutcome =
 export interface ClusterOperator {
   /**
    * Retries a membership change until it is accepted or times out. Only one change runs at a time.
-   * @param choose is called before an attempt with the current leader, and returns the change to request.
-   * `isFree` is true if all earlier attempts were definitely rejected. Only then is `choose` allowed to
-   * return a different change than before.
+   * @param choose is called before an attempt, and returns the change to request. It receives the current
+   * leader and `isFree`, which is true if all earlier attempts were definitely rejected. If `isFree` is
+   * false, `choose` must return the same change as before.
    */
   change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;

@@ -8,16 +8,16 @@ import { largestMinority, resolveEnds } from './targets.ts';
 import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
 
 /**
- * How many random orderings of the nodes `shortOfQuorum` tries in its search for the largest set that is not
- * a quorum.
+ * `shortOfQuorum` searches for the largest set of nodes that is not a quorum. It tries this many random
+ * orderings of the nodes.
  */
 const ordersTried = 40;
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
 /**
- * Partitions the network. The fault's `shape` selects the links to cut. Its `cut` selects whether their
- * connections are closed, or their traffic is dropped or held back.
+ * Partitions the network. `fault.shape` selects the links to cut. `fault.cut` selects how: by closing the
+ * connections, by dropping the traffic, or by holding the traffic back.
  */
 export const partition: Nemesis<Partition> = linkFault({
   resolve(fault, view, random) {
@@ -73,9 +73,9 @@ function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View,
 }
 
 /**
- * Returns a set of nodes that includes the leader and is as large as possible without being a quorum. Here, a
- * quorum needs a majority in every configuration that could be in effect. A faulty leader treats this set as
- * a quorum if it counts learners, or merges the two halves of a joint configuration.
+ * Returns the largest set of nodes that includes the leader but is not a quorum. Here, a quorum needs a
+ * majority in every configuration that could be in effect. The set exposes a leader that miscounts, for
+ * example by counting learners or by merging the two halves of a joint configuration.
  */
 function shortOfQuorum({ nodes, leader, possible }: View, random: Random): readonly NodeId[] {
   if (leader === null || isQuorum(possible, (node) => node === leader)) return [];
