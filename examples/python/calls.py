@@ -19,7 +19,7 @@ REQUESTS = {
     "InstallSnapshot": ["term", "lastIncludedIndex", "lastIncludedTerm", "offset"],
     "TimeoutNow": ["term"],
 }
-# The maximum number of unanswered requests to remember per peer. Some requests never get a
+# The maximum number of pending requests to remember per peer. Some requests never get a
 # response, so the oldest are forgotten.
 PENDING_MAX = 1024
 
