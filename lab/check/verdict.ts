@@ -58,13 +58,13 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
   quorum: [quorum, 'A write or a membership change succeeds only if a majority can have received it.'],
   messages: [
     messages,
-    'No message between the nodes violates a Raft rule, such as one vote per term, or a majority for elections and commits.',
+    'The messages between the nodes follow the Raft rules. For example, a node votes once per term, and elections and commits need a majority.',
   ],
   alive: [alive, 'A node starts successfully, and keeps running until it is stopped.'],
   answers: [responseFormat, 'Every response has the format that the node contract specifies.'],
   'status-promises': [
     statusInvariants,
-    'Node statuses show one leader per term, no decreasing term or index, equal hashes at equal indexes, and every committed entry applied.',
+    'Status responses are consistent: each term has one leader, terms and indexes never decrease, state hashes match at the same applied index, and every committed entry is applied.',
   ],
   recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],
   available: [
@@ -73,7 +73,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
   ],
   membership: [
     membership,
-    'A membership change succeeds or fails cleanly, new voters catch up, and non-members do not disrupt the cluster.',
+    'A membership change either completes or has no effect, new voters catch up, and non-members do not disrupt the cluster.',
   ],
   'every-voter-counts': [
     everyVoterCounts,

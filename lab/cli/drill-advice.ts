@@ -14,7 +14,7 @@ const runDetailsMax = 12;
  */
 const nextSteps: Readonly<Record<string, string>> = {
   'one-leader':
-    'Your nodes start. Next: elect one leader (Raft §5.2; lab 1 of the course; the playground’s first scenario).',
+    'Your nodes start. Next: elect one leader (see Raft §5.2, lab 1 of the course, and the playground’s first scenario).',
 };
 
 /** The course chapter for each part of the default rubric. */

@@ -128,7 +128,9 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
     `${rubric.title}: ${rubricPoints(rubric)} points, ${submissions.length} submissions, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
   if (submissions.length === 0)
-    logLine('This share has no submissions: there are more shares than submissions.');
+    logLine(
+      'This share of the grading is empty: the submissions were split into more shares than there are submissions.',
+    );
   using interrupt = interruptSignal();
   const { out, queue, cluster, slurm, regrade } = options;
   const { signal } = interrupt;
@@ -161,7 +163,7 @@ function slurmJobs(
 ): Pick<SlurmOptions, 'jobs' | 'command' | 'options'> {
   if (!relative(resolve(directory), resolve(out)).startsWith('..'))
     throw usage(
-      `${out} is inside ${directory}, where a job would treat it as a submission. Choose another --out.`,
+      `${out} is inside ${directory}, where a grading job would treat the output folder as a submission. Choose another --out.`,
     );
   const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
   const sharedFlags = ['--rubric', resolve(rubric), '--cluster', cluster, '--jobs', String(workers)];

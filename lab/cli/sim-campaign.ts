@@ -63,7 +63,9 @@ function summary(result: CampaignResult): string {
     '',
     `${runs} runs, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
     ...failures.slice(0, 10).map(({ property, replay }) => `${property}: ${replay}`),
-    ...(neverSeen.length === 0 ? [] : [`Not covered by any run: ${neverSeen.join(', ')}. Try more seeds.`]),
+    ...(neverSeen.length === 0
+      ? []
+      : [`These situations occurred in none of the runs: ${neverSeen.join(', ')}. Try more seeds.`]),
     '',
   ].join('\n');
 }

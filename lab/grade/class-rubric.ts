@@ -38,7 +38,7 @@ export async function classRubric(
       [
         'The lab has new test cases since this class was first graded:',
         ...added,
-        'They are not run, even for late submissions. To grade the whole class with them, add --regrade.',
+        'The new test cases are not run, even for late submissions. To grade all students with them, add --regrade.',
       ].join('\n'),
     );
   return pinned;

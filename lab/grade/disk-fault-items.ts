@@ -69,6 +69,6 @@ export function diskFaultNotice(items: readonly DiskFaultItem[], skip: Skip): st
   return [
     `These items cannot be fully tested here, because ${describeSkip(skip)}`,
     ...lines,
-    'They run with plain kills instead. A failure counts; otherwise the item is skipped.',
+    'These items run with the nodes killed instead of losing power. An item that fails loses its points; otherwise it is skipped.',
   ].join('\n');
 }

@@ -46,7 +46,7 @@ export const raftRules = {
   ),
   'votes-for-newer-logs': rule(
     'Raft §5.4.1',
-    'A node that is free to vote grants its vote if, and only if, the candidate’s log is at least as up to date as its own.',
+    'A candidate’s log is good enough for a vote if, and only if, it is at least as up to date as the voter’s log.',
   ),
   'votes-answered': rule(
     'thesis §4.1',
@@ -85,7 +85,7 @@ export const raftRules = {
   'steps-down': rule('Raft §5.1', 'A leader steps down when it sees a higher term.'),
   'learns-from-votes': rule(
     'etcd#12359',
-    'A node advances its commit index when a vote message shows that an entry in its log is committed.',
+    'Vote messages carry the sender’s commit index, and a receiver that has the same entry commits up to that index.',
   ),
   'leader-has-quorum': rule('thesis §6.2', 'A leader steps down when a majority no longer responds to it.'),
   // Replication.
@@ -105,7 +105,7 @@ export const raftRules = {
   'leader-appends-only': rule('Raft §5.3', 'A leader never overwrites or deletes entries in its own log.'),
   'truncates-conflicts-only': rule(
     'Raft §5.3',
-    'A follower deletes entries only from the first one that conflicts with the leader’s log.',
+    'A follower truncates its log only at the first entry that conflicts with the leader’s log.',
   ),
   'log-matching': rule(
     'Raft §5.3',
@@ -169,7 +169,7 @@ export const raftRules = {
   ),
   'clients-answered': rule(
     'docs/contract.md',
-    'A node responds to a client once it knows the outcome of the request, even if it is no longer the leader.',
+    'Once a node knows the outcome of a request, it responds to the client, even if the node is no longer the leader.',
     ['allengeorge/libraft#5, 2013', 'etcd-io/etcd#5214, 2016', 'camunda/camunda#42720, 2025'],
   ),
   'leader-serves': rule('Raft §8', 'A leader accepts commands from clients.'),
@@ -188,7 +188,7 @@ export const raftRules = {
   // Snapshots.
   'snapshots-are-whole': rule(
     'Raft §7',
-    'A snapshot contains, and installing it restores, the complete state: the values, the responses to clients and the configuration.',
+    'A snapshot stores and restores the complete state: the key-value data, the client sessions and the configuration.',
   ),
   'snapshot-sent': rule(
     'Raft §7',
@@ -248,7 +248,7 @@ export const raftRules = {
   'transfer-to-voter': rule('thesis §3.10', 'A leader transfers its leadership only to a voter.'),
   'transfer-to-whole-log': rule(
     'thesis §3.10',
-    'A leader transfers its leadership only to a node that has its entire log.',
+    'A leader transfers leadership only to a node that has all of the leader’s entries.',
   ),
 } as const satisfies Readonly<Record<string, RaftRule>>;
 

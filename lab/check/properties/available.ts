@@ -47,7 +47,7 @@ export const available = property('available', 'liveness', (facts) => {
   const services = servicesIn(facts, graceNs);
   const noInterval = {
     reason: `no healthy majority received requests for longer than ${seconds(graceNs)}, the time allowed for an election`,
-    remedy: 'Run longer, or leave that much time between two faults of the plan.',
+    remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
   };
   const checkOf = (kind: Service['kind'], unit: string): Check => {
     const ofKind = services.filter((service) => service.kind === kind);

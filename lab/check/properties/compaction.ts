@@ -81,7 +81,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
   return {
     ...checks,
     ...(caughtUp.length > 0 && {
-      holds: `Caught up after missing entries that the other nodes had compacted: ${listed(caughtUp.map(({ node }) => node))}.`,
+      holds: `These nodes caught up although the other nodes had compacted the entries that they were missing: ${listed(caughtUp.map(({ node }) => node))}.`,
     }),
     events: behind.map(({ index }) => index),
   };

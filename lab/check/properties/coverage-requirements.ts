@@ -88,7 +88,7 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
     return lagWithin(facts, faults) === undefined
       ? {
           reason: 'every leader stepped down in time',
-          remedy: 'There is nothing to fix: such a leader serves no stale reads.',
+          remedy: 'There is nothing to fix: a leader that steps down in time serves no stale reads.',
         }
       : undefined;
   }

@@ -37,7 +37,7 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
-        `${voter} was never isolated for the final reads. Let the run finish to check this.`,
+        `${voter} was never isolated during the reads at the end of the run. Let the run finish, to check that the other voters can serve every key without it.`,
       ),
     ),
     ...rounds.flatMap((round) => checkRound(facts, round, keys)),

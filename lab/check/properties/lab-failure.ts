@@ -27,7 +27,7 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
     ...unread.map((record) =>
       inconclusive(
         'lab',
-        `${record}. The record may contain a violation. Restore it and run "raft-lab check" again, or run the test again.`,
+        `${record}. The unread data may contain a violation. Restore the file and run "raft-lab check" again, or run the test again.`,
       ),
     ),
     ...(rest === undefined

@@ -93,7 +93,7 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
       `the capture is incomplete from ${seconds(gap.time)} on (nodes/${messagesFile}, line ${at + 1}: ${gap.unheard}); ` +
       `${callsIn(lines.slice(0, at))} RPCs before that were checked in full, and ${callsIn(lines.slice(at))} after it only for direct contradictions`,
     remedy:
-      'Keep other protocols off the peer port, or shorten the run if the capture reached its size limit (docs/rpc.md).',
+      'Send only Raft RPCs to the peer port. If the message capture reached its size limit, shorten the run (docs/rpc.md).',
   };
 }
 

@@ -16,7 +16,7 @@ export const voterSetUnknown: Skip = {
 export function withoutFeature(feature: string): Skip {
   return {
     reason: `no node lists the feature "${feature}"`,
-    remedy: 'Implement it, and list it in GET /status (docs/contract.md).',
+    remedy: 'Implement the feature, and list it in GET /status (docs/contract.md).',
   };
 }
 
@@ -42,5 +42,10 @@ export function withoutChanges({ goals, polls, features }: Facts): Skip | undefi
  * no membership change at all, the result says so. Otherwise the result is `reason`.
  */
 export function withoutChange(facts: Facts, reason: string): Skip {
-  return withoutChanges(facts) ?? { reason, remedy: 'Run longer, or add such a change to the plan.' };
+  return (
+    withoutChanges(facts) ?? {
+      reason,
+      remedy: 'Run longer, or add this kind of membership change to the plan.',
+    }
+  );
 }

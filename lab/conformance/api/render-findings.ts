@@ -64,7 +64,7 @@ export function renderSummary(findings: readonly CheckFinding[], test = 'raft-la
     case 1:
       return `${counts}. Start with the first failure, ${first?.check}: it often causes the later ones.`;
     case 3:
-      return `${counts}. Inconclusive: the node prevented checks from running. The reasons are listed above.`;
+      return `${counts}. Inconclusive: a problem with the node kept some checks from running. The reasons are listed above.`;
     case 4:
       return `${counts}. An error occurred in the lab itself. This is not a problem with the node.`;
   }

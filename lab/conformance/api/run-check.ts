@@ -33,7 +33,7 @@ export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<Chec
 const remedies: Readonly<Record<CheckSkipCause, string>> = {
   feature: 'The feature is optional. To test it, implement it and list it in /status.',
   unreported: 'The fields are optional. To test them, report them in /status.',
-  'earlier-failure': 'Fix that first, and run the doctor again.',
+  'earlier-failure': 'Fix the earlier failure first, and run the doctor again.',
   impossible: 'Run the nodes as processes or in containers.',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
   lab: 'This is not a problem with the node. Run the doctor again.',

@@ -227,7 +227,7 @@ export const appends: CaseDefinitions = {
   },
   'acknowledges-what-came': {
     rule: 'acknowledges-the-leaders',
-    says: 'A follower acknowledges only the entries up to the end of the AppendEntries, not the rest of its log.',
+    says: 'A follower acknowledges its log only up to the last entry in the AppendEntries request, even if its log is longer.',
     reports: ['apache/ratis#1519, 2026'],
     async run(harness) {
       await followLeader(harness, 'one', 'two', 'three');

@@ -127,7 +127,7 @@ export const clients: CaseDefinitions = {
   },
   'sessions-are-replicated': {
     rule: 'retries-once',
-    says: 'A new leader does not execute a retried request that the previous leader committed.',
+    says: 'If a client retries a request that the previous leader committed, the new leader does not execute the request again.',
     reports: ['CurvineIO/curvine#676, 2026'],
     needs: ['idempotency'],
     async run(harness) {
@@ -145,7 +145,7 @@ export const clients: CaseDefinitions = {
   'repeated-request-answered-by-next-leader': {
     rule: 'leader-serves',
     source: 'thesis §6.3',
-    says: 'A new leader serves a retried request that it has inherited as an uncommitted entry.',
+    says: 'A new leader responds to a retried request whose first attempt is still uncommitted in the leader’s log.',
     reports: ['atomix/atomix#466, 2018'],
     needs: ['idempotency'],
     async run(harness) {

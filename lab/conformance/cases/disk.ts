@@ -61,7 +61,7 @@ export const disk: CaseDefinitions = {
   },
   'replaced-entry-waits-for-disk': {
     rule: 'durable-before-said',
-    says: 'A follower persists an entry that overwrites another before it acknowledges that index.',
+    says: 'When a new entry overwrites an old one, the follower persists the new entry before acknowledging it.',
     reports: ['rabbitmq/ra#637, 2026'],
     ...onFailingDisk,
     async run(harness) {

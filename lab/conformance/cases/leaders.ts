@@ -56,7 +56,7 @@ export const leaders: CaseDefinitions = {
   },
   'follower-of-later-term-brought-back': {
     rule: 'steps-down',
-    says: 'A leader that sees a higher term in one follower’s response moves past that term, and replicates to it again.',
+    says: 'If a follower responds with a higher term, the leader catches up to that term and, once re-elected, replicates to the follower again.',
     reports: ['uwplse/verdi-raft#29, 2016', 'nats-io/nats-server#5714, 2024'],
     async run(harness) {
       await harness.electNodeAndCommit();
@@ -165,7 +165,7 @@ export const leaders: CaseDefinitions = {
   },
   'laggard-caught-up-at-once': {
     rule: 'goes-back-to-agreement',
-    says: 'A leader catches up a lagging follower without delay, not at one entry per heartbeat.',
+    says: 'A leader sends a lagging follower its missing entries without delay, instead of one entry per heartbeat.',
     isAdvice: true,
     async run(harness) {
       await harness.electNodeAndCommit();

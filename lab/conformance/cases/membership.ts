@@ -109,7 +109,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'added-voter-counts-after-restart': {
     rule: 'elected-by-quorum',
     source: 'thesis §4.1',
-    says: 'A restarted node counts votes against the configuration in its log.',
+    says: 'After a restart, a candidate needs votes from a majority of the latest configuration in its log.',
     reports: ['nats-io/nats-server#7850, 2026'],
     cluster: { powerCuts: true },
     async run(harness) {
@@ -137,7 +137,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'absent-peers-brought-back': {
     rule: 'retries-calls',
     source: 'Raft §5.3',
-    says: 'A leader catches up a voter and a learner that were unreachable when it was elected.',
+    says: 'If a voter and a learner were unreachable during the election, the leader brings both up to date when they return.',
     reports: ['sofastack/sofa-jraft#385, 2019', 'baidu/braft#292, 2021'],
     async run(harness) {
       await replicateConfiguration(harness, { voters: fourVoters, learners: ['n5'] });

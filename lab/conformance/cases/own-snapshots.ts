@@ -139,7 +139,7 @@ export const ownSnapshots: CaseDefinitions = {
   'followers-at-snapshot-end-go-on': {
     rule: 'goes-back-to-agreement',
     source: 'Raft §5.3, §7',
-    says: 'A leader catches up followers whose logs end just before, at, or just after its snapshot’s last index.',
+    says: 'A leader brings a follower up to date whether the follower’s log ends just before, at, or just after the last index of the leader’s snapshot.',
     reports: ['camunda/camunda#9820, 2022'],
     needs,
     cluster: { snapshotEntries: 8 },
@@ -168,7 +168,7 @@ export const ownSnapshots: CaseDefinitions = {
   'entries-behind-own-snapshot-stay': {
     rule: 'truncates-conflicts-only',
     source: 'Raft §5.3, §7',
-    says: 'A delayed AppendEntries that starts before the follower’s snapshot does not truncate later entries.',
+    says: 'If a delayed AppendEntries starts at an index that the follower has already compacted, the follower keeps its later entries.',
     reports: ['databendlabs/openraft#511, 2022'],
     cluster: { snapshotEntries: 8 },
     async run(harness) {

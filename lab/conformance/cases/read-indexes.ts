@@ -59,7 +59,7 @@ export const readIndexes: CaseDefinitions = {
   },
   'read-index-covers-later-commits': {
     rule: 'reads-need-round',
-    says: 'A read index covers everything committed before its request, even while an earlier ReadIndex is pending.',
+    says: 'A read index covers every entry committed before the ReadIndex request arrived, even if an earlier ReadIndex request is still waiting.',
     reports: ['tikv/tikv#7995, 2020'],
     async run(harness) {
       const term = await leadWithReadIndex(harness);

@@ -117,7 +117,7 @@ export const reads: CaseDefinitions = {
   'sleeper-reads-nothing-old': {
     rule: 'reads-need-round',
     source: 'thesis §6.4.1',
-    says: 'A leader that resumes after a long pause does not serve reads from its expired lease.',
+    says: 'A leader that resumes after a long pause does not rely on its expired lease to serve reads.',
     reports: ['tikv/tikv#15035, 2023'],
     cluster: wideTimeouts,
     async run(harness) {
@@ -247,7 +247,7 @@ export const reads: CaseDefinitions = {
   'read-index-commits-nothing': {
     rule: 'follower-commit',
     source: 'Raft §5.3',
-    says: 'A follower does not use a read index to commit an entry from a previous leader.',
+    says: 'A follower does not treat a read index as a commit index, because its own entry at that index may be an uncommitted one from a previous leader.',
     reports: ['scylladb/scylladb#10578, 2022'],
     async run(harness) {
       await followLeader(harness, 'one');

@@ -53,7 +53,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
   'slow-snapshot-goes-on': {
     rule: 'candidates-follow',
     source: 'Raft §5.2, figure 13',
-    says: 'A follower whose election timeout elapses between two snapshot chunks follows its leader again.',
+    says: 'If a follower’s election timeout elapses between two snapshot chunks, the follower still accepts the snapshot when the leader resumes sending.',
     reports: ['vesoft-inc/nebula#1769, 2020'],
     async run(harness) {
       const silent = leadFromSnapshot(harness);

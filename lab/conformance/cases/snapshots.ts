@@ -57,7 +57,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'entries-before-snapshot-stay-away': {
     rule: 'log-matching',
     source: 'Raft, figure 13',
-    says: 'A node never replicates conflicting entries that an installed snapshot has replaced.',
+    says: 'After a snapshot has replaced a node’s conflicting entries, the node never sends those entries to other nodes.',
     reports: ['databendlabs/openraft#753, 2023'],
     async run(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
@@ -223,7 +223,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'other-history-discarded': {
     rule: 'installs-news',
     source: 'Raft, figure 13',
-    says: 'A follower discards its entire log if it conflicts with the last entry of a snapshot.',
+    says: 'If a follower’s log conflicts with the last entry of a received snapshot, the follower discards its entire log.',
     reports: ['hashicorp/raft#704, 2026'],
     async run(harness) {
       const { lastIncludedIndex } = learnedSnapshot(harness).call;
@@ -252,7 +252,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'snapshot-brings-configuration': {
     rule: 'snapshots-are-whole',
     source: 'Raft §7, figure 13',
-    says: 'Installing a snapshot also installs the configuration as of its last entry.',
+    says: 'A node that installs a snapshot also adopts the cluster configuration stored in the snapshot.',
     reports: ['apache/ratis#253, 2020', 'async-raft/async-raft#133, 2021'],
     needs: ['membership'],
     async run(harness) {

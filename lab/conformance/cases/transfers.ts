@@ -50,7 +50,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
   },
   'writes-wait-for-successor': {
     rule: 'transfer-to-whole-log',
-    says: 'A leader appends no entries after it has sent TimeoutNow, because the target would be missing them.',
+    says: 'A leader appends no entries after it has sent TimeoutNow, because the target of the transfer would be missing those entries.',
     reports: ['hashicorp/raft#487, 2022'],
     run: (harness) =>
       mustVoteForSuccessor(harness, async () => {
@@ -60,7 +60,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
   },
   'hands-over-whole-log': {
     rule: 'transfer-to-whole-log',
-    says: 'A leader sends TimeoutNow only to a node that has its whole log.',
+    says: 'A leader sends TimeoutNow only to a node that has all of the leader’s entries.',
     reports: ['redpanda-data/redpanda#2606, 2021'],
     async run(harness) {
       await harness.electNodeAndCommit();

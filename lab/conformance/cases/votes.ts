@@ -61,7 +61,7 @@ export const votes: CaseDefinitions = {
   },
   'vote-remembered-under-its-leader': {
     rule: 'one-vote-a-term',
-    says: 'A node keeps votedFor for the whole term, even after its candidate has become leader.',
+    says: 'A node keeps votedFor for the whole term, even after the candidate that it voted for has become leader.',
     reports: [
       'etcd-io/etcd#2461, 2015',
       'camunda/camunda#5356, 2020',
@@ -75,7 +75,7 @@ export const votes: CaseDefinitions = {
   },
   'own-vote-remembered-under-a-leader': {
     rule: 'one-vote-a-term',
-    says: 'A candidate that steps down for the leader of its term does not vote again in that term.',
+    says: 'A candidate that becomes a follower because another node won the election does not vote again in that term.',
     reports: ['eliben/raft#27, 2026'],
     withoutWrites: true,
     async run(harness) {
@@ -170,7 +170,7 @@ export const votes: CaseDefinitions = {
   'candidate-gives-pre-votes': {
     rule: 'votes-for-newer-logs',
     source: 'thesis §9.6',
-    says: 'A candidate that has not won grants its pre-vote to a node in the same term with an equally up-to-date log.',
+    says: 'A node that is itself a candidate still grants a pre-vote to a peer with the same term and an equally up-to-date log.',
     reports: ['rabbitmq/ra#439, 2024'],
     async run(harness) {
       await requirePreVotes(harness);

@@ -101,7 +101,7 @@ export class Skipped extends Error {
 export function withoutFeatures(missing: readonly string[]): Skip {
   return {
     reason: `the node does not list ${missing.join(', ')} among its features`,
-    remedy: 'These are optional: implement them and list them in /status (docs/contract.md).',
+    remedy: 'These features are optional: implement them and list them in /status (docs/contract.md).',
   };
 }
 

@@ -42,16 +42,16 @@ function describeStep(step: Step, { leader = 'the leader', connected, candidate 
       return `${step.peer} requests n1's vote in ${step.term === 'old' ? 'an earlier' : 'a new'} term.`;
     case 'lead':
       return step.term === 'same'
-        ? `The peers elect ${step.peer} in the term of the last election, if they can.`
+        ? `The peers elect ${step.peer} without starting a new term, if enough of them can still vote for it.`
         : `The peers elect ${step.peer}.`;
     case 'append':
       return describeAppend(step, leader, connected?.includes(leader) !== false);
     case 'repeat':
       return step.count === 0
-        ? `A delayed heartbeat from ${leader} arrives, with a prevLogIndex ${step.back} before the end of the log.`
-        : `A duplicate append from ${leader} arrives, with the first ${step.count} of its last ${step.back} entries.`;
+        ? `A delayed heartbeat from ${leader} arrives, with a prevLogIndex that is ${step.back} less than the last index that n1 acknowledged.`
+        : `A duplicate append from ${leader} arrives. n1 has already acknowledged the last ${step.back} entries, and the append repeats the first ${step.count} of them.`;
     case 'echo':
-      return 'Leaders start to resend entries that n1 already has, and each append is delivered again after the next one.';
+      return 'From now on, leaders resend entries that n1 already has. Each append also arrives a second time, after the append that follows it.';
     case 'late':
       return 'A delayed append from the previous leader arrives.';
     case 'elect':

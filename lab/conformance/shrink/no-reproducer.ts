@@ -34,10 +34,10 @@ function detailsOf([main]: readonly CheckName[], search: NotFound): readonly str
   return [
     `Candidates replayed in search of "${main}": ${tried}.`,
     unconfirmed > 0 &&
-      `Showed the violation, but not in ${confirmingReplays} further replays in a row: ${unconfirmed}.`,
+      `Candidates that showed the violation, but did not repeat it in ${confirmingReplays} consecutive replays: ${unconfirmed}.`,
     inconclusive > 0 && `Inconclusive: ${inconclusive}.`,
     overloadedReplays > 0 &&
-      `Replays lost to overload: ${overloadedReplays}. Try again when the machine is less busy.`,
+      `Replays discarded because the machine was overloaded: ${overloadedReplays}. Try again when the machine is less busy.`,
     otherViolations.length > 0 &&
       `Other violations were seen, which the "rules" command may show: ${otherViolations.join(', ')}.`,
     skippedDiskFaults !== undefined && `Some were skipped: ${describeSkip(skippedDiskFaults)}`,

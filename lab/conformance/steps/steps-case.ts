@@ -24,7 +24,7 @@ export function stepsCase(
     rule: 'messages',
     otherChecks: ['answers', 'runs-on'],
     source: 'Raft §5',
-    says: 'A node among correct peers violates no invariant, and remains operational.',
+    says: 'When all of its peers behave correctly, a node violates no invariant and remains operational.',
     needs: [...new Set(steps.flatMap((step) => missingFeature(step, []) ?? []))],
     cluster: { voters, snapshotEntries, powerCuts: needsPowerCuts(steps) },
     profile: { voters, wantsSnapshot: steps[0]?.do === 'behind', supply },

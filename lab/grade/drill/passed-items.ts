@@ -30,7 +30,9 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
   try {
     return passedSchema.parse(JSON.parse(text));
   } catch {
-    throw usage(`${fileIn(store)} is corrupt. Delete it, and every drill starts from the first item.`);
+    throw usage(
+      `${fileIn(store)} is corrupt. Delete the file; every drill will then start again from the first rubric item.`,
+    );
   }
 }
 

@@ -40,11 +40,11 @@ function joinClasses(
   for (const { folder, gradedClass: other } of parts) {
     if (!haveSameScoring(other.rubric, rubric))
       throw usage(
-        `${first} and ${folder} were graded with different rubrics. Grade into one of them again with the other's rubric; runs that both rubrics share are kept. If they were started by different versions of the lab, grade into both again with --regrade.`,
+        `${first} and ${folder} were graded with different rubrics. Repeat the grading of one folder with the other folder's rubric; runs that both rubrics share are kept. If different versions of the lab graded the two folders, repeat both with --regrade.`,
       );
     if (other.cluster !== cluster)
       throw usage(
-        `${first} was graded with --cluster ${cluster}, and ${folder} with --cluster ${other.cluster}. Grade into one of them again with the other's --cluster.`,
+        `${first} was graded with --cluster ${cluster}, and ${folder} with --cluster ${other.cluster}. Repeat the grading of one folder with the other folder's --cluster.`,
       );
     for (const submission of other.submissions) {
       const before = submissions.get(submission.id);

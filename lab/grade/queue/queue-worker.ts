@@ -84,7 +84,7 @@ export async function workForQueue({
     if (skip === undefined || announced.has(cluster)) return skip !== undefined;
     announced.add(cluster);
     logLine(
-      `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need disk faults go to a worker that supports them. If there is none, their items are skipped.`,
+      `${name}, in the ${cluster} cluster: ${describeSkip(skip)} Tasks that need disk faults go to a worker that can inject such faults. If there is no such worker, the affected rubric items are skipped.`,
     );
     return true;
   };

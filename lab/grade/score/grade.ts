@@ -55,7 +55,7 @@ function partGrade(
     if (!isAttempted(submission, part.name))
       return {
         state: 'not-attempted',
-        why: 'The submission does not list this part in its manifest.',
+        why: 'The submission does not list this part of the rubric in its raft-lab.json.',
       };
     if (blocker?.cause === 'lab') return { state: 'not-graded', why: blocker.why };
     // If an essential contract check failed (the nodes do not start, or elect no leader), the remaining

@@ -63,7 +63,7 @@ function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus 
   if (item.questions.length === 0)
     return skippedStatus({
       reason: 'the item selects only advisory test cases, which never fail a node',
-      remedy: 'Name a rule with test cases in the rubric.',
+      remedy: 'In the rubric, select a Raft rule whose test cases can fail a node.',
     });
   const outcome = finalOutcome(progress, 'rules');
   if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
@@ -119,7 +119,10 @@ function checksStatus(
   // At this point, any check that was not run does not apply to this node, so it can be ignored.
   const passed = itemChecks.filter(({ outcome }) => outcome === 'pass');
   if (passed.length === 0)
-    return { state: 'unsupported', why: itemChecks[0]?.text ?? 'The doctor has no check for this.' };
+    return {
+      state: 'unsupported',
+      why: itemChecks[0]?.text ?? 'The doctor command has no check for this rubric item.',
+    };
   const examined = sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
   return { state: 'earned', shown: [{ ...noEvidence, examined }] };
 }

@@ -79,7 +79,7 @@ export function judgeItem(
 
 const nothingApplies: Skip = {
   reason: 'none of the properties that grade this part had anything to check',
-  remedy: 'In the rubric, name a property in judgedBy that this plan exercises.',
+  remedy: 'Change the field judgedBy in the rubric, so that it lists a property that this fault plan tests.',
 };
 
 /**
@@ -158,7 +158,7 @@ function isViolated(result: PropertyResult | UnjudgedProperty): result is Proper
  * The hint for a failed rubric item about reads, when the history is not linearizable even without the reads.
  */
 export const notCausedByReads =
-  'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the parts about writes first.';
+  'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the rubric parts that test writes first.';
 
 function withHintAboutWrites(finding: JobFinding): JobFinding {
   return { ...finding, details: [...finding.details, notCausedByReads] };

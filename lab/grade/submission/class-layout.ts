@@ -53,7 +53,7 @@ export async function layoutOf(
   const marker = await singleSubmissionMarker(folder, listed.students);
   if (marker !== undefined)
     return asOne(
-      `${directory} is read as one submission, because it has ${marker}. If it is a class, move that file elsewhere.`,
+      `${directory} is read as one submission, because it has ${marker}. If the folder holds the submissions of several students, move that file elsewhere.`,
     );
   const inner = await classInside(listed, options, staging, 0);
   if (inner !== undefined) return inner;
@@ -148,7 +148,7 @@ async function classInside(
   const found = isClass
     ? {
         ...listed,
-        layoutNote: `The class is in ${wrapper.name}. If that is one student's work, pass --single.`,
+        layoutNote: `The students' submissions were found in ${wrapper.name}. If ${wrapper.name} is the work of a single student, pass --single.`,
       }
     : await classInside(listed, inside, staging, depth + 1);
   if (found === undefined) return undefined;

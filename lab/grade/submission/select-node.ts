@@ -84,7 +84,7 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
   const topNames = [...new Set(entries.map(({ path }) => path.replace(/\/.*/s, '')))];
   if (!topNames.includes(manifestName) && studentsAmong(topNames) > 1)
     return without({
-      problem: `It contains the files of ${studentsAmong(topNames)} students. Grade it as a separate class.`,
+      problem: `This submission contains the files of ${studentsAmong(topNames)} students. Grade it with a separate grade command, as a folder of submissions.`,
       cause: 'lab',
     });
   const groups = await findCandidates(directory, entries);

@@ -28,7 +28,7 @@ export async function accessibleWorkFolder(out: string, logLine: (line: string) 
   const closed = await inaccessibleAmong([...new Set([inOutput, tmpdir(), ...path])]);
   if (closed.includes(tmpdir()))
     throw usage(
-      `When grading as root, submissions run as dedicated users. They cannot access ${tmpdir()}, because it or a parent folder is closed to other users. Set TMPDIR to another folder, or grant access with chmod o+x.`,
+      `When grading as root, submissions run as dedicated users. These users cannot access ${tmpdir()}, because the permissions of that folder or of a parent folder exclude them. Set TMPDIR to another folder, or grant access with chmod o+x.`,
     );
   const programs = closed.filter((folder) => folder !== inOutput);
   if (programs.length > 0)

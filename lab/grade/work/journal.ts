@@ -129,7 +129,7 @@ export class Journal implements AsyncDisposable {
     for (const line of jobs) journal.#remember(line);
     if (file.foreign > 0)
       logLine(
-        `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To continue another user's grading as root, run sudo from that account.`,
+        `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To resume as root a grading that another user started, run sudo from that user's account.`,
       );
     return journal;
   }

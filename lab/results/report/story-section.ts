@@ -44,11 +44,11 @@ const texts = {
     zh: '颜色和数字：条目的任期。实色：已知提交。下划线：证据所涉及的条目。',
   },
   unknown: {
-    en: 'Based on the nodes’ status responses. Their log entries are not known.',
+    en: 'This view is based on the nodes’ status responses, which do not include log entries.',
     zh: '数据来自各节点的状态响应，日志条目未知。',
   },
   messages: {
-    en: 'The last messages before this step. Brown: votes, ending when the candidate is elected. Green: log entries. Blue: acknowledgements, ending when the leader commits.',
+    en: 'The last messages before this step. Brown arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
     zh: '这一步之前的最后几条消息。棕色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
   },
 } as const;

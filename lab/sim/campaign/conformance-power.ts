@@ -123,7 +123,7 @@ function pageOf(rows: readonly Row[]): string {
     '# Detection power of the conformance tests',
     [
       `The [conformance tests](rules.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
-      `that violate a safety rule. For ${percent(attributed.length, found.length)} of the mutants found, the first reported rule is the correct one: the rule or its test case cites the same section as the mutant.`,
+      `that violate a safety rule. For ${percent(attributed.length, found.length)} of the mutants found, the tests report the correct Raft rule first. A rule counts as correct if the rule or its test case cites the section of the Raft paper or thesis that the mutant violates.`,
       '`make rules-power` runs all test cases against every mutant in virtual time, and writes this page.',
     ],
     markdownTable(
@@ -137,7 +137,7 @@ function pageOf(rows: readonly Row[]): string {
         row.failures.length - 1,
       ]),
     ),
-    '“Others” is the number of further test cases that the mutant fails.',
+    'The column “others” gives the number of additional test cases that the mutant fails.',
     '## Not found',
     markdownTable(
       ['mutant', 'what it does', 'why'],
@@ -167,9 +167,9 @@ function reportsTable(): readonly Block[] {
   );
   return [
     '## Bugs in other implementations',
-    `Public reports of the bugs that the test cases detect. ${allCases.filter(({ reports }) => reports === undefined).length} of ${allCases.length} test cases have none.`,
+    `The following table links each test case to public reports of the bug that it detects. ${allCases.filter(({ reports }) => reports === undefined).length} of ${allCases.length} test cases have no such report.`,
     markdownTable(['test case or rule', 'correct behaviour', 'reports'], reported),
-    'Public reports of bugs that the fault combinations of a default run target.',
+    'A default run injects combinations of faults that are designed to trigger known bugs. The following table links each combination to public reports of those bugs.',
     markdownTable(
       ['faults', 'reports'],
       [...combinations].map(([name, reports]) => [name, reportsInMarkdown(reports)]),

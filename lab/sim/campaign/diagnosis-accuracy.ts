@@ -61,11 +61,11 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
     '## Accuracy of the diagnosis',
     [
       'Each mutant ran as a black box under the random plans of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
-      'once with the [trace lines](trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the same section of the paper as the mutant,',
-      'or as an invariant that the simulator saw violated in that run. The summary counts only runs with a safety violation.',
+      'once with the [trace lines](trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
+      'or the section of any invariant that was violated in that run. The summary counts only runs with a safety violation.',
       '',
-      'The held-out mutants are the fair measure, because their authors did not know how the diagnosis works. Without trace lines, most diagnoses report only',
-      'that states or entries differ (Raft §5.4), and not why. They count as correct, because that rule is violated too.',
+      'The “held out” mutants were written without knowledge of how the diagnosis works, so they give the unbiased measure of its accuracy. Without trace lines, most diagnoses report only',
+      'that states or entries differ (Raft §5.4), and not why. Such diagnoses count as correct, because the rule in §5.4 is violated too.',
     ],
     markdownTable(
       ['mutants', 'failed', 'with traces: correct', ...otherMarks, 'without traces: correct', ...otherMarks],

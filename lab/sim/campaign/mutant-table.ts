@@ -31,7 +31,7 @@ export function mutantTable(
       '`make sim-mutants` runs all mutants and writes this page. `./raft-lab sim --mutant <name> --seed <seed>` replays a row and writes its report.',
       'Each seed links to the same run in the [playground](playground.md), which `make playground` builds.',
       '',
-      'The last column is the virtual time at which an invariant was violated, or the length of the run if the bug was found in its history.',
+      'The last column is the virtual time at which an invariant was violated. If the bug was found only by checking the history afterwards, the column gives the length of the run.',
       'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',
       'within 200 seeds of the listed one, unless it is known to be caught rarely.',
     ],
@@ -44,6 +44,6 @@ export function mutantTable(
 
 function describeControl({ caught, runs }: NonNullable<MutantBank['reference']>): string {
   return caught === null
-    ? `The reference node fails in none of seeds 1 to ${runs}.`
+    ? `The unmodified reference node passes with every seed from 1 to ${runs}.`
     : `The reference node must never fail, but it fails with seed ${caught.seed}: ${caught.message}.`;
 }

@@ -37,5 +37,5 @@ export const unobservableMutants: Readonly<Record<string, string>> = {
     'an entry of the leader’s own term is replicated together with the earlier entries, and commits them at the same time',
   'takes-chunks-in-any-order': 'a snapshot of a few registers fits into a single chunk',
   'installs-snapshots-of-others':
-    'a node that is about to be added only installs a snapshot early that it needs anyway',
+    'the node is about to be added and needs the snapshot anyway; it merely installs the snapshot early',
 };

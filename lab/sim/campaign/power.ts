@@ -108,9 +108,9 @@ export function powerTable(
   return markdownPage(
     '# Detection power of a default run',
     [
-      'This page shows how many known bugs a default run finds, and so how much a pass means. Each mutant runs in the simulator for one minute under the default plans of `raft-lab test`.',
-      'It runs as a black box: the simulated network and disks are as reliable as those of real nodes, and the invariants of the simulator and the assertions of the reference node are off.',
-      'Only its responses to clients, its status and its messages to other nodes can reveal the bug.',
+      'This page shows how many known bugs a run with default settings finds, and therefore how much confidence a passing run gives. Each mutant runs in the simulator for one minute under the default plans of `raft-lab test`.',
+      'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
+      'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
       `\`make power\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans.`,
     ],
     markdownTable(
@@ -126,7 +126,7 @@ export function powerTable(
     ),
     [
       `As a control, the reference node ran ${reference.runs.length} times. False alarms: ${alarms}.`,
-      'If a run passes but the trace lines show a violated rule, the lab adds a note to the result.',
+      'If a run passes but the nodes’ trace output shows that a Raft rule was violated, the lab adds a note to the result.',
     ],
     markdownTable(
       ['mutant', 'what it does', 'caught', 'traces only', 'seconds', 'caught by'],
@@ -140,8 +140,8 @@ export function powerTable(
       ]),
     ),
     [
-      '“Seconds” is the median time from the start of the nodes until the run ended with a violation. Statuses are checked only after the run.',
-      '“Traces only” counts further runs that passed although the trace lines showed a violated rule.',
+      '“Seconds” is the median time from the start of the nodes until the run ended with a violation. A violation in the nodes’ status responses is detected only at the end of the run.',
+      'The column “traces only” counts the runs that passed, although the nodes’ trace output showed that a Raft rule was violated.',
     ],
     '## Not externally observable',
     markdownTable(

@@ -54,7 +54,7 @@ export async function prepareBaseImage(
     if (process.platform !== 'linux')
       throw new LabError(
         'image',
-        `${pulledBase} cannot be pulled (${messageOf(error)}), and a base image can be built offline only on Linux. Make a registry reachable, or use --cluster process.`,
+        `${pulledBase} cannot be pulled (${messageOf(error)}), and a base image can be built offline only on Linux. Connect to an image registry, or use --cluster process.`,
       );
     progress?.(
       `${pulledBase} cannot be pulled; building a base image from this machine's Node ${process.version}`,

@@ -71,7 +71,7 @@ export async function chooseProxyImage(sources: ProxySources, progress: ShowLine
   if (pullProblem === undefined) return toxiproxy(officialImage);
   const notPulled = `${officialImage} cannot be pulled (${pullProblem})`;
   const workspace = sources.workspace(
-    `${notPulled}, and only a checkout of Raft Lab can build a substitute. Make a registry reachable, or use --cluster process.`,
+    `${notPulled}, and a substitute image can be built only in a checkout of Raft Lab. Connect to an image registry, or use --cluster process.`,
   );
   progress(`${notPulled}; building it from source`);
   const buildProblem = await problemOf(sources.build(locallyBuiltImage));
@@ -109,7 +109,7 @@ function problemOf(attempt: Promise<void>): Promise<string | undefined> {
 
 export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
   const checkout = (): string =>
-    requireWorkspace('Only a checkout of Raft Lab can build the image of a proxy.');
+    requireWorkspace('The image of the network proxy can be built only in a checkout of Raft Lab.');
   return {
     workspace: requireWorkspace,
     has: (image) => hasImage(engine, image),

@@ -103,7 +103,7 @@ const membershipChecks = inSection({ section: 'membership', feature: 'membership
   {
     name: 'membership-in-force',
     says: 'PUT /membership with the current configuration returns 200, with the same body and ETag as GET.',
-    hint: 'Compare the lists as sets. If nothing changes, respond without proposing an entry.',
+    hint: 'Compare the voter and learner lists as sets. If nothing changes, respond without proposing an entry.',
     run: async (nodes) => {
       const { voters, tag } = await configuration(nodes, await nodes.leader());
       const response = await sendAdminRequest(nodes, putMembership([...voters].reverse(), tag));
@@ -117,7 +117,7 @@ const membershipChecks = inSection({ section: 'membership', feature: 'membership
   {
     name: 'membership-refuses-nonsense',
     says: 'PUT /membership returns 400 bad-request for a name that is not in RAFT_PEERS, an empty voter list, or a name in both lists.',
-    hint: 'Validate the lists before you propose the change.',
+    hint: 'Validate the voter and learner lists before you propose the change.',
     run: async (nodes) => {
       const { voters, tag } = await configuration(nodes, await nodes.leader());
       for (const request of [
@@ -139,7 +139,7 @@ export const adminChecks: readonly Check[] = [
   ...membershipChecks,
   {
     name: 'snapshot-compacts',
-    says: 'POST /snapshot returns 202, and the node compacts its log: snapshotIndex reaches the appliedIndex that it had before the request.',
+    says: 'POST /snapshot returns 202, and the node compacts its log up to at least the last entry that it had applied before the request (see snapshotIndex).',
     section: 'snapshots',
     hint: 'Every node, leader or not, takes its own snapshot, and reports the last included index as snapshotIndex.',
     feature: 'snapshot',
@@ -166,7 +166,7 @@ export const adminChecks: readonly Check[] = [
     name: 'transfer-leads',
     says: 'POST /leader {"to": "n2"} returns 200 once n2 is the leader.',
     section: 'leadership-transfer',
-    hint: 'Bring the target’s log up to date, send it TimeoutNow, and respond when you learn that it is the leader.',
+    hint: 'Bring the target’s log up to date, send TimeoutNow to the target, and respond once the target is the leader.',
     feature: 'transfer',
     run: async (nodes) => {
       const to = await nodes.follower();
@@ -199,7 +199,7 @@ export const newVotersCatchUp: Check = {
   name: 'new-voters-catch-up',
   says: 'A new server catches up as a learner first, so a node that is down does not become a voter.',
   section: 'membership',
-  hint: 'Replicate the log to a new server before you propose the configuration that makes it a voter. If it has not caught up after 30 s, return 504 maybe.',
+  hint: 'Replicate the log to a new server before you propose the configuration that makes it a voter. If the server has not caught up after 30 s, return 504 with the error type "maybe".',
   feature: 'membership',
   run: async (nodes) => {
     const removed = await nodes.follower();

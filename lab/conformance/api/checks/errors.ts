@@ -33,7 +33,7 @@ const post = (key: string, body: string): ApiRequest => ({
 
 const badBody = {
   section: 'errors',
-  hint: 'Validate the whole body before you forward or propose the request, and convert parser exceptions into a problem document.',
+  hint: 'Validate the whole body before you forward or propose the request, and convert parser exceptions into a JSON error body (application/problem+json).',
 } as const;
 
 export const errorChecks: readonly Check[] = [
@@ -104,7 +104,7 @@ export const errorChecks: readonly Check[] = [
     name: 'no-such-route',
     says: 'An unknown path returns 404 not-found.',
     section: 'errors',
-    hint: 'Replace your framework’s default 404 page with a problem document.',
+    hint: 'Replace your framework’s default 404 page with a JSON error body (application/problem+json).',
     run: sequence(() =>
       ['/', '/nowhere', '/registers', '/registers/x/y', '/status/x'].map((path) => [
         { method: 'GET', path },
@@ -159,7 +159,7 @@ export const contentTypeChecks: readonly Check[] = [
     name: 'content-type-of-problems',
     says: 'Error responses have the content type application/problem+json.',
     section: 'errors',
-    hint: 'Set the content-type header on every response that has a problem type.',
+    hint: 'Set the content-type header on every error response.',
     runsWithNodesDown: true,
     run: ({ records }) => {
       failIfMislabelled(records.mislabelledProblem, 'application/problem+json on every error response');

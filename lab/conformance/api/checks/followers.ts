@@ -56,7 +56,7 @@ export const followerChecks: readonly Check[] = [
     name: 'follower-refusals-are-true',
     says: 'A rejected write never takes effect.',
     section: 'outcomes',
-    hint: 'Return 503 only if the write was certainly not appended to any log. If it was forwarded or appended and its outcome is unknown, return 504 maybe.',
+    hint: 'Return 503 only if the write was certainly not appended to any log. If it was forwarded or appended and its outcome is unknown, return 504 with the error type "maybe".',
     run: async (nodes) => {
       const counts = { refusals: 0, forwardedWrites: 0 };
       for (const node of await nodes.followers()) {

@@ -10,7 +10,7 @@ import { holds, notSwapped, refused, swapped, written, type Expectation } from '
 import { Mismatch } from '../mismatch.ts';
 
 const sessionsHint =
-  'Store each client’s last request number and its response in the replicated state machine, and check for duplicates when an entry is applied. A map on one node, or a check before the append, is not enough.';
+  'Store each client’s last request number and its response in the replicated state machine, and check for duplicates when an entry is applied. It is not enough to keep this table on one node, or to check it before appending the entry.';
 
 /** Returns a function that builds the `Idempotency-Key` header for request `n` of the named client. */
 const client = (name: string) => (n: number) => ({ 'idempotency-key': `${name}/${n}` });
@@ -67,8 +67,8 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
   },
   {
     name: 'lower-number',
-    says: 'Once a request has taken effect, no request of the same client with a lower number takes effect.',
-    hint: 'Reject a request whose number is below the client’s last one, unless you still have its original response.',
+    says: 'Once a client’s request has taken effect, that client’s requests with lower sequence numbers can no longer take effect.',
+    hint: 'If a request’s sequence number is below the client’s latest, return the original response if you still have it. Otherwise reject the request.',
     run: async (nodes) => {
       const key = nodes.freshKey();
       const mine = client(`${key}-mine`);
@@ -84,7 +84,7 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
   {
     name: 'numbers-skip',
     says: 'Request numbers increase and may have gaps. Each client has its own sequence.',
-    hint: 'Compare only with the last number of the same client, and do not wait for skipped numbers.',
+    hint: 'Compare a request’s sequence number only with the same client’s latest number, and do not wait for skipped numbers.',
     run: sequence((key) => {
       const [mine, other] = [client(`${key}-mine`), client(`${key}-other`)];
       const requests = { a: mine(1), b: mine(7), c: other(1), d: mine(100_000) };

@@ -102,7 +102,7 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
   {
     name: 'status-term',
     says: 'term is a non-negative integer.',
-    hint: 'Write it as a JSON number, not as a string.',
+    hint: 'Write the term as a JSON number, not as a string.',
     run: requires('term', index),
   },
   {

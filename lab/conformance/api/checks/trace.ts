@@ -126,8 +126,8 @@ export const traceChecks = inSection({ section: 'trace', feature: 'trace' }, [
   },
   {
     name: 'trace-survives',
-    says: 'After a restart, the first line is "start", which shows the state that was traced before the restart. An "append" line follows for each restored entry.',
-    hint: 'Persist first, then print the line, then respond. Print "start" before any other line, with the state that was loaded from RAFT_DATA.',
+    says: 'After a restart, the first trace line is "start", and its state matches the trace lines from before the restart. An "append" line follows for each restored entry.',
+    hint: 'Persist first, then print the trace line, then respond. Print "start" before any other line, with the state that was loaded from RAFT_DATA.',
     run: async (nodes) => {
       await nodes.expect(write(nodes.freshKey(), 'traced'), written);
       const node = await nodes.follower();

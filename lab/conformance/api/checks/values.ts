@@ -43,7 +43,7 @@ export const valueChecks = inSection({ section: 'values' }, [
   },
   {
     name: 'value-64-kib',
-    says: 'Values of up to 65,536 bytes of UTF-8 are accepted, however long their escaped form is.',
+    says: 'Values of up to 65,536 bytes of UTF-8 are accepted, even if JSON escaping makes them longer.',
     hint: 'Raise your framework’s body size limit: escaping can multiply the size of a value, and a compare-and-set carries two values. Apply the limit to the decoded value.',
     run: sequence((key) => {
       const filledWith = (unit: string): string => unit.repeat(valueBytesMax / Buffer.byteLength(unit));
@@ -57,7 +57,7 @@ export const valueChecks = inSection({ section: 'values' }, [
   {
     name: 'value-too-large',
     says: 'A value above 65,536 bytes of UTF-8 is rejected with 413 too-large, and is not written.',
-    hint: 'Count bytes, not characters. Return the same problem document if the body exceeds your framework’s limit.',
+    hint: 'Count bytes, not characters. Return the same 413 error if the body exceeds your framework’s limit.',
     run: sequence((key) =>
       ['a'.repeat(valueBytesMax + 1), '水'.repeat(30_000)].flatMap((value): readonly Probe[] => [
         [write(key, value), refused('too-large')],

@@ -67,7 +67,7 @@ export const electionTexts = {
   ],
   'votes-answered': [
     '{} did not respond to a vote request.',
-    'A node responds to a vote request even if it or the candidate is not a voter in its configuration.',
+    'A node responds to a vote request even if its configuration does not list the node itself, or the candidate, as a voter.',
     '{} 没有响应投票请求。',
     '即使自己或候选人不是当前配置中的投票节点，节点也要响应投票请求。',
   ],
@@ -133,7 +133,7 @@ export const electionTexts = {
   ],
   'learns-from-votes': [
     '{} ignored the commit index in a vote message.',
-    'A node advances its commit index from the vote messages that it receives.',
+    'A node uses the commit index that vote messages carry to advance its own commit index.',
     '{} 忽略了投票消息中的提交索引。',
     '节点根据收到的投票消息推进自己的提交索引。',
   ],

@@ -35,7 +35,7 @@ export const replicationTexts = {
   ],
   'truncates-conflicts-only': [
     '{} deleted entries that did not conflict with the leader’s log.',
-    'A follower deletes entries only from the first one whose term differs from the leader’s.',
+    'A follower truncates its log only at the first entry whose term differs from the leader’s entry at that index.',
     '{} 删除了与领导者日志并不冲突的条目。',
     '跟随者只从第一个与领导者任期不同的条目起删除。',
   ],
@@ -47,7 +47,7 @@ export const replicationTexts = {
   ],
   'acknowledges-the-leaders': [
     '{} acknowledged entries that do not match the leader’s log.',
-    'A follower acknowledges only the prefix that this AppendEntries request proves to match, not its whole log.',
+    'A follower acknowledges its log only up to the last entry of the AppendEntries request, because later entries may not match the leader’s.',
     '{} 确认了并非来自领导者的条目。',
     '跟随者只确认这次追加证明一致的部分，而不是自己日志的全部。',
   ],

@@ -67,7 +67,7 @@ export const serviceTexts = {
   // Snapshots.
   'snapshots-are-whole': [
     '{} restored its state from an incomplete snapshot.',
-    'A snapshot contains the complete state: the values, the responses to clients and the configuration.',
+    'A snapshot contains the complete state: the key-value data, the client sessions and the configuration.',
     '{} 从一份不完整的快照继续运行。',
     '快照包含完整的状态：值、给客户端的响应和配置。',
   ],
@@ -146,7 +146,7 @@ export const serviceTexts = {
   ],
   'done-when-said': [
     '{} reported success to an operator before the operation had taken effect.',
-    'A node responds with 200 to a membership change once it is committed, and to a transfer once the target is the leader.',
+    'A node returns 200 for a membership change once the change is committed, and for a leadership transfer once the target is the leader.',
     '{} 在操作生效之前就向运维人员返回了成功。',
     '成员变更提交之后，或目标节点成为领导者之后，节点才返回 200。',
   ],
@@ -164,7 +164,7 @@ export const serviceTexts = {
   ],
   'transfer-to-whole-log': [
     '{} transferred its leadership to a node that was missing entries.',
-    'A leader waits until the target has its entire log.',
+    'A leader waits until the target of the transfer has all of the leader’s entries.',
     '{} 把领导权移交给了缺少条目的节点。',
     '领导者等到对方拥有自己的全部日志。',
   ],

@@ -33,7 +33,7 @@ export const elections: readonly PlaygroundScenario[] = [
       );
       await driver.until(() => driver.node(node).role === 'pre-candidate');
       await driver.narrate(
-        `${node} times out. It starts with a pre-vote, which checks whether it could win without increasing its term.`,
+        `${node} times out. It first holds a pre-vote: without increasing its term, it asks the other nodes whether they would vote for it.`,
         `${node} 选举超时。它先发起预投票，确认自己能否当选，任期暂不增加。`,
       );
       await driver.until(() => driver.node(node).role === 'candidate');
@@ -110,7 +110,7 @@ export const elections: readonly PlaygroundScenario[] = [
       zh: '旧领导者怎么知道自己被取代了？',
     },
     solution: {
-      en: 'Every message carries its sender’s term, and a higher one turns any leader into a follower.',
+      en: 'Every message carries its sender’s term, and a leader that sees a higher term becomes a follower.',
       zh: '每条消息都带着发送者的任期；见到更高的任期，任何领导者都会变成跟随者。',
     },
     section: 'Raft §5.1',
@@ -217,7 +217,7 @@ export const elections: readonly PlaygroundScenario[] = [
       zh: '为什么继任者必须先有完整的日志？',
     },
     solution: {
-      en: 'Otherwise the other nodes would not vote for it, and the cluster would be left without a leader.',
+      en: 'With an outdated log, the new leader would not get the votes of the other nodes, and the cluster would be left without a leader.',
       zh: '否则其他节点不会投票给它，集群就会暂时没有领导者。',
     },
     section: 'thesis §3.10',

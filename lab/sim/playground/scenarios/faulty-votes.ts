@@ -45,7 +45,7 @@ export const faultyVotes: readonly PlaygroundScenario[] = [
       zh: '哪份日志更新：更长的，还是最后一条任期更大的？',
     },
     solution: {
-      en: 'The one with the later last term. Length matters only if the last terms are equal.',
+      en: 'The log whose last entry has the higher term. Length matters only if the last terms are equal.',
       zh: '最后一条任期更大的；任期相同时才比较长度。',
     },
     section: 'Raft §5.4.1',

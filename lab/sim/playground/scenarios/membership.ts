@@ -52,7 +52,7 @@ export const membership: readonly PlaygroundScenario[] = [
       zh: '为什么不直接从旧配置切换到新配置？',
     },
     solution: {
-      en: 'Nodes switch at different times, so two disjoint majorities could make conflicting decisions.',
+      en: 'Nodes switch to the new configuration at different times, so two disjoint majorities could make conflicting decisions.',
       zh: '各节点切换的时刻不同，两个没有公共节点的多数派可能作出不同的决定。',
     },
     section: 'Raft §6',
@@ -136,7 +136,7 @@ export const membership: readonly PlaygroundScenario[] = [
       zh: '为什么领导者必须先提交一条自己任期的日志，才能变更配置？',
     },
     solution: {
-      en: 'Once a majority of the old configuration has committed that entry, the previous leader’s unfinished change can never be committed.',
+      en: 'Once the new leader’s entry is committed by a majority of the old configuration, the previous leader’s unfinished change can never be committed.',
       zh: '它一旦由旧的多数派提交，前任领导者未完成的变更就再也不可能胜出了。',
     },
     section: 'raft-dev, 2015',
@@ -207,7 +207,7 @@ export const membership: readonly PlaygroundScenario[] = [
       );
       await driver.wait(1_000);
       await driver.narrate(
-        `The other nodes still receive heartbeats, so they do not support it. ${leader} still leads term ${driver.term(leader)}.`,
+        `The other nodes still receive heartbeats, so they reject the pre-vote. ${leader} still leads term ${driver.term(leader)}.`,
         `其他节点仍能收到领导者的心跳，不予理会。${leader} 仍是任期 ${driver.term(leader)} 的领导者。`,
       );
     },

@@ -164,7 +164,7 @@ export const replication: readonly PlaygroundScenario[] = [
       zh: '这条日志已经在多数节点上了。为什么没有它的节点还能当选？',
     },
     solution: {
-      en: 'Voters compare the term of the last entry first, and this entry’s term is old. Such a node can no longer win once an entry of the leader’s current term is on a majority. A leader therefore counts replicas only for entries of its current term; earlier entries are committed along with them.',
+      en: 'Voters compare the term of the last entry first, and this entry’s term is old. A node without the entry can therefore win, until an entry of the leader’s current term is on a majority. That is why a leader counts replicas only for entries of its current term; earlier entries are committed along with them.',
       zh: '投票先比较最后一条日志的任期，而这条日志的任期是旧的。只有当领导者自己任期的一条日志也到达多数节点后，那样的节点才无法当选。所以领导者只统计自己任期的副本；更早的日志随之一起提交。',
     },
     section: 'Raft §5.4.2',
@@ -209,7 +209,7 @@ export const replication: readonly PlaygroundScenario[] = [
       zh: '跟随者必须删除哪些日志，又绝不能删除哪些？',
     },
     solution: {
-      en: 'It must delete the first entry that conflicts with the leader’s, and all later ones. It must keep the rest, because a delayed request may contain only old entries.',
+      en: 'It must delete the first entry that conflicts with the leader’s, and all later ones. It must keep all other entries, even those missing from the request, because the request may be an old one that was delayed.',
       zh: '从第一条与领导者冲突的开始全部删除，其余一条都不能删：迟到的消息可能提到旧的日志。',
     },
     section: 'Raft §5.3',
