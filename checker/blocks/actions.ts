@@ -24,9 +24,8 @@ export interface Actions {
   /** The value that the operation writes; `none` for a read. */
   readonly leaves: Int32Array;
   /**
-   * Some compare-and-sets return "not swapped" without reporting the register's value. For each of those,
-   * this array holds the value that it expected, and for all other operations `none`. The array is
-   * `undefined` if the history has no such compare-and-set.
+   * For each compare-and-set that returned only "not swapped", the value that it expected and did not find.
+   * All other operations have `none`. The array is `undefined` if the history has no such compare-and-set.
    */
   readonly misses: Int32Array | undefined;
   readonly call: Float64Array;

@@ -55,8 +55,8 @@ interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
   /**
-   * Both fields select from the operations in `violation.bounding`. `late` is the operation that was invoked
-   * last. `before` holds the operations that returned before `late` was invoked.
+   * `late` is the last-invoked of the operations whose timing causes the violation (`violation.bounding`).
+   * `before` holds those of them that returned before `late` was invoked.
    */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];

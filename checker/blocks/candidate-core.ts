@@ -1,6 +1,6 @@
 /**
  * Selects a few operations that together demonstrate a violation on a register. `core.ts` then determines
- * whose call and return times matter.
+ * which of these operations have call and return times that matter to the violation.
  */
 import { at, none, timeAt } from './actions.ts';
 import type { Finding } from './finding.ts';
@@ -48,8 +48,9 @@ export interface CandidateCore {
  */
 export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, number]): CandidateCore {
   /**
-   * Returns the first operation of `block`, in chain order, that was invoked after some operation of the
-   * block `other` had returned.
+   * Finds an operation of `block` that was invoked after some operation of `other` had returned. A block is a
+   * write, the compare-and-sets that build on it, and the reads of their values. If several operations
+   * qualify, returns one on the oldest value.
    */
   const firstAfter = (block: number, other: number) => {
     const firstEnd = history.firstEnd(other);
@@ -62,17 +63,18 @@ export function chooseBetween(history: LinkedHistory, [a, b]: readonly [number, 
 }
 
 /**
- * Selects the operations that demonstrate a violation within one chain of compare-and-sets. The chain
- * requires `broken` to take effect before `later`, but `broken` was invoked after `later` returned. The
- * result is one such misordered pair, plus the compare-and-sets between the two.
+ * Selects the operations that demonstrate a violation within one chain of compare-and-sets, such as write(a),
+ * cas(a→b), cas(b→c). The values show that `broken` took effect before `later`, yet `broken` was invoked
+ * after `later` returned. The result is one such pair of operations, plus the compare-and-sets that link the
+ * two.
  */
 export function chooseInside(history: LinkedHistory, broken: number, later: number): CandidateCore {
   const block = history.blockOf(history.chainValueOf(later));
   const operations = history.operationsOf(block);
   const isLate = (operation: number) => history.call(operation) > history.end(later);
-  // `broken` may be only one of several operations that precede `later` in the chain but were invoked too
-  // late. Pick the one closest to `later`. Prefer a value's writer to its readers, so that the explanation
-  // has no redundant operation.
+  // Besides `broken`, other operations may have to take effect before `later` although they were invoked
+  // after `later` returned. Pick the one that is closest to `later` in the chain of values. Prefer a value's
+  // writer to its readers, so that the explanation has no redundant operation.
   let earlier = broken;
   for (const operation of operations) {
     const isReadOf = (other: number) =>
@@ -93,12 +95,12 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
 }
 
 /**
- * Selects the two operations that demonstrate a stale read. One observed the old value. The other returned
- * earlier, and proves that the old value had been replaced. The latest such proof is chosen, because the bug
- * occurred between the two operations.
+ * Selects the two operations that demonstrate a stale read: `stale`, and an operation that proves that the
+ * value had been replaced before `stale` was invoked. Of several such operations, the most recent is chosen,
+ * because that best narrows down when the bug occurred.
  * @param stale the operation that observed the old value.
- * @param renewal an operation on the newer value's chain that was invoked after the old value was written. It
- * is a fallback for when no single operation proves that the old value had been replaced.
+ * @param renewal an operation that wrote or read a newer value, and was invoked after the old value was
+ * written. It is used only if no single operation proves that the old value had been replaced.
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
@@ -145,9 +147,9 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
  * Finds an operation that alone proves that `stale` observed an outdated value. Such an operation wrote or
  * read a newer value, and returned before `stale` was invoked. Prefers writes and compare-and-sets to reads,
  * and then the latest return.
- * @param oldBlock the block of the old value.
+ * @param oldBlock the first value of the chain of compare-and-sets that led to the old value.
  * @param later the values derived from the old value by compare-and-sets.
- * @param old the operations that wrote or read the old value, or an earlier value in its chain.
+ * @param old the operations that wrote or read the old value, or a value from which it was derived.
  */
 function newestProof(
   history: LinkedHistory,
@@ -157,7 +159,10 @@ function newestProof(
   old: readonly number[],
 ): number | undefined {
   const { actions, chains } = history;
-  /** The block of each value (or `none`), and the earliest return time of each block. */
+  /**
+   * A block is a write, the compare-and-sets that build on it, and the reads of their values. `blockOf` maps
+   * each value to its block, and `firstEnd` maps each block to the earliest return of its operations.
+   */
   const blockOf = new Int32Array(actions.valueCount).fill(none);
   const firstEnd = new Float64Array(actions.valueCount);
   for (const block of chains.firstValues) {
@@ -174,9 +179,10 @@ function newestProof(
     const value = history.chainValueOf(operation);
     const block = at(blockOf, value);
     if (block === none || !(history.end(operation) < history.call(stale))) continue;
-    // In the old value's block, a value is newer if it comes later in the chain. In another block, two things
-    // must hold: the operation was invoked after the old value was written, and the old value had not already
-    // overwritten that block.
+    // Decide whether this operation's value is newer than the old value. If compare-and-sets link the two
+    // values (same block), the newer value is the one derived from the other. Otherwise real time decides.
+    // This operation must have been invoked after the old value was written, and no operation of its block
+    // may have returned before an operation in `old` was invoked.
     const isNewer =
       block === oldBlock
         ? later.has(value)

@@ -81,8 +81,8 @@ function findCircle(actions: Actions, chains: Chains): Finding | undefined {
 }
 
 /**
- * Visits the operations on the chain that starts at `firstValue`: for each value, its writer and then its
- * reads.
+ * Visits the operations on one chain of values, such as a, b, c for write(a), cas(a→b), cas(b→c). For each
+ * value from `firstValue` on, visits its writer and then its reads.
  */
 export function walkBlock(chains: Chains, firstValue: number, visit: (operation: number) => void): void {
   for (let value = firstValue; value !== none; value = at(chains.nextValue, value)) {

@@ -1,4 +1,7 @@
-/** Entry point of the block algorithm, which checks one register in linear time (`docs/theorem.md`). */
+/**
+ * Entry point of the block algorithm, which checks a register in linear time if no value is written twice
+ * (`docs/theorem.md`).
+ */
 import type { Operation } from '../operation.ts';
 import type { PartitionResult } from '../result.ts';
 import { type Actions, actionOf, readActions } from './actions.ts';

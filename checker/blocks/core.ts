@@ -1,4 +1,4 @@
-/** Reduces a violation that the block algorithm found to the few operations that demonstrate it. */
+/** Reduces a violation on a register to the few operations that demonstrate it. */
 import {
   type Actions,
   at,
@@ -14,8 +14,9 @@ import { LinkedHistory } from './linked-history.ts';
 import { leftBy, sameValue } from './register-view.ts';
 
 /**
- * The operations that demonstrate a violation, as indices into `Actions`. See `Violation` for the meaning of
- * `core`, `support` and `bounding`.
+ * The operations that demonstrate a violation, as indices into `Actions`. `core` holds the operations that
+ * contradict each other, and `bounding` those of them whose timing matters. `support` holds further
+ * operations that the contradiction relies on, such as the writers of earlier values.
  */
 export interface Core {
   readonly core: readonly number[];
@@ -67,19 +68,20 @@ function deniedWriter({ operations, values, leaves, intent }: RecordedActions, v
 }
 
 /**
- * The maximum number of links that `bound` tests one by one. A link is a writer in a chain of
- * compare-and-sets. If there are more links, `bound` tests only the first, and reports the others as
- * `support`.
+ * Limits the work that `bound` spends on a long chain of compare-and-sets. Up to this many, `bound` tests
+ * each of them for inclusion in the explanation. In a longer chain it tests only the first, and reports the
+ * others as background (`support`).
  */
 const mostTriedLinks = 32;
 
 /**
  * Finds the operations whose call and return times make the history illegal. An operation is "timed" if its
  * times are enforced. All other operations are allowed to run at any time.
- * 1. Start with only the candidates timed.
+ * 1. Start with only `choice.candidates` timed.
  * 2. Make each candidate untimed if the history stays illegal that way. The candidates that remain timed are
  * the result's `bounding` operations.
- * 3. Make each writer that links the candidates timed, as long as all `bounding` operations stay necessary.
+ * 3. Also enforce the times of the writes and compare-and-sets that connect the candidates, except where that
+ *    would make a `bounding` operation redundant.
  */
 function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);

@@ -53,18 +53,24 @@ export function decideBlocks(actions: Actions): BlocksResult {
   return { kind: 'ordered', order: operations.subarray(0, count) };
 }
 
-/** The earliest return and the latest call in each block, indexed by the block's first value. */
+/**
+ * The earliest return and the latest call in each block (a write, the compare-and-sets that build on it, and
+ * the reads of their values). A block is identified by the value of its write.
+ */
 interface Bounds {
   readonly earliestEnd: Float64Array;
   readonly latestCall: Float64Array;
-  /** Maps the last-invoked operation of each block to that block. All other operations map to `none`. */
+  /**
+   * Indexed by operation. If the operation was invoked last in its block, the entry is that block, and
+   * otherwise `none`. Scanning this array therefore yields the blocks sorted by their latest call.
+   */
   readonly lastOf: Int32Array;
 }
 
 /**
- * Computes the earliest return and the latest call of each block. Returns a `Finding` instead if the order of
- * a chain of compare-and-sets contradicts real time: A precedes B in the chain, but B returned before A was
- * invoked.
+ * Computes the earliest return and the latest call of each block (a write, the compare-and-sets that build on
+ * it, and the reads of their values). Returns a violation instead if a block contradicts real time: the
+ * values show that A took effect before B, but B returned before A was invoked.
  */
 function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
   const { call, end } = actions;
@@ -103,10 +109,11 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
 }
 
 /**
- * Orders the blocks in one sweep, or finds two blocks that must each precede the other. A block's zone is the
- * interval between its earliest return and its latest call. If the return comes first (a forward zone), the
- * block occupies the register for that whole interval. Otherwise (a backward zone), the block needs only one
- * instant in the interval, which must not lie inside any forward zone.
+ * Orders the blocks, or finds two blocks that must each precede the other. (A block is a write, the
+ * compare-and-sets that build on it, and the reads of their values.) A block is "forward" if one of its
+ * operations returned before another was invoked. The register must hold that block's values from its
+ * earliest return to its latest call. Any other block can take effect in a single instant, which must lie
+ * outside all those periods.
  */
 function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
   const { earliestEnd, latestCall, lastOf } = bounds;
@@ -140,8 +147,8 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
     } else if (next === none || timeAt(latestCall, block) <= timeAt(earliestEnd, next)) {
       order[ordered++] = block;
     } else {
-      // An operation of this block was invoked while the block `next` occupied the register. So this block
-      // must be ordered after `next`.
+      // One of this block's operations was invoked when the register already held a value of the block
+      // `next`. Blocks cannot interleave, so this whole block must be linearized after `next`.
       if (timeAt(earliestEnd, block) < timeAt(latestCall, next))
         return { kind: 'between', blocks: [next, block] };
       waiting.push(block);

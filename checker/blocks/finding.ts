@@ -1,6 +1,9 @@
-/** The violations that the block algorithm can find. `explain.ts` turns them into sentences. */
+/** The violations that the linear-time register check can find. `explain.ts` turns them into sentences. */
 
-/** A violation on a register. Operations are given as indices into `Actions`, and values as value numbers. */
+/**
+ * A violation on a register. Operations are given as indices into `Actions`, and values as indices into
+ * `RecordedActions.values`.
+ */
 export type Finding =
   /** `reader` observed a value that was never written. */
   | { readonly kind: 'unwritten'; readonly reader: number }
@@ -10,11 +13,12 @@ export type Finding =
   /** A cycle of compare-and-sets, each of which observed the value that the previous one wrote. */
   | { readonly kind: 'circle'; readonly swaps: readonly number[] }
   /**
-   * The chain of compare-and-sets orders `earlier` before `later`, but `later` returned before `earlier` was
-   * invoked.
+   * The values that the two operations read and wrote show that `earlier` took effect before `later`. Yet
+   * `later` returned before `earlier` was invoked.
    */
   | { readonly kind: 'inside'; readonly earlier: number; readonly later: number }
   /**
-   * An ordering cycle: each of two blocks must precede the other. A block is identified by its first value.
+   * Two blocks must each precede the other, which is impossible. A block is a write, the compare-and-sets
+   * that build on it, and the reads of their values. It is identified by the value of its write.
    */
   | { readonly kind: 'between'; readonly blocks: readonly [number, number] };

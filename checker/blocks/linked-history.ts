@@ -6,8 +6,9 @@ import { type Actions, at, none, timeAt } from './actions.ts';
 import { type Chains, walkBlock } from './chains.ts';
 
 /**
- * Methods take operations as indices into `Actions`, and identify a block (all operations on one chain) by
- * the chain's first value.
+ * A chain is a sequence of values such as a, b, c for write(a), cas(a→b), cas(b→c). A block consists of all
+ * operations that wrote or read those values. Methods identify a block by its chain's first value, and an
+ * operation by its index in `Actions`.
  */
 export class LinkedHistory {
   readonly actions: Actions;
@@ -42,14 +43,20 @@ export class LinkedHistory {
     return first;
   }
 
-  /** Returns the operations of a block in chain order. */
+  /**
+   * Returns the operations on the chain of values that starts at `block`: each value's writer, then its
+   * reads.
+   */
   operationsOf(block: number): number[] {
     const operations: number[] = [];
     walkBlock(this.chains, block, (operation) => operations.push(operation));
     return operations;
   }
 
-  /** Returns the earliest return time in a block; -Infinity for the block of the initial value. */
+  /**
+   * Returns the earliest return time of any operation on the chain of values that starts at `block`. The
+   * result is -Infinity for the chain of the initial value, which precedes all operations.
+   */
   firstEnd(block: number): number {
     let first = this.chains.writer[block] === none ? -Infinity : Infinity;
     walkBlock(this.chains, block, (operation) => (first = Math.min(first, this.end(operation))));
@@ -57,9 +64,9 @@ export class LinkedHistory {
   }
 
   /**
-   * Returns the writes and compare-and-sets that connect `operations`, which must all belong to `block`. The
-   * operations span a section of the block's chain of values. `links` holds the writers of the values in that
-   * section, in chain order. `ancestry` holds the writers of the values before that section.
+   * Returns the writes and compare-and-sets that connect `operations`, which must all belong to `block`. For
+   * example, take write(a), cas(a→b), cas(b→c), and let `operations` be reads of b and c. Then `links` holds
+   * the writers of b and c, and `ancestry` holds the writer of the earlier value a.
    */
   pathThrough(block: number, operations: readonly number[]) {
     const wanted = new Set(operations.map((operation) => this.chainValueOf(operation)));

@@ -1,5 +1,6 @@
 /**
- * First step of the block algorithm: finds the values that must have been written, and the writer of each.
+ * First step of the linear-time register check: finds the values that must have been written, and the writer
+ * of each.
  */
 import { type Actions, at, initialValue, none, outcomeNumbers } from './actions.ts';
 import type { Finding } from './finding.ts';
@@ -16,7 +17,7 @@ export interface Writers {
 
 export type WritersResult =
   | Writers
-  /** Some value may have been written twice, so the block algorithm does not apply. */
+  /** Some value may have been written twice, so the linear-time check does not apply. */
   | { readonly kind: 'unsuited' }
   | { readonly kind: 'finding'; readonly finding: Finding; readonly neededBy: Int32Array };
 
@@ -63,7 +64,7 @@ export function findWriters(actions: Actions): WritersResult {
       }
       // The only writer of an observed value must have taken effect. If that writer is a compare-and-set, its
       // expected value must therefore have been written too. A value with several writers can be skipped,
-      // because the block algorithm does not apply to repeated values.
+      // because the general search handles histories with repeated values.
       if (oneBefore(sole) === none) need(sole);
     }
   }

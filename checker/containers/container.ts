@@ -1,7 +1,7 @@
 /**
  * Checks queues, stacks and priority queues with distinct elements in O(n log n), without a search. Time is
- * divided into slots, one between each call and the next; see `Lifetimes`. `checker/docs/containers.md` has
- * the proofs.
+ * measured in slots: time slot `n` is the period between the history's nth call and the following call.
+ * `checker/docs/containers.md` has the proofs.
  */
 import type { RegisterValue } from '../blocks/register-view.ts';
 import { ValueNumbers } from '../blocks/value-numbers.ts';
@@ -49,9 +49,12 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
   const never = count + 1;
   // Element number 0 is reserved for null, which is the response when the queue or stack is empty.
   const numbers = new ValueNumbers(null, count);
-  /** The call and return time of each operation. Index `n` is the nth call, which starts time slot `n`. */
+  /** The call and return time of each operation, in call order. The first operation has index 1. */
   const [calls, ends] = [new Float64Array(never), new Float64Array(never)];
-  /** For each element, the time slots in which its insertion and its removal were called. */
+  /**
+   * For each element, the operation that inserted it (`putBy`) and the operation that removed it (`takenBy`).
+   * Operations are numbered from 1 in call order, and 0 means that there is no such operation.
+   */
   const [putBy, takenBy] = [new Int32Array(never), new Int32Array(never)];
   const [empties, unknown, peekPairs]: [number[], number[], number[]] = [[], [], []];
   let [slot, isPossible] = [0, true];
@@ -125,8 +128,9 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
 }
 
 /**
- * Returns the time slot in which an operation returns, given the `slot` in which it was called. Uses
- * exponential search, since most operations return soon after their call.
+ * Returns the time slot in which an operation returns. (Slot `n` lasts from the history's nth call to the
+ * following call.) Searches forward from `slot`, where the operation was called, in doubling steps, since
+ * most operations return soon after their call.
  */
 function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number {
   const end = ends[slot] ?? 0;
@@ -138,10 +142,10 @@ function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number
 }
 
 /**
- * Decides a history in which some removals got no response. Such a removal may have taken any element. Some
- * elements must have left in this way, because they would otherwise have blocked a later response. Those
- * elements are sorted by the time by which they must have left, and are assigned to the removals in call
- * order.
+ * Decides a history in which some removals got no response, and so may have removed any element. For example,
+ * if A was enqueued before B and only B was seen to be dequeued, then such a removal must have taken A.
+ * Elements like A are matched to those removals: the element that must be gone first gets the removal that
+ * was called first.
  */
 function assignPendingRemovals(
   lifetimes: Lifetimes,
@@ -163,9 +167,9 @@ function assignPendingRemovals(
   }
   const order = explain({ ...lifetimes, outAfter, takenBy });
   if (order !== false) return order;
-  // This assignment of elements to removals failed, but another might succeed. So try a more lenient rule:
-  // any number of elements may leave once the first removal without a response is called. Report a violation
-  // only if the history is illegal even then.
+  // Matching the elements to the removals in this way gave an illegal history, but another matching might be
+  // legal. So relax the rules: once any removal without a response has been called, any number of elements
+  // may disappear. Report a violation only if the history is illegal even then.
   const freed = lifetimes.outAfter.map((slot, at) =>
     slot < never || at >= elements ? slot : Math.max(inAfter[at] ?? 0, unknown[0] ?? 0),
   );
@@ -173,8 +177,9 @@ function assignPendingRemovals(
 }
 
 /**
- * Returns the linearization, identifying each operation by the time slot of its call. Within one slot,
- * operations are ordered in three phases:
+ * Returns the linearization as operation numbers, which count from 1 in call order. Operations are sorted by
+ * the time slot (the period between two consecutive calls) in which they take effect. Within one slot, the
+ * order is:
  * 1. Removals of elements that were inserted in an earlier slot.
  * 2. Operations on elements that are both inserted and removed in this slot.
  * 3. Insertions of elements that are removed in a later slot.
@@ -192,8 +197,9 @@ function inOrder(
     if (at < elements) steps.push([begin, isThrough ? through : into, isThrough ? at : rank, put]);
     for (const [nth, { call }] of (peeks.get(at) ?? []).entries()) {
       const slot = peekSlots?.get(at)?.[nth] ?? end;
-      // If the peek is in the same time slot as its element's insertion, place the peek right after that
-      // insertion. Otherwise place the peek after the pops that uncover the element.
+      // A peek must take effect while its element is on top of the stack. So order the peek right after the
+      // element's push, if both fall in the same time slot. Otherwise order the peek after the pops of the
+      // elements above.
       if (isThrough) steps.push([slot, through, at, call]);
       else steps.push(slot === begin ? [slot, into, rank + 0.5, call] : [slot, out, -rank - 0.5, call]);
     }

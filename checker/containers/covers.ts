@@ -2,9 +2,10 @@
 export class Covers {
   readonly #leaves: number;
   /**
-   * The count of each tree node. Summing the counts from a leaf up to the root gives the number of intervals
-   * that cover the leaf's position. After an update, the smaller count of two siblings is subtracted from
-   * both and added to their parent. So a position is uncovered iff all counts on its path are 0.
+   * One count per tree node. The number of intervals that cover a position is the sum of the counts on the
+   * path from its leaf to the root. Counts are kept as high in the tree as possible: siblings with counts 2
+   * and 3 become 0 and 1, and their parent gains 2. So a node with a positive count has no uncovered position
+   * below it.
    */
   readonly #counts: Int32Array;
 

@@ -21,8 +21,9 @@ export const priorityQueueRules: Rules = {
       if (at >= elements) continue;
       ranks[at] = rank;
       begins[at] = Math.min(into, slot);
-      // Mark the time slots in which this element is in the queue. The slots from `out` to `slot` can be
-      // skipped, because smaller elements already occupy them.
+      // Record that the queue is not empty between this element's insertion (`into`) and its extraction
+      // (`slot`). The time from `out` to `slot` is already recorded, because smaller elements are queued
+      // then.
       free.take(into, out);
     }
     return { begins, ends, ranks };

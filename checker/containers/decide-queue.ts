@@ -13,9 +13,9 @@ export const queueRules: Rules = {
 };
 
 /**
- * Assigns each "empty" response a time slot in which the queue can have been empty. The result represents the
- * response as a dummy element that is enqueued and dequeued in that slot. Returns undefined if a response has
- * no such slot.
+ * Handles the dequeues that found the queue empty. For each of them, picks a time at which the queue can have
+ * been empty, and adds a dummy element that is enqueued and dequeued at that time. Returns undefined if the
+ * queue was certainly non-empty throughout one of those dequeues.
  */
 function part(lifetimes: Lifetimes): Lifetimes | undefined {
   const { elements, never } = lifetimes;
@@ -33,9 +33,10 @@ function part(lifetimes: Lifetimes): Lifetimes | undefined {
 }
 
 /**
- * Builds the FIFO order of the elements greedily. The next element is always the one with the earliest
- * enqueue deadline, or the one with the earliest dequeue deadline. Returns undefined if neither can be next.
- * That means a FIFO violation: some element A was certainly enqueued before B, but dequeued after B.
+ * Finds the order in which the elements passed through the queue, from first to last. Each step picks one of
+ * two remaining elements: the one whose enqueue must happen soonest, or the one whose dequeue must happen
+ * soonest. Returns undefined if neither can go first. In that case, some element A was certainly enqueued
+ * before B but dequeued after B, which violates FIFO order.
  */
 function lineUp({ inAfter, inBefore, outAfter, outBefore, never }: Lifetimes): Placement | undefined {
   const count = inAfter.length;

@@ -13,9 +13,9 @@ type Operations<Value> = readonly Operation<
 >[];
 
 /**
- * The number of timestamps stored per element; the next line names their offsets. All elements share one
- * array, since millions of small objects would burden the garbage collector. A field that tracks a minimum
- * stores it negated, so that every field can start at -Infinity and be updated with `Math.max`.
+ * Each set element has `width` timestamps, stored at the offsets that the next line names. All elements share
+ * one array, since millions of small objects would burden the garbage collector. A timestamp that tracks a
+ * minimum is stored negated, so that all timestamps can start at -Infinity and be updated with `Math.max`.
  */
 const width = 6;
 const [adding, firstIn, removing, removed, lastSeen, lastMissed] = [0, 1, 2, 3, 4, 5];
@@ -60,7 +60,8 @@ export function decideSet<Value extends RegisterValue>(
         times[at + lastSeen] = call;
       } else if (output?.contains === false) {
         times[at + lastMissed] = call;
-        // Operations are sorted by call time, so all that returned before this call have been processed.
+        // Remember this `contains` if the element had certainly been added before the call. That is already
+        // known here, because the loop visits the operations in call order.
         if (-(times[at + firstIn] ?? 0) < call) missed.push(at, call, end);
       } else return undefined;
     } else if (f === 'add') {
@@ -83,9 +84,9 @@ export function decideSet<Value extends RegisterValue>(
 }
 
 /**
- * Chooses when the element at offset `at` was added and removed. The element is added as late and removed as
- * early as possible. That keeps it absent for the longest time, as `contains` operations that returned false
- * require. Stores the removal time in the `lastSeen` field.
+ * Chooses when the element at offset `at` was added and removed: added as late, and removed as early, as the
+ * history allows. The element is then absent for as long as possible, which best explains any `contains` that
+ * returned false. Stores the removal time in the `lastSeen` field.
  * @returns false if no choice of times fits the history.
  */
 function settle(times: Float64Array, at: number): boolean {

@@ -13,18 +13,18 @@ export const stackRules: Rules = {
 };
 
 /**
- * Finds push and pop times that nest properly, or returns undefined if there are none. The elements are split
- * into groups, at the times when the stack can be empty. Each group needs a bottom element, which can be
- * pushed first and popped last in the group. Any such element will do. The bottom element is set aside, and
- * the rest of the group is split again.
+ * Chooses a time for each push and pop so that they nest like brackets, or returns undefined if that is
+ * impossible. The history is cut wherever the stack can be empty. In each resulting section, one element must
+ * stay at the bottom of the stack throughout. The function picks any element whose push and pop allow that,
+ * sets the element aside, and repeats with the rest of the section.
  */
 function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetimes): Placement | undefined {
   const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
   // An element that may have been popped right after its push constrains no other element.
   const byIn = bySlot(inBefore, never).filter((at) => (inBefore[at] ?? 0) < (outAfter[at] ?? 0));
   /**
-   * For each time slot, `inside` counts the elements that were certainly on the stack, and `entered` counts
-   * those that had certainly been pushed.
+   * Both arrays are indexed by time. `inside` counts the elements that were certainly on the stack at that
+   * time. `entered` counts the elements that had certainly been pushed by then.
    */
   const [inside, entered] = [new Int32Array(never + 1), new Int32Array(never + 1)];
   const count = (counts: Int32Array, slot: number, by: number) => (counts[slot] = (counts[slot] ?? 0) + by);
@@ -39,16 +39,15 @@ function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetime
     count(entered, slot, entered[slot - 1] ?? 0);
   }
   const covers = new Covers(inside);
-  /**
-   * For each element that could be at the bottom of the stack, the last time slot in which it can be popped.
-   */
+  /** For each element that could be at the bottom of the stack, the latest time at which it can be popped. */
   const lowest = new Highest(byIn.length);
   const called = byIn.map((at) => inAfter[at] ?? 0);
   const byCall = bySlot(called, never);
   const peekSlots = new Map<number, readonly number[]>();
   /**
-   * Elements that cannot be the bottom element yet. A peek saw each of them on top, at a time when another
-   * element would have been above it. They are retried after the next bottom element is chosen.
+   * Elements that cannot be placed at the bottom of the stack yet. A peek saw each of them on top while some
+   * other remaining element was on the stack too, so that other element must lie lower. These elements are
+   * tried again once another element has been placed at the bottom.
    */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {

@@ -1,10 +1,11 @@
 /**
- * Tracks the time slots in which a queue can have been empty ("free" slots), using a union-find structure.
+ * A union-find structure that tracks when a queue can have been empty. Time is divided into numbered slots. A
+ * slot is "occupied" if the queue certainly held an element then, and "free" otherwise.
  */
 export class FreeSlots {
   /**
-   * A free slot links to itself, and an occupied slot links to a later slot. Following the links leads to the
-   * next free slot.
+   * For each time slot, the slot itself if the queue can have been empty then, and otherwise a later slot.
+   * Following these links leads to the next slot in which the queue can have been empty.
    */
   readonly #next: Int32Array;
 
@@ -13,7 +14,7 @@ export class FreeSlots {
     for (let slot = 0; slot < this.#next.length; slot++) this.#next[slot] = slot;
   }
 
-  /** Marks the slots strictly between `from` and `to` as occupied. */
+  /** Records that the queue held an element in all time slots strictly between `from` and `to`. */
   take(from: number, to: number): void {
     for (let slot = from + 1; slot < to; slot++) {
       slot = this.first(slot);
@@ -21,11 +22,11 @@ export class FreeSlots {
     }
   }
 
-  /** Returns the first free slot at or after this one. */
+  /** Returns the first time slot, from `slot` on, in which the queue can have been empty. */
   first(slot: number): number {
     let root = slot;
     for (let next = this.#next[root] ?? 0; next !== root; next = this.#next[root] ?? 0) {
-      // Path halving.
+      // Link to the grandparent, which speeds up later lookups (union-find path halving).
       root = this.#next[root] = this.#next[next] ?? 0;
     }
     return root;

@@ -5,19 +5,19 @@
 import type { Rules, Lifetimes } from './lifetimes.ts';
 
 /**
- * Returns the last time slot in which each element can be removed, or `never` if the element can stay
- * forever.
+ * Returns the latest time at which each element can be removed, or `never` if the element can stay forever.
  */
 export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {
   const { inBefore, outAfter, outBefore, elements, never } = lifetimes;
   const [ranks, bars] = [rules.ranks(lifetimes), rules.bars(lifetimes)];
-  // An "empty" response gets the highest rank, because every element must be removed before it.
+  // Indices from `elements` on stand for removals that found the queue or stack empty. Those get the highest
+  // rank, which means that they must wait until all elements present have been removed.
   const rankOf = (at: number) => (at < elements ? (ranks[at] ?? 0) : Infinity);
   const leaving = [...outBefore.keys()].filter((at) => (outBefore[at] ?? 0) < never);
   leaving.sort((a, b) => (rankOf(a) === rankOf(b) ? 0 : rankOf(b) - rankOf(a)));
   /**
-   * A Fenwick tree indexed by time slot. A query for a slot returns the earliest deadline among the removals
-   * that start after that slot.
+   * A Fenwick tree for this query: among the removals that cannot take effect until after a given time, which
+   * is the earliest return time?
    */
   const earliest = new Int32Array(never + 1).fill(never);
   const latest = new Int32Array(elements);

@@ -5,50 +5,55 @@
 
 /**
  * The times at which each element can have been inserted and removed, according to the history. Time is
- * measured in slots: slot `n` lies between the nth call and the next, slot 0 is before all calls, and slot
- * `never` is after everything. An operation takes effect in a slot between its call and its return.
- * Operations in the same slot may take effect in any order.
+ * measured in slots: slot `n` lasts from the history's nth call to the following call. Slot 0 is before all
+ * calls, and slot `never` is after everything. An operation takes effect in a slot between its call and its
+ * return. Operations in the same slot may take effect in any order.
  *
  * Each field is an array indexed by element, since millions of small objects would burden the garbage
- * collector. "Empty" responses are stored after the elements, as if each had removed an element that was
- * there from the start.
+ * collector. A removal that found the queue or stack empty gets an extra entry at the end of the arrays, as
+ * if it had removed a dummy element that was there from the start.
  */
 export interface Lifetimes {
   /**
-   * The first and last time slot in which each element can have been inserted. `inAfter` is the slot in which
-   * the insertion was called.
+   * The earliest (`inAfter`) and latest (`inBefore`) time at which each element can have been inserted. The
+   * earliest time is the call of the insertion.
    */
   readonly inAfter: Int32Array;
   readonly inBefore: Int32Array;
   /**
-   * The first and last time slot in which each element can have been removed; `never` if it was not removed.
+   * The earliest (`outAfter`) and latest (`outBefore`) time at which each element can have been removed. Both
+   * are `never` if the element was not removed.
    */
   readonly outAfter: Int32Array;
   readonly outBefore: Int32Array;
-  /** For each element, the time slot in which its removal was called, or 0 if it was not removed. */
+  /** For each element, the operation that removed it, numbered from 1 in call order; 0 if none did. */
   readonly takenBy: Int32Array;
   /** For each element, the peeks that saw it. */
   readonly peeks: ReadonlyMap<number, readonly Peek[]>;
-  /** The number of elements, not counting "empty" responses. */
+  /**
+   * The number of real elements. The arrays above may be longer: they end with one dummy entry for each
+   * removal that found the queue or stack empty.
+   */
   readonly elements: number;
   readonly values: readonly unknown[];
   readonly never: number;
 }
 
 export interface Peek {
-  /** The first and last time slot in which the peek can have taken effect. */
+  /** The earliest (`call`) and latest (`last`) time at which the peek can have taken effect. */
   readonly call: number;
   readonly last: number;
 }
 
-/** The time slots in which each element is inserted (`begins`) and removed (`ends`) in one linearization. */
+/** The times at which each element is inserted (`begins`) and removed (`ends`) in one linearization. */
 export interface Placement {
   readonly begins: Int32Array;
   readonly ends: Int32Array;
-  /** Breaks ties between insertions in the same time slot: the element with the lower rank comes first. */
+  /** Breaks ties between elements with the same insertion time: the lower rank is inserted first. */
   readonly ranks: Int32Array;
   /**
-   * For each element, the time slots in which its peeks take effect. The default is the slot of its removal.
+   * For each element, the times at which the peeks that saw it take effect. By default, they take effect just
+   * before the element is removed.
    */
   readonly peekSlots?: ReadonlyMap<number, readonly number[]>;
 }
@@ -60,19 +65,19 @@ export interface Rules {
   /** The name of the peek operation, if these rules support it. */
   readonly peek?: string;
   /**
-   * Whether elements that are removed in the same time slot leave in reverse order of insertion, as in a
-   * stack.
+   * Breaks ties between elements with the same removal time. If true, the element that was inserted last is
+   * removed first, as in a stack.
    */
   readonly isLastFirst: boolean;
   /**
-   * Chooses a time slot for each insertion and removal, or returns undefined if no linearization exists. An
-   * element that the history never removes is allowed to stay forever.
+   * Chooses the time at which each insertion and removal takes effect, or returns undefined if no
+   * linearization exists. An element that the history never removes is allowed to stay forever.
    */
   readonly place: (lifetimes: Lifetimes) => Placement | undefined;
   /**
-   * `ranks` and `bars` each give every element a number, and together define which elements block which.
-   * Element A blocks element B if `ranks[B] > bars[A]`. A must then be removed before B, provided that A had
-   * certainly been inserted when B was removed.
+   * These two functions define which elements must be removed first. Each gives every element a number. If
+   * `ranks[B] > bars[A]`, then B cannot be removed while A is present. In a FIFO queue, for example,
+   * `ranks[B]` is B's earliest enqueue time, and `bars[A]` is A's latest enqueue time.
    */
   readonly ranks: (lifetimes: Lifetimes) => Int32Array;
   readonly bars: (lifetimes: Lifetimes) => Int32Array;

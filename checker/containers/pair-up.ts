@@ -1,7 +1,7 @@
 /**
- * Linearizes the history of a queue whose elements may repeat. The algorithm pairs the next enqueued element
- * with the next dequeued one, so its search state holds at most one element, however long the queue is.
- * `checker/docs/containers.md` has the proof.
+ * Linearizes the history of a queue whose elements may repeat. The search picks an enqueue, finds the dequeue
+ * that returned its element, and only then picks another enqueue. So a search state holds at most one
+ * element, however long the queue is. `checker/docs/containers.md` has the proof.
  */
 import type { Decision } from '../model.ts';
 import { type SlotSets, slotSets } from '../search/slot-sets.ts';
@@ -9,8 +9,8 @@ import { buildTimeline, type Timeline } from '../search/timeline.ts';
 import type { ContainerOperation } from './container.ts';
 
 /**
- * A set of linearized operations, in two parts. With the operations sorted by return time, the first `front`
- * of them are all linearized. `taken` is a `SlotSets` set of the later operations that are linearized too.
+ * The set of operations that are linearized so far. It contains the first `front` operations in order of
+ * return time. Any other linearized operations are in `taken`, a set encoded by `SlotSets`.
  */
 interface Front {
   readonly front: number;
@@ -71,9 +71,10 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
       },
       ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
     });
-    // A peek or "empty" response that matches the queue changes nothing, so linearize it at once. One kind of
-    // peek is excluded: a peek invoked later than all linearized dequeues and peeks. That peek may instead
-    // have seen an equal element that was enqueued later.
+    // Look for an operation that changes nothing and fits the current queue: a peek that saw the front
+    // element, or an operation that found the queue empty. Linearize it at once, without trying alternatives.
+    // This shortcut is unsafe for a peek that was invoked after the calls of all linearized dequeues and
+    // peeks, because that peek may have seen another element with the same value.
     const peek = open.find(({ input, output, call }) =>
       held === undefined
         ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestResponseCall, call)

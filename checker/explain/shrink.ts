@@ -25,12 +25,12 @@ export class Shrinker {
   readonly #model: Model;
   readonly #operations: readonly Operation[];
   #effort = 0;
-  /** The operations that have not been weakened. No linearization satisfies all their responses. */
+  /** The operations whose responses still count. No linearization satisfies all these responses. */
   kept: ReadonlySet<Operation>;
 
   /**
    * @param operations sorted by call time, without failed ones.
-   * @param kept a subset that is illegal even if all other operations are weakened.
+   * @param kept operations whose responses make the history illegal, even if all other responses are ignored.
    */
   constructor(model: Model, operations: readonly Operation[], kept: Iterable<Operation>) {
     this.#model = model;
@@ -39,8 +39,9 @@ export class Shrinker {
   }
 
   /**
-   * Weakens as many `candidates` as possible, first in batches of `atOnce` and finally one by one. Returns
-   * true if no remaining candidate can be weakened on its own, and false if the budget ran out first.
+   * Discards the responses of as many `candidates` as possible while the history stays illegal. Tries batches
+   * of `atOnce` first, then ever smaller batches. Returns true once no single further response can be
+   * discarded, and false if the budget runs out first.
    */
   shrink(candidates: Iterable<Operation>, atOnce: number): boolean {
     let left = [...candidates].filter((operation) => this.kept.has(operation));
@@ -56,7 +57,7 @@ export class Shrinker {
         shrunk = true;
       }
       left = left.filter((operation) => this.kept.has(operation));
-      // Stop when a pass over single operations weakens nothing.
+      // Stop when a pass that tries the operations one by one discards no response.
       if (size === 1 && !shrunk) break;
       size = Math.min(left.length, Math.max(1, size >> 1));
     }

@@ -11,8 +11,8 @@ const mostShrunkWhole = 40;
 /** In a longer history, shrinking starts with this many of the most recently completed operations. */
 const windowLength = 32;
 /**
- * An explanation shortens a long response to the part that differs from the responses of this many preceding
- * operations.
+ * An explanation shortens a long response to the part that differs from other responses. This is the number
+ * of preceding operations whose responses are compared.
  */
 const comparedOperationsMax = 20;
 
@@ -43,7 +43,8 @@ export function explainStuck(
   const kept = operations.filter((each) => shrinker.kept.has(each));
   const coreOperations = kept.filter((each) => isDone || window.has(each));
   const core = coreOperations.map(({ id }) => id);
-  // Responses that shrinking could not eliminate within its budget. The explanation assumes them as given.
+  // If shrinking ran out of budget, these older responses were never shown to be irrelevant. The explanation
+  // only counts them, and does not list them.
   const support = kept.filter((each) => !isDone && !window.has(each)).map(({ id }) => id);
   const violation: Violation = {
     anomaly: 'no order',
@@ -76,8 +77,8 @@ export function explainStuck(
 }
 
 /**
- * Returns the operations that were invoked before the last operation in `before` returned. That last
- * operation may have observed their effects, so shrinking must take them into account.
+ * Returns the operations that were invoked before all successful operations in `before` had returned. An
+ * operation in `before` may have observed their effects, so shrinking must take them into account.
  */
 function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;

@@ -43,7 +43,8 @@ function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined
   if (output !== undefined) return given !== undefined && isGiven(output, given) ? next : undefined;
   if (next.revision > state.revision) return { ...next, isAnswered: false };
   // This request got no response, and did not change any key. If it revoked a lease, keep the lease anyway.
-  // No response can prove that the lease is gone, and keeping the lease allows more behaviours.
+  // That is safe: a successful response never depends on a lease being absent, whereas a later put may need
+  // the lease.
   return input.f === 'leaseRevoke' ? state : next;
 }
 

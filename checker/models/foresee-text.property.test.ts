@@ -8,7 +8,7 @@ import { kv, type KvInput, type KvOutput } from './kv.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
 const key = 'x';
-/** Tokens that are delimited by their first character, by their last character, or not at all. */
+/** Three sets of strings to append: with a leading delimiter, with a trailing delimiter, and with none. */
 const alphabets = [
   ['a1', 'a2', 'a3', 'a4'],
   ['1;', '2;', '3;', '4;'],

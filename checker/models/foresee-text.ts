@@ -1,8 +1,7 @@
 /**
- * Prunes the search for a key whose value is a string that clients append to. The appended tokens are unique,
- * such as `x 3 17 y`, and are called marks. A mark is appended only once, so every read that contains the
- * mark must show the same prefix before the mark. The search therefore need not try appending the mark to any
- * other prefix.
+ * Prunes the search for a key whose value is a string that clients append to. Each append adds a unique
+ * substring, which this file calls a mark. Suppose that a read returned "a;b;c;". Then "c;" was appended when
+ * the value was "a;b;", so the search need not try that append in any other state.
  */
 import { deadline, type Operation } from '../operation.ts';
 
@@ -20,7 +19,10 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
   const writers = writersOf(operations);
   const marks = marksOf([...writers.keys()]);
   if (marks === undefined) return () => true;
-  /** Maps each mark that a read returned to the prefix of that read's string that ends with the mark. */
+  /**
+   * Maps each appended substring to the key's value right after that append, as shown by a read. For example,
+   * a read of "a;b;c;" maps "b;" to "a;b;".
+   */
   const grown = new Map<string, string>();
   // Process the latest reads first. Most earlier reads are prefixes of a later read, and so add no
   // information.
@@ -36,12 +38,13 @@ export function foreseeText(operations: readonly TextOperation[]): (state: strin
       from = to;
       const writer = writers.get(mark);
       if (writer == null) continue;
-      // The order of the marks contradicts real time: this mark's append returned before the append of a
-      // preceding mark was invoked.
+      // The read contradicts real time: it shows substring A before substring B, but the append of B returned
+      // before the append of A was invoked.
       if (deadline(writer) < latestCall) return () => false;
       latestCall = Math.max(latestCall, writer.call);
       const until = text.slice(0, to);
-      // Two reads show different prefixes before the same mark, which no linearization allows.
+      // Two reads disagree about the text that precedes this substring. The substring was appended only once,
+      // so no linearization allows that.
       if ((grown.get(mark) ?? until) !== until) return () => false;
       grown.set(mark, until);
     }
@@ -67,18 +70,18 @@ function writersOf(operations: readonly TextOperation[]): ReadonlyMap<string, Te
   return writers;
 }
 
-/** Splits a string into marks. */
+/** Splits a string into the substrings that clients appended ("marks"): "a;b;" into "a;" and "b;". */
 interface Marks {
-  /** Returns the end offset of each mark. */
+  /** Returns the offset in `text` at which each appended substring ends. */
   readonly ends: (text: string) => readonly number[];
-  /** Returns the start offset of the last mark. */
+  /** Returns the offset in `text` at which the last appended substring starts. */
   readonly lastFrom: (text: string) => number;
 }
 
 /**
- * Returns functions that split a string into the marks in `written`. Splitting needs a delimiter: a character
- * that starts every mark, or ends every mark, and occurs nowhere else. Returns `undefined` if there is no
- * delimiter, since two concatenated marks could then look like a third.
+ * Returns functions that split a string into the appended substrings, which `written` lists. Splitting needs
+ * a delimiter, like the ";" in "a;b;": a character that starts every substring, or ends every substring, and
+ * occurs nowhere else. Without a delimiter the split could be ambiguous, so the result is `undefined`.
  */
 function marksOf(written: readonly string[]): Marks | undefined {
   const [some = ''] = written;

@@ -47,7 +47,8 @@ function step(
 
 /**
  * The queue model that the search uses. Its state is the number of elements dequeued so far, followed by the
- * queued elements. From that number, `turnsOf` can tell that a queued element is the nth ever enqueued.
+ * queued elements. For example, [2, 'c'] means that two elements have left, so 'c' was the third to be
+ * enqueued. `turnsOf` uses such positions to prune the search.
  */
 const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
   name: 'queue',
@@ -61,9 +62,9 @@ const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
 };
 
 /**
- * Returns a predicate that prunes queue states. The nth enqueued element must be returned by the nth dequeue.
- * So the predicate takes the newest element in the queue, and finds the dequeues that returned that element.
- * It rejects the state if their call and return times show that none of them was the nth dequeue.
+ * Returns a predicate that rejects impossible queue states. If the last element in the queue was the nth to
+ * be enqueued, then the nth dequeue must return that element. The predicate rejects the state if call and
+ * return times show that no dequeue that returned the element can have been the nth.
  */
 function turnsOf(
   operations: readonly Operation<QueueInput, QueueOutput>[],

@@ -139,8 +139,8 @@ describe('on many keys', () => {
     }
     expect(monitor.verdict).toEqual({ verdict: 'linearizable' });
     expect(whileOpen).toBeGreaterThan(keys * 10);
-    // The monitor should retain only two entries per key: the current value, and the block of operations on
-    // that value.
+    // The monitor should retain only two entries per key: one for the current value, and one for the times of
+    // the operations on that value.
     expect(monitor.remembered).toBeLessThanOrEqual((keys + 1) * 2);
   });
 

@@ -1,8 +1,7 @@
 /**
- * The online version of the linear-time block algorithm for one register. The verdict is exact after every
- * event. Memory use depends on how many operations overlap, not on the length of the history, because a value
- * is discarded once no open or future operation could legally observe it. `docs/theorem.md` proves that
- * discarding such values hides no violation.
+ * Checks one register online, with the linear-time algorithm of `docs/theorem.md`. The verdict is exact after
+ * every event. A value is discarded once no open or future operation could legally observe it. So memory use
+ * depends on how many operations overlap, and not on the length of the history.
  */
 import { leftBy, type RegisterAction, type RegisterValue } from '../blocks/register-view.ts';
 
@@ -15,8 +14,9 @@ interface Block {
   readonly firstEnd: number;
   latestCall: number;
   /**
-   * The time by which this block's values had certainly been overwritten. An operation invoked later must not
-   * observe them. Computed as the earliest `firstEnd` of the blocks that must follow this block.
+   * The time by which another write had certainly overwritten this block's values. An operation that is
+   * invoked after this time must not observe them. It is the smallest `firstEnd` of the blocks that must be
+   * linearized after this block.
    */
   closedAt: number;
   readonly values: Set<RegisterValue>;
@@ -29,14 +29,14 @@ interface Block {
 interface PlacedValue {
   readonly block: Block;
   /**
-   * The previous value, if a compare-and-set wrote this one. Undefined for a plain write, and cleared once
-   * this value has been replaced too. The field holds a `PlacedValue` and not the raw value, because the same
-   * raw value may be written again later.
+   * The value that this one replaced, if a compare-and-set wrote this one. Undefined for a plain write, and
+   * cleared once this value has been replaced too. The field refers to an object and not to the raw value,
+   * because a client may write the same raw value again.
    */
   from: PlacedValue | undefined;
   /**
-   * The time by which this value had certainly been replaced: the earliest return of any operation on a later
-   * value in its chain of compare-and-sets.
+   * The time by which a compare-and-set had certainly replaced this value. For example, after cas(a→b) and
+   * cas(b→c), a is gone as soon as any operation that wrote or read b or c has returned.
    */
   leftAt: number;
   /** Whether a compare-and-set has replaced this value. */
@@ -69,7 +69,7 @@ export class RegisterMonitor {
     this.#placed.set(initial, placed);
   }
 
-  /** The number of retained blocks, values and pending writes. */
+  /** The number of entries that this monitor keeps in memory. */
   get remembered(): number {
     return this.#blocks.size + this.#placed.size + this.#possible.size;
   }
@@ -152,8 +152,9 @@ export class RegisterMonitor {
   }
 
   /**
-   * Records that `value` was certainly written. If a compare-and-set wrote `value`, then the earlier values
-   * in its chain were certainly written too. Returns `undefined` if that is impossible, which is a violation.
+   * Records that `value` was certainly written. If cas(a→b) wrote the value b, then a was certainly written
+   * too, and so on back to a plain write. Returns `undefined` if those writes cannot all have happened, which
+   * is a violation.
    */
   #place(value: RegisterValue, now: number): PlacedValue | undefined {
     const chain: Writer[] = [];
@@ -188,7 +189,10 @@ export class RegisterMonitor {
     return block;
   }
 
-  /** Records that the value `from`, and all earlier values in its chain, had been replaced by time `now`. */
+  /**
+   * Records that the value `from` had been replaced by time `now`. So had all values from which
+   * compare-and-sets derived `from`.
+   */
   #leave(from: PlacedValue | undefined, now: number): void {
     for (let placed = from; placed?.leftAt === Infinity;) {
       placed.leftAt = now;
@@ -199,9 +203,9 @@ export class RegisterMonitor {
   }
 
   /**
-   * Adds an operation invoked at time `call` to the block. If an operation of another block returned before
-   * `call`, that other block must precede this one. Reports a violation if this creates an ordering cycle
-   * between two blocks.
+   * Adds an operation invoked at time `call` to a block (a write, the compare-and-sets that build on it, and
+   * the reads of their values). If an operation of another block returned before `call`, that whole block
+   * must be linearized before this one. Reports a violation if two blocks must now each precede the other.
    */
   #extend(block: Block, call: number): MonitorStep {
     if (call <= block.latestCall) return 'fine';

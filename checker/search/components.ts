@@ -47,10 +47,10 @@ export function componentsOf(
  * @param orders one linearization per component, as indices into operations sorted by call time.
  */
 export function mergeOrders(orders: readonly (readonly number[])[], operations: number): readonly number[] {
-  // Walk through each component's order, and linearize each operation at the latest call time seen so far.
-  // That time is never after the operation's return. An operation that raises the latest call time starts
-  // (leads) a group. All operations of a group share one linearization time, so they stay adjacent in the
-  // merged order.
+  // Give each operation a linearization time: the latest call among the operation and its predecessors in the
+  // component's order. That time is never after the operation's return. Then sort by these times. `leads`
+  // marks the operations whose time is their own call. `following` links each of them to the operations that
+  // share its time.
   const leads = new Uint8Array(operations);
   const following = new Int32Array(operations).fill(none);
   for (const order of orders) {

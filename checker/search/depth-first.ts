@@ -36,29 +36,33 @@ interface Configuration<State> {
   readonly state: State;
   /** The earliest return of any operation that is not yet linearized, as an index into `Timeline.ends`. */
   readonly front: number;
-  /** The linearized operations that were still open when operation `front` returned, as a `SlotSets` set. */
+  /**
+   * The operations that are already linearized although they return later than operation `front`. The number
+   * encodes a set; see `SlotSets`.
+   */
   readonly taken: number;
   /**
-   * Counts how many operations with an unknown outcome are linearized, for each group of interchangeable
-   * operations. The number is the id of a multiset in `Bags`.
+   * The operations with an unknown outcome that are linearized so far. Those with equal effects are
+   * interchangeable, so they are stored as a multiset of effects. The number is the multiset's id in `Bags`.
    */
   readonly used: number;
   readonly effects: Effects | undefined;
   /**
-   * The operations with an unknown outcome that can come next. `untried` is the part of the list not yet
-   * tried.
+   * `pendingList` holds the operations with an unknown outcome that the search can still linearize. `untried`
+   * is the tail of that list that has not been tried from this search state.
    */
   readonly pendingList: PendingList | undefined;
   untried: PendingList | undefined;
-  /** How many of the open operations have been tried as the next one. */
+  /** How many of the candidates for the next linearized operation have been tried from this search state. */
   tried: number;
   /** This search state's entry in the table of visited states. */
   entry: number;
   /** The search state to backtrack to when all operations have been tried in this one. */
   resume: Configuration<State> | undefined;
   /**
-   * Search states with the same `front` are queued and explored breadth-first, and this field holds the end
-   * of that queue. It is used only when the search tries operations in order of return time.
+   * The tail of a breadth-first queue of search states. All states in the queue are still waiting to
+   * linearize the same operation, `front`. Used only when the search tries operations in order of return
+   * time.
    */
   siblings: { last: Configuration<State> } | undefined;
 }
@@ -81,8 +85,8 @@ export class Search<State> {
   #held = 0;
   #stateBytes = 0;
   /**
-   * The largest `front` of any visited search state. A state with a larger `front` must be new, so it needs
-   * no lookup.
+   * How far into the history any visited search state has got, as the largest `front`. A search state that
+   * has got further must be new, so it need not be looked up.
    */
   #furthestVisited = -1;
   #furthest = 0;
@@ -115,7 +119,10 @@ export class Search<State> {
     );
   }
 
-  /** The search's progress: the largest n such that the first n operations to return are all linearized. */
+  /**
+   * The search's progress: with the operations sorted by return time, the length of the prefix that is fully
+   * linearized.
+   */
   get explained(): number {
     return this.#at?.front ?? 0;
   }
@@ -149,9 +156,9 @@ export class Search<State> {
       this.#held--;
       return at.resume;
     }
-    // When operations are tried in order of return time, the goal is to linearize the operation `front` in as
-    // few steps as possible. So search states that have not reached that goal are queued, and explored
-    // breadth-first.
+    // When operations are tried in order of return time, the goal is to linearize the earliest-returning
+    // remaining operation (`front`) in as few steps as possible. So if this step linearized some other
+    // operation, queue the new search state, to be explored breadth-first.
     if (next.front === at.front && at.siblings !== undefined) {
       const { last } = at.siblings;
       next.siblings = at.siblings;
@@ -206,8 +213,9 @@ export class Search<State> {
   }
 
   /**
-   * Whether the search can skip an open operation. It skips operations that are already linearized. It also
-   * skips reads, because `#reach` has already linearized every read that matches the state.
+   * Whether `operation` need not be tried as the next to be linearized. That holds if the operation is
+   * already linearized. It also holds for a read, because `#reach` has already linearized every read that
+   * matches the state.
    */
   #isOut({ taken }: Configuration<State>, operation: number): boolean {
     const { slot, readOnly } = this.#timeline;
@@ -278,7 +286,7 @@ export class Search<State> {
     let front = from;
     let taken = takenBefore;
     let effects = effectsBefore;
-    /** Reads up to this index have already been tried in this state. */
+    /** Reads with an operation index up to this one have already been tried against `state`. */
     let lastTried = -1;
     for (; front < ends.length; front++) {
       const triedBefore = lastTried;

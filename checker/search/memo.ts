@@ -3,9 +3,13 @@ import type { Bags } from './bags.ts';
 import type { Machine } from './machine.ts';
 
 /**
- * The number of 32-bit words per entry. The words are: the hash, the index of the next return event, the
- * linearized writes, the linearized reads, the linearized operations with an unknown outcome, and the link to
- * the next entry.
+ * The number of 32-bit words per entry. An entry describes one search state, with these words:
+ * - its hash
+ * - the position of the earliest return among the operations that are not yet linearized
+ * - the linearized writes
+ * - the linearized reads
+ * - the linearized operations with an unknown outcome
+ * - the link to the next entry in the same list
  */
 const width = 6;
 const linearizedWord = 2;
@@ -20,17 +24,18 @@ export const alreadyVisited = -1;
  * A hash table of visited search states. Entries are compared in full, so a hash collision never prunes the
  * search.
  *
- * A new state also counts as visited if it is no better than a visited state. That is the case if the new
- * state differs only by having linearized fewer reads, or by having used up more operations with an unknown
- * outcome.
+ * A new state also counts as visited if it cannot succeed where a visited state failed. That is the case if
+ * the new state differs only in two ways: it has more reads left to linearize, or fewer operations with an
+ * unknown outcome left to use.
  */
 export class Memo<State> {
   readonly #machine: Pick<Machine<State>, 'equal' | 'hash'>;
   readonly #used: Bags;
   readonly #fewest: number;
   /**
-   * `#words` holds the entries. Entries are chained in a linked list if they have the same return event,
-   * model state and linearized writes. The hash table `#table` points to the head of each list.
+   * `#words` holds the entries. Entries form a linked list if they differ only in which reads and which
+   * operations with an unknown outcome are linearized. The hash table `#table` points to the head of each
+   * list.
    */
   #words = new Int32Array();
   #table = new Int32Array();
@@ -54,7 +59,8 @@ export class Memo<State> {
 
   /**
    * Adds a search state and returns its entry. The state counts as visited only after `close` is called on
-   * that entry. Returns `alreadyVisited` instead if an equal or better state was already visited.
+   * that entry. Returns `alreadyVisited` instead if the search has visited the same state, or one that allows
+   * every continuation of this state.
    * @param reads the linearized reads as a bit set, or 0 if they are included in `linearized`.
    */
   add(event: number, state: State, linearized: number, reads: number, used: number): number {

@@ -2,8 +2,9 @@
 import type { Unknown } from './timeline.ts';
 
 /**
- * An immutable linked list of operations, in call order. Each group of interchangeable operations contributes
- * only its first operation that is not yet linearized. Lists share their tails.
+ * An immutable linked list of operations with an unknown outcome, in call order. If several such operations
+ * have the same effect, such as two writes of 1, only the first that is not yet linearized is listed. Lists
+ * share their tails.
  */
 export interface PendingList {
   readonly head: Unknown;
@@ -11,16 +12,16 @@ export interface PendingList {
 }
 
 /**
- * Builds the initial list from the first operation of each group of interchangeable operations, in call
- * order.
+ * Builds the initial list. `unknown` must be in call order, and hold only the first of any operations that
+ * have the same effect.
  */
 export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefined {
   return unknown.reduceRight<PendingList | undefined>((later, head) => ({ head, later }), undefined);
 }
 
 /**
- * Returns the list without `taken`, which has just been linearized. The next operation that is
- * interchangeable with `taken`, if any, joins the list.
+ * Returns the list without `taken`, which has just been linearized. If another operation has the same effect
+ * as `taken`, the next such operation in call order joins the list.
  */
 export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
   const before: PendingList = { head: taken.head, later: undefined };

@@ -21,8 +21,9 @@ export type { SearchResult } from './depth-first.ts';
  */
 const turn = 20_000;
 /**
- * The number of extra steps allowed in the first, quick search attempt, which does no pruning. A search that
- * never backtracks needs about one step per linearized operation. Any further steps count as extra.
+ * The first search attempt runs without the model's pruning, and gives up after this many extra steps. A
+ * search that never backtracks needs about one step per linearized operation. Any further steps count as
+ * extra.
  */
 const fewSteps = 16;
 const operationsBetweenPolls = 256;
@@ -129,8 +130,8 @@ function searchWhole(
   let machine = new ModelMachine(isTriedBefore ? unprepared : model, operations);
   const timeline = buildTimeline(operations, machine, 'calls');
   if (isTriedBefore) {
-    // Try without `foresee` first. With few clients, the search finishes in less time than `foresee` needs to
-    // analyze the history.
+    // Try without the model's pruning (`foresee`) first. With few clients, the search finishes in less time
+    // than `foresee` needs to analyze the history.
     const search = new Search(machine, timeline, 'calls');
     for (let steps = 0; steps <= search.explained + fewSteps; steps += fewSteps) {
       const result = allowance.run(search, fewSteps, () => search.bytes);

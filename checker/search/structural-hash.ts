@@ -128,8 +128,8 @@ function hashOfNumber(value: number): number {
 
 /**
  * Hashes a string. To bound the time, a long string is hashed from its last 64 characters and about 500
- * sampled ones. The distance between samples depends on the hash so far, because a fixed distance could hit
- * the same letter of every repeated token.
+ * sampled ones. The distance between samples varies with the hash so far. In a repetitive string such as
+ * "x1;x2;x3;", a fixed distance could sample only the "x"s.
  */
 function hashOfString(text: string): number {
   const { length } = text;

@@ -30,25 +30,28 @@ export interface Timeline {
   /** The `ok` operations, sorted by return time. */
   readonly ends: readonly number[];
   /**
-   * `open[openFrom[r]..openFrom[r + 1]]` lists the operations open at return `r`, in the order to try them.
+   * For each return, the operations that are open at that time, in the order in which the search tries them.
+   * The list for `ends[r]` is `open.slice(openFrom[r], openFrom[r + 1])`.
    */
   readonly open: readonly number[];
   readonly openFrom: Int32Array;
   /**
-   * For each operation, a small number that identifies it in sets of open operations. Numbers are reused, but
-   * concurrent operations never share one. `slots` is how many different numbers there are.
+   * For each operation, its bit position in the sets that the search keeps of open operations. A position is
+   * reused after its operation returns, so concurrent operations never share one. `slots` is the number of
+   * positions.
    */
   readonly slot: Int32Array;
   readonly slots: number;
   /** For each operation, 1 if it never changes the state, and otherwise 0. */
   readonly readOnly: Uint8Array;
   /**
-   * For each return event, the reads that are open at that time, as a bit set of their `slot` numbers. All
-   * entries are 0 if there are more than 32 slots.
+   * For each return in `ends`, the reads that are open at that time, as a bit set. Read `i` has bit
+   * `slot[i]`. All entries are 0 if more than 32 bits would be needed.
    */
   readonly openReads: Int32Array;
   /**
-   * The first operation of each group of interchangeable operations with an unknown outcome, in call order.
+   * The operations with an unknown outcome, in call order. Of several that have the same effect, only the
+   * first is listed.
    */
   readonly unknown: readonly Unknown[];
 }

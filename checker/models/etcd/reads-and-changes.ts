@@ -31,7 +31,8 @@ export function* readsIn(operation: EtcdOperation): Generator<KeyRead> {
   if (input.f !== 'txn') return;
   const actions = succeeded ? input.success : input.failure;
   for (const [index, action] of actions.entries()) {
-    // A transaction may change the keys that it read, so the read is valid only up to the previous revision.
+    // The response carries the revision after the transaction, which may itself have changed the keys that it
+    // read. So the values read are known to be current only up to the revision before.
     if (action.f === 'range') yield* listed(results[index] ?? {}, revision - 1, action.keysOnly);
   }
 }

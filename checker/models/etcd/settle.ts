@@ -82,12 +82,12 @@ function pair({ key, value }: { readonly key: string; readonly value: string }):
 }
 
 /**
- * Moves return times earlier, to narrow the search. If operation A has a lower revision than B, then A took
- * effect before B returned. So A's return time can be lowered to B's. Ties are broken by revision, so that
- * the search tries the operations in the right order.
+ * Moves return times earlier, so that the search has fewer orders to try. If operation A has a lower revision
+ * than B, then A took effect before B returned. So A's return time can be lowered to B's. Operations that end
+ * up with the same return time are ordered by revision.
  *
- * Only the relative order of times matters. The result therefore uses indices as call times, and fractions
- * between the indices as return times.
+ * Only the relative order of times matters. So the result renumbers the calls as 0, 1, 2 and so on, and gives
+ * the returns fractional times in between.
  *
  * @param operations sorted by call time.
  */

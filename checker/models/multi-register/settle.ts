@@ -1,8 +1,8 @@
 /**
- * Narrows the intervals of transactions before the search. A value that is written only once stays in its
- * register for one contiguous period, the value's lifetime. Transactions that wrote or read the value took
- * effect within that lifetime. Transactions that accessed another value of the register took effect outside
- * that lifetime.
+ * Narrows the time interval in which each transaction can have taken effect, to speed up the search. A value
+ * that is written only once stays in its register for one contiguous period, the value's lifetime.
+ * Transactions that wrote or read the value took effect within that lifetime. Transactions that accessed
+ * another value of the register took effect outside that lifetime.
  *
  * Example: if A writes 1 during [0, 9] and B reads 1 during [2, 3], then A took effect by time 3.
  */
@@ -23,7 +23,7 @@ interface Touch {
   leaves: Lifetime | undefined;
 }
 
-/** The lifetime of one value in one register. */
+/** The period during which one register held one value. */
 interface Lifetime {
   /**
    * How many writes stored this value in the register. `from` and `until` are meaningful only if there was
@@ -39,11 +39,11 @@ interface Lifetime {
 interface Register {
   readonly lifetimes: Map<unknown, Lifetime>;
   /**
-   * The lifetimes of this register's values, sorted by start. Includes only values that the register
-   * certainly held for some interval of time.
+   * The periods during which this register certainly held one particular value, sorted by start time. Values
+   * for which the history proves no such period are left out.
    */
   lasting: readonly Lifetime[];
-  /** The number of lifetimes in `lasting` that started before the current transaction was called. */
+  /** How many of the periods in `lasting` started before the call of the transaction being processed. */
   begun: number;
 }
 
@@ -133,7 +133,10 @@ function measureLifetimes(transactions: readonly Transaction[], registers: Itera
   }
 }
 
-/** Extends a lifetime for a transaction that accessed the value at some time in `[from, until]`. */
+/**
+ * Extends the period during which the register certainly held a value, given that a transaction read or wrote
+ * the value at some time in `[from, until]`.
+ */
 function lengthen(lifetime: Lifetime, from: number, until: number): void {
   if (until < lifetime.from) lifetime.from = until;
   if (from > lifetime.until) lifetime.until = from;
@@ -147,8 +150,9 @@ function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // The transaction cannot take effect after its new value's lifetime has started, or before the replaced
-    // value's lifetime has ended.
+    // A transaction that writes a value took effect no later than the first time at which the register
+    // certainly held that value. Likewise, it took effect no earlier than the last time at which the register
+    // certainly held the value that it replaced.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;
@@ -166,8 +170,8 @@ function narrow(transaction: Transaction): void {
 }
 
 /**
- * Returns the last lifetime that started before `time`. Uses exponential search from `register.begun`,
- * because the result is usually close to that index.
+ * Returns the last period in `register.lasting` that started before `time`. Searches in doubling steps from
+ * index `register.begun`, because the result is usually close to that index.
  */
 function lastBefore(register: Register, time: number): Lifetime | undefined {
   let [count, step] = [register.begun, 1];
