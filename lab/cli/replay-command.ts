@@ -21,7 +21,7 @@ interface ReplayOptions extends RunOptions {
   readonly junit?: string;
 }
 
-/** The flags that apply only when replaying a stored run, and those that apply only to reproducer files. */
+/** `runFlags` apply only to replaying a stored run. `reproducerFlags` apply only to reproducer files. */
 const runFlags = ['--out', '--first-port', '--keep-going', '--no-shrink', '--open', '--json'];
 const reproducerFlags = ['--times', '--junit'];
 
@@ -60,8 +60,9 @@ function replay(command: Command, paths: Paths, options: ReplayOptions): Promise
 }
 
 /**
- * Returns whether the path is a reproducer file rather than a run directory. A missing path that ends in
- * `.json` counts as a reproducer, so that the error reports a missing file and not a missing run.
+ * Returns whether the path is a reproducer file rather than a run directory. If the path does not exist but
+ * ends in `.json`, it is treated as a reproducer file. The user then gets an error about a missing file
+ * instead of a missing run.
  */
 function isReproducer(path: string): boolean {
   return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
@@ -87,8 +88,8 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
 }
 
 /**
- * Resolves symlinks in the path of a run. The path may be `store/latest`, which the replay will redirect to
- * the new run.
+ * Resolves symlinks in the path of a run. This matters for `store/latest`, because the replay creates a new
+ * run and points that symlink at the new run.
  */
 function directoryOf(run: string): string {
   if (!existsSync(run))

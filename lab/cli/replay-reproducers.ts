@@ -32,7 +32,7 @@ interface ReproducerOptions extends NodeOptions {
   readonly junit?: string;
 }
 
-/** Defines the command `raft-lab again`, a hidden former name of `raft-lab replay FILES`. */
+/** Defines the hidden command `raft-lab again`, which is the former name of `raft-lab replay FILES`. */
 export function defineAgain(command: Command, finish: (exitCode: number) => void): void {
   command.argument('<files...>', 'reproducer files, such as my-bug.json');
   addReproducerOptions(addAdapterOption(addNodeOptions(command, 'replay them against')))

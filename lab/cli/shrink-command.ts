@@ -109,8 +109,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
       options,
     );
   }
-  // The shrinker tries groups of candidate scenarios in order. With one group per failed test case, the first
-  // test case that fails reliably becomes the reproducer.
+  // Put each failed test case in a group of its own. The search tries the groups in order, so the first test
+  // case that fails reliably becomes the reproducer.
   const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
   return searchWith(chosenNode(folder, record, options), options, (node, limits) =>

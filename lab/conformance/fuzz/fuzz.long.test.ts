@@ -37,7 +37,8 @@ test(
   limitMs,
 );
 
-// This bug depends on timing, so shrinking may leave unnecessary steps, and their number is not asserted.
+// This bug depends on timing, so shrinking may leave unnecessary steps. The test therefore does not check the
+// number of steps.
 test(
   'a leader that serves stale reads is caught',
   async () => {

@@ -1,5 +1,6 @@
 /**
- * Fuzzing: runs generated step sequences against one node, in parallel, until one fails or the time is up.
+ * Fuzzing: runs random step sequences against one node, several in parallel, until a sequence fails or the
+ * time is up.
  */
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { conclude } from '../../support/check-outcome.ts';
@@ -26,7 +27,7 @@ export interface FuzzOptions {
   readonly atATime: number;
   /** Stops the search for a failing sequence, when the time is up or on Ctrl-C. */
   readonly signal: AbortSignal;
-  /** Identifies the node in the reproducer. */
+  /** How the node was started. This is saved in the reproducer file. */
   readonly record: NodeRecord | undefined;
   /** Aborted on Ctrl-C. Unlike `signal`, it also stops the shrinking of a failing sequence. */
   readonly interrupted: AbortSignal;
@@ -39,7 +40,7 @@ export interface FuzzResult {
 }
 
 interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
-  /** For each sequence that passed, the counts of the messages and faults that were checked. */
+  /** One element per sequence that passed: how many messages and faults the lab checked in that sequence. */
   readonly passed: readonly Readonly<Record<string, number>>[];
   /** The first sequence that failed. */
   readonly failing:
@@ -47,8 +48,8 @@ interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
 }
 
 /**
- * Upper bounds for one sequence of steps: the writes of fake leaders per key (`pairs`), and the client
- * requests. No generated sequence reaches these bounds.
+ * Upper bounds for one sequence of steps. `pairs` limits how many writes the fake leaders append per key, and
+ * `requests` limits the client requests to the node. No generated sequence reaches these bounds.
  */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;
@@ -72,7 +73,8 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
     ...replayWith(runner, withCauses(failing.result.rule), supply, atATime),
     stop: withTimeLimit(interrupted, shrinkMs),
   });
-  // A failure that does not reproduce reliably is still a failure, so it is reported unshrunk.
+  // `shrunk` is undefined if the sequence does not fail reliably. The node did fail once, so the original
+  // steps are reported in that case.
   const { scenario, result } = shrunk ?? first;
   const { steps } = scenario;
   const { rule, expected, seen, transcript } = result;
@@ -105,8 +107,8 @@ async function search(
     const steps = generateSteps(seed, features, hasDiskFaults);
     // Some bugs need an even number of voters.
     if (steps[0]?.do !== 'behind') return { voters: seed % 2 === 0 ? 4 : 5, snapshotEntries, steps };
-    // The step `behind` gives the peers a snapshot that the node itself produced earlier. Recording that
-    // snapshot is possible only with five voters. If no snapshot was recorded, the step is dropped.
+    // The step `behind` gives the fake peers a snapshot that the lab has recorded from the node. The lab can
+    // record a snapshot only in a cluster of five voters. If the recording failed, drop the step.
     const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
     return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
   };

@@ -140,7 +140,7 @@ export function generateSteps(seed: number, features: readonly Feature[], hasPow
   return steps.filter(isAble);
 }
 
-/** Returns whether a correct node is expected to be leader after these steps. */
+/** Returns whether the node, if it is correct, should be leader after these steps. */
 function leadsAfter(steps: readonly Step[]): boolean {
   const last = steps.findLast(
     (step) =>

@@ -11,26 +11,31 @@ import { caseNamed } from './replay-case.ts';
 
 interface ReplayOptions {
   /**
-   * How many times the steps are replayed, in parallel. Ignored for a handwritten test case, because the
-   * runner already repeats such a test case to confirm a failure.
+   * How many times the steps are replayed, in parallel. Ignored if the reproducer names a handwritten test
+   * case, because the test runner itself repeats such a test case to confirm a failure.
    */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The default number of replays. It is enough to hit most bugs that depend on timing. */
+/**
+ * By default, a reproducer is replayed this many times. That is enough to trigger most timing-dependent bugs.
+ */
 export const defaultReplays = 5;
 
 /**
- * Returns the test case that runs a reproducer: the handwritten test case that the reproducer names, or else
- * a test case built from its steps.
+ * Returns the test case to run for a reproducer. If the reproducer names a handwritten test case, returns
+ * that test case. Any other reproducer lists steps, from which a new test case is built.
  */
 export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
   const [first] = scenario.steps;
   return first?.do === 'question' ? caseNamed(first.name) : stepsCase(scenario);
 }
 
-/** Replays a reproducer against a node in a process or a container. Returns and throws as `replayOn` does. */
+/**
+ * Replays a reproducer against a node in a process or a container. See `replayOn` for the result and the
+ * errors.
+ */
 export async function replayReproducer(
   scenario: Scenario,
   node: SingleNode,

@@ -1,4 +1,7 @@
-/** A written reproducer can be read back, and an invalid file is rejected with the cause. */
+/**
+ * Tests that a reproducer file can be written and read back, and that the error for an invalid file explains
+ * what is wrong.
+ */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

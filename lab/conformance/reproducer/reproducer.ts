@@ -1,4 +1,7 @@
-/** The reproducer file: a short scenario in which a single node shows a violation (docs/reproducer-format.md). */
+/**
+ * Reads and writes reproducer files (docs/reproducer-format.md). A reproducer is a short scenario that
+ * triggers a bug in a single node.
+ */
 import * as z from 'zod';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
@@ -48,7 +51,7 @@ export const reproducerSchema = z.strictObject({
       (steps) => !steps.some((step, at) => step.do === 'behind' && at > 0),
       '`behind` must be the first step',
     ),
-  /** The node that showed the violation. */
+  /** How to start the node in which the bug was found. */
   node: nodeRecordSchema.optional(),
 });
 export type Reproducer = z.infer<typeof reproducerSchema>;
@@ -66,9 +69,9 @@ export async function readReproducer(path: string): Promise<Reproducer> {
   const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
-  // A step that names a peer outside the cluster is normally an error. But shrinking can produce such a step.
-  // So the step is accepted if the file is generated (it has a `node` field) and the step still has an
-  // effect.
+  // Reject steps that name a peer outside the cluster. Files that the lab generated (they have a `node`
+  // field) are an exception, because shrinking can leave such names behind. Even in a generated file, reject
+  // the step if the missing peer makes the step do nothing.
   const problems = absentPeers(voters, steps)
     .filter(({ voidsStep }) => voidsStep || node === undefined)
     .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));
@@ -96,13 +99,15 @@ export function createReproducer(
   return { format, version, mistake, seen, voters, snapshotEntries, steps, ...(node && { node }) };
 }
 
-/** Returns the steps without those that do nothing because their peer is not in the cluster. */
+/**
+ * Returns the scenario's steps, omitting any step that does nothing because its peer is not in the cluster.
+ */
 export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
   const voided = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
   return steps.filter((_, at) => !voided.includes(at));
 }
 
-/** Returns the scenario whose only step runs the test case. */
+/** Wraps a handwritten test case in a scenario. The scenario has a single step, which runs the test case. */
 export function scenarioOfCase({ name, cluster }: TestCase): Scenario {
   const { snapshotEntries, voters } = { ...defaultHarnessSettings, ...cluster };
   // The file format needs at least `votersMin` voters. Rounding up is harmless, because a handwritten test

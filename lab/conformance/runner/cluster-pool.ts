@@ -1,11 +1,11 @@
 /**
- * Reuses clusters between test cases with the same settings, because creating one takes longer than most test
- * cases.
+ * Reuses clusters between test cases with the same settings, because creating a cluster takes longer than
+ * running a typical test case.
  */
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { heartbeatMs, realNode, harnessNodes, type HarnessSettings } from '../harness/settings.ts';
 
-/** Creates a cluster in which only n1 will run. */
+/** Creates a cluster in which only n1, the node under test, will be started. */
 export type OpenCluster = (
   settings: HarnessSettings & Pick<ClusterOptions, 'nodes' | 'alone' | 'heartbeatMs'>,
 ) => Promise<Cluster>;

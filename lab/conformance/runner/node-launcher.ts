@@ -10,15 +10,15 @@ import type { OpenCluster } from './cluster-pool.ts';
 export interface SingleNode extends Pick<ChosenCluster, 'create' | 'source' | 'kind'> {
   readonly env: Readonly<Record<string, string>>;
   /**
-   * True for a student's raft.go, which saves its state only through the lab's `Persister`. The `Persister`
-   * flushes every write before returning. A kill therefore loses the same data as a power cut, so power cuts
-   * can be tested without root.
+   * True if the node is a student's raft.go, which saves its state only through the lab's `Persister`. The
+   * `Persister` flushes every write before returning, so a power cut would lose no more data than a kill. The
+   * lab can therefore use a kill in place of a power cut, which would need root.
    */
   readonly labSyncsWrites?: boolean | undefined;
 }
 
 const readyTimeoutMsDefault = 10_000;
-/** Makes the names of this process's clusters unique. */
+/** The number of clusters created so far. It is part of each cluster's name, to make the name unique. */
 let clusterCount = 0;
 
 export class NodeLauncher implements AsyncDisposable {

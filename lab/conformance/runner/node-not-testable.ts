@@ -3,12 +3,12 @@ import type { Feature } from '../../formats/history/features.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
 /**
- * Thrown if no test case can run against a node: it did not start, or it did not become leader and commit a
- * write although all fake peers responded at once.
+ * Thrown if no test case can run against a node. Either the node did not start, or it failed to become leader
+ * and commit a write although all fake peers responded at once.
  */
 export class NodeNotTestable extends Error {
   override readonly name = 'NodeNotTestable';
-  /** The cause, as a clause. */
+  /** Why the node cannot be tested. The text completes the sentence "The node cannot be tested: …". */
   readonly why: string;
   readonly transcript: readonly TranscriptEntry[];
   /** True if load on the machine, rather than the node, may be the cause. */

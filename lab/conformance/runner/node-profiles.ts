@@ -1,6 +1,7 @@
 /**
- * Probes the node on demand for its profile (features, encoded writes and snapshot), and caches the result.
- * If a probe fails, it is repeated without a snapshot or with fewer writes.
+ * Probes the node to learn its profile, and caches the result. A profile holds the node's features, the log
+ * entries that the node creates for client writes, and optionally a snapshot. A failed probe is repeated
+ * without the snapshot or with fewer writes.
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -20,11 +21,13 @@ import type { ClusterPool } from './cluster-pool.ts';
 import { NodeNotTestable } from './node-not-testable.ts';
 
 export interface ProbedProfile extends NodeProfile {
-  /** Set if the node runs but commits nothing. Only test cases marked `withoutWrites` can run then. */
+  /**
+   * Set if the node runs but commits nothing. Such a node can run only the test cases marked `withoutWrites`.
+   */
   readonly failure?: NodeNotTestable;
 }
 
-/** Makes the node take a snapshot after a few writes. */
+/** A snapshot threshold so low that the node takes a snapshot after a few writes. */
 export const earlySnapshotEntries = 8;
 /**
  * A snapshot threshold that probing never reaches, so that a snapshot bug cannot disrupt a long series of
@@ -32,8 +35,8 @@ export const earlySnapshotEntries = 8;
  */
 const noSnapshotEntries = 10_000;
 /**
- * The reduced number of writes and requests to record if the node fails during a long series of writes. Even
- * these few may be enough for a scenario to show the bug.
+ * The lab probes the node by sending it many writes. If the node fails during that probe, the lab tries again
+ * with these smaller numbers. A few writes may still be enough for a scenario to trigger the bug.
  */
 const smallSupply: Supply = { pairs: 3, requests: 10 };
 
@@ -66,17 +69,17 @@ export class NodeProfiles {
   }
 
   /**
-   * Returns the profile for handwritten test cases. If a profile with a snapshot is already cached, it is
-   * used even where no snapshot is needed.
+   * Returns the node profile that handwritten test cases use. If the cache already has a profile with a
+   * snapshot, returns that profile even if `wantsSnapshot` is false.
    */
   standard(wantsSnapshot: boolean): Promise<ProbedProfile> {
     return this.#byRequest.get(keyOf(standardRequest(true))) ?? this.get(standardRequest(wantsSnapshot));
   }
 
   /**
-   * Returns a profile whose snapshot was taken in `cluster` itself, or undefined if probing fails. This is
-   * needed for nodes that append entries at startup. Their snapshots may contain member IDs that are valid in
-   * one cluster only.
+   * Probes the node in `cluster`, and returns a profile with a snapshot from that cluster. Returns undefined
+   * if probing fails. Some nodes append log entries of their own at startup. A snapshot of such a node may
+   * contain member IDs that are valid in only one cluster, so other clusters cannot reuse the snapshot.
    */
   async inCluster(cluster: Cluster, settings: HarnessSettings): Promise<NodeProfile | undefined> {
     const probing =
@@ -125,11 +128,11 @@ export class NodeProfiles {
     request: ProfileRequest,
   ): Promise<Attempt<NodeProfile | NodeNotTestable>> {
     await using harness = new Harness({ ...this.#options, cluster, settings, profile: emptyProfile });
-    // Do not check invariants while probing. The checks need the entries that the node's log starts with,
-    // which are not known yet.
+    // Do not check invariants while probing. The checks need to know the initial entries of the node's log,
+    // and the probe has yet to discover those entries.
     harness.judge.isLearning = true;
-    // Cut off n5 so that it will need a snapshot. Do so before the start, since the node may become leader at
-    // once.
+    // Drop all messages to n5, so that the node will have to send n5 a snapshot. Set the filter before
+    // starting the node, since the node may become leader at once.
     harness.peers.deliveryFilter = lostTo('n5');
     try {
       await harness.start();
@@ -163,8 +166,8 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
 }
 
 /**
- * Removes the parts of a profile that are valid only in the cluster where it was recorded. This affects only
- * nodes that append entries of their own at startup.
+ * Returns a profile that can be reused in other clusters. Most profiles are returned unchanged. If the node
+ * appends log entries of its own at startup, its snapshot is valid in only one cluster, and is removed.
  */
 function portable(profile: NodeProfile, { supply }: ProfileRequest): NodeProfile {
   if (!profile.commands.hasOwnEntries) return profile;

@@ -13,20 +13,21 @@ import type { TestResult } from './test-result.ts';
 
 export interface RepeatOptions {
   /**
-   * Whether to repeat the test case to confirm a result other than a pass. Defaults to true. If false, the
-   * first result is final, unless a stall of the lab's own process could explain that result.
+   * Whether a test case that did not pass is repeated to confirm the result. Defaults to true. This option
+   * does not affect the retries after a stall of the lab's process, which `isProvisional` turns off.
    */
   readonly confirms?: boolean;
   /**
-   * True if other test cases run in parallel, whose load could make this test case inconclusive. The caller
-   * must then either rerun an inconclusive test case alone, or pass the result to `failIfRequired`.
+   * True if other test cases run in parallel with this one. Their CPU load could make this test case
+   * inconclusive, so an inconclusive result is not final. The caller must either rerun the test case alone,
+   * or pass the result to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
 }
 
 /**
- * A failed or inconclusive result is final once two attempts have the same outcome. That takes at most three
- * attempts.
+ * A test case that fails or is inconclusive is repeated until two attempts have the same outcome. At most
+ * three attempts are needed.
  */
 const attemptsMax = 3;
 const agreeingAttempts = 2;
@@ -77,8 +78,8 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;
     if (result.outcome === 'failed') return result;
-    // An unmet precondition is blamed on the node only if every inconclusive attempt named the same liveness
-    // rule, and none ran on an overloaded machine.
+    // `requiredBy` names a liveness rule, and will turn this inconclusive result into a failure. Keep it only
+    // if all inconclusive attempts named the same rule, and the machine was not overloaded in any of them.
     const isConsistent = agreeing.every(
       (other) =>
         other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,
@@ -88,8 +89,9 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
 }
 
 /**
- * Turns a confirmed inconclusive result into a failure if the missing event, such as an election, is one that
- * a liveness rule requires of the node.
+ * Turns an inconclusive result into a failure if the node is to blame. A test case is inconclusive when an
+ * expected event, such as an election, did not happen. The node is to blame if a liveness rule requires that
+ * event and the machine was not overloaded.
  */
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)

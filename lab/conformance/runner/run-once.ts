@@ -1,4 +1,4 @@
-/** Runs a test case once, in a fresh harness, and turns whatever it throws into a result. */
+/** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
@@ -57,8 +57,8 @@ async function outcomeOf<Rule extends CheckName>(
       harness.evidence.noteGap(error);
       ownResult = outcomeFromEvidence(harness);
     }
-    // Before reporting an unmet precondition, look for a violation that caused it. For example, a node that
-    // lost acknowledged entries cannot be elected.
+    // The test case could not set up its precondition. First check whether a bug in the node is the reason,
+    // and if so, report the bug. For example, a node that lost acknowledged entries cannot be elected.
     const mayHaveCause = hasFinalChecks && (error instanceof Inconclusive || error instanceof Skipped);
     const explanation = mayHaveCause
       ? await harness.checkResponses().catch((found: unknown) => found)
@@ -75,7 +75,9 @@ async function outcomeOf<Rule extends CheckName>(
   }
 }
 
-/** Runs the checks that follow every test case, whichever rule it is about. */
+/**
+ * Runs the general checks that follow a test case, regardless of the Raft rule that the test case targets.
+ */
 async function runFinalChecks(harness: Harness): Promise<void> {
   await harness.checkResponses();
   if (mayContradictLog(harness) && !harness.judge.hasChangedVoters) await compareWithLog(harness);
@@ -104,8 +106,8 @@ function failure<Rule extends CheckName>(
     rule,
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
-    // A violation that names no Raft rule, such as a crash, is reported under the test case's rule. Such a
-    // violation must occur in a second run too, to show that the test case triggered it.
+    // Some failures, such as a crash, name no Raft rule and are reported under the test case's own rule. Such
+    // a failure may be unrelated to the test case, so it must be confirmed by a second run.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
     stepsRun,
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
@@ -133,7 +135,8 @@ async function hangs(harness: Harness): Promise<boolean> {
   return status.then(
     (response) => response === undefined,
     (error: unknown) => {
-      // A violation during the wait is dropped here, because the next attempt will show it again.
+      // Ignore a violation that occurs during this wait. The test case will be repeated, and the next attempt
+      // will report the violation.
       ignoreTestEnd(error);
       return false;
     },

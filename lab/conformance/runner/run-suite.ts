@@ -12,8 +12,8 @@ export interface SuiteOptions {
 }
 
 /**
- * The maximum number of inconclusive test cases that are rerun one at a time. A few inconclusive results may
- * be due to the load of parallel test cases. If there are more, the node is the likely cause, and nothing is
+ * Inconclusive test cases are rerun one at a time, because the load from parallel test cases may have slowed
+ * them down. If more than this many are inconclusive, the node itself is the likely cause, so they are not
  * rerun.
  */
 const rerunsMax = 5;
@@ -51,9 +51,9 @@ export async function* runSuite(
 }
 
 /**
- * Groups test cases by their cluster settings, so that few clusters are created. The first test case stays
- * first. In the full suite, it checks that the node can commit writes at all, and a failure there explains
- * many later results.
+ * Sorts the test cases by their cluster settings, so that few clusters need to be created. The first test
+ * case is not moved. In the full suite, that test case checks that the node can commit writes at all, so its
+ * failure explains many later results.
  */
 function inRunOrder(cases: readonly TestCase[]): TestCase[] {
   const settingsOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
@@ -64,7 +64,7 @@ function inRunOrder(cases: readonly TestCase[]): TestCase[] {
 }
 
 /**
- * Runs `lanes` loops in parallel, each of which calls `next` until it returns undefined. Yields the results
+ * Runs `lanes` loops in parallel. Each loop calls `next` until `next` returns undefined. Yields the results
  * as they arrive.
  */
 async function* inParallel<T>(lanes: number, next: () => Promise<T | undefined>): AsyncGenerator<T> {

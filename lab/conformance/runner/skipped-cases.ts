@@ -7,8 +7,8 @@ export interface SkippedCases {
 }
 
 /**
- * Groups the skipped test cases by reason. Test cases that need disk faults, which this machine cannot
- * inject, come last and are thus printed next to the summary.
+ * Groups the skipped test cases by the reason for skipping. The groups that were skipped because this machine
+ * cannot inject disk faults come last, so that they are printed next to the summary.
  */
 export function skippedCases(results: readonly TestResult[]): readonly SkippedCases[] {
   const all = results

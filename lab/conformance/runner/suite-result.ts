@@ -5,15 +5,16 @@ import { allCases } from '../cases/all-cases.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
 /**
- * The result of fuzzing. It has `examined` if at least one sequence of steps passed, and `skipped` otherwise.
+ * The result of fuzzing. The field `examined` is set if at least one sequence of steps passed. If none
+ * passed, the field `skipped` is set instead.
  */
 export type FuzzSummary = CheckOutcome & {
   /** The number of sequences that passed. */
   readonly passed: number;
-  /** The reason for each sequence that neither passed nor failed, such as an overloaded machine. */
+  /** One message per inconclusive sequence, giving the reason, such as an overloaded machine. */
   readonly inconclusive: readonly string[];
   readonly failure: FuzzFailure | undefined;
-  /** Set if the generated steps omitted power cuts and disk faults: the reason and the remedy. */
+  /** Set if fuzzing had to leave out power cuts and disk stalls. Explains why, and how to enable them. */
   readonly skippedDiskSteps?: Skip | undefined;
 };
 
@@ -24,14 +25,16 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
   readonly rule: RaftRuleName | undefined;
   /** A description of each step that remains after shrinking. */
   readonly steps: readonly string[];
-  /** Set if at least one replay of the steps did not repeat the failure. Such steps are not shrunk. */
+  /**
+   * Set if the steps failed once, but did not fail reliably when replayed. The steps are then left unshrunk.
+   */
   readonly isUnconfirmed?: true;
 }
 
 /**
- * Returns the failed test cases, except those that check only a recommendation. The order is that of the
- * suite, which puts causes before their consequences. A test case that found a violation of some other rule
- * than the one it targets comes last, because it locates the bug less precisely.
+ * Returns the failed test cases, omitting those that check only a recommendation. They are in suite order,
+ * which puts causes before their consequences. However, a test case comes last if the violated rule is not
+ * the rule that the test case targets. Such a failure locates the bug less precisely.
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>
@@ -43,8 +46,8 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
 }
 
 /**
- * Returns the exit code of docs/results.md: 1 for a failure, and 3 if a test case was inconclusive, if all
- * were skipped, or if fuzzing finished no sequence.
+ * Returns the exit code (see docs/results.md). The code is 1 if a test case or fuzzing failed. It is 3 if a
+ * test case was inconclusive, if all test cases were skipped, or if fuzzing finished no sequence of steps.
  */
 export function exitCodeOf(results: readonly TestResult[], fuzz?: FuzzSummary): 0 | 1 | 3 {
   if (failedCases(results).length > 0 || fuzz?.failure !== undefined) return 1;

@@ -25,7 +25,10 @@ export function nodesAtATime({ kind }: Pick<SingleNode, 'kind'>): number {
   return nodesPerCore[kind] * availableParallelism();
 }
 
-/** Resolves `auto` to processes where possible, because they start faster. Process clusters require Linux. */
+/**
+ * Chooses between processes and containers. `auto` prefers processes, because they start faster. Processes
+ * require Linux, and cannot run an image.
+ */
 export function clusterKindForSuite(
   image: string | undefined,
   wanted: 'auto' | 'process' | 'docker' = 'auto',

@@ -1,4 +1,4 @@
-/** The result of a test case, whether it is handwritten or made from steps. */
+/** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { CheckName, SkipCause } from '../harness/outcome.ts';
@@ -8,7 +8,9 @@ import type { TranscriptEntry } from '../harness/transcript.ts';
 interface Passed {
   readonly outcome: 'passed';
   readonly examined: Examined;
-  /** Describes a violation that an earlier attempt showed and this attempt did not confirm. */
+  /**
+   * Set if an earlier attempt at this test case failed, although this attempt passed. Describes that failure.
+   */
   readonly unconfirmed?: string;
 }
 
@@ -28,25 +30,25 @@ interface Failed<Rule> {
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
   readonly isTimingIndependent: boolean;
   /**
-   * The number of steps up to the violation. The final checks after a sequence of steps count as one more
-   * step.
+   * How many steps had been started when the violation occurred. If it occurred in the final checks after the
+   * last step, the value is the number of steps plus one.
    */
   readonly stepsRun: number;
   /**
-   * The result for the rule that the test case targets. Set only if the test case ran to its end, and the
-   * runner's final checks then found a violation of another rule.
+   * Set if the test case itself finished, but the runner's final checks found that the node violated a
+   * different rule. Holds the result for the test case's own rule: passed or skipped.
    */
   readonly ownResult?: PassedOrSkipped | undefined;
 }
 
 interface PreconditionNotMet {
   readonly outcome: 'inconclusive';
-  /** The event that did not happen, as a clause: "n1 leads". */
+  /** The event that the test case waited for in vain, such as "n1 leads". */
   readonly precondition: string;
   readonly seen: string;
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
-  /** The rule that obliges a correct node to meet the precondition, if there is one. */
+  /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */
   readonly requiredBy?: RaftRuleName | undefined;
 }
 

@@ -19,7 +19,7 @@ const errors = {
 };
 type Attempt = keyof typeof errors | 'pass';
 
-/** Returns a test case whose attempts end as listed. Each attempt removes its entry from `attempts`. */
+/** Returns a fake test case. Each time it runs, it takes the next outcome from the front of `attempts`. */
 function scripted(attempts: Attempt[], stalls = { stalledMs: 0 }): TestCase {
   const run = (): Promise<void> => {
     const attempt = attempts.shift();
@@ -110,7 +110,7 @@ test('probing opens no further cluster after the runner is disposed', async () =
     return cluster;
   };
   const runner = new TestRunner({ open: simulatedSingleNode({ seed: 1, wrapCluster }) });
-  // The first probe fails, which would normally start a second probe, without a snapshot, in a new cluster.
+  // The first probe fails. Normally the runner would open a new cluster and probe again, without a snapshot.
   const probing = runner.profiles.standard(true).catch((error: unknown) => error);
   await runner[Symbol.asyncDispose]();
   expect({ error: await probing, opened }).toEqual({ error: expect.any(HarnessStopped), opened: 1 });

@@ -82,7 +82,7 @@ export class TestRunner implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // Stops any probing that an aborted run has left behind.
+    // An aborted test case may have left a probe of the node running. Stop that probe.
     this.#disposed.abort(new HarnessStopped('the test runner is disposed'));
     await this.#clusters[Symbol.asyncDispose]();
   }
@@ -93,7 +93,8 @@ export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
 }
 
 /**
- * Returns the result of a test case that cannot run on a node with this profile, or undefined if it can run.
+ * Checks whether the test case can run on a node with this profile. Returns undefined if so. If not, returns
+ * the skipped or inconclusive result to report.
  */
 export function resultIfNotRunnable<Rule extends CheckName>(
   testCase: TestCase<Rule>,

@@ -10,16 +10,16 @@ import { stepsOfRun } from './steps-of-run.ts';
 
 export interface Candidate extends Scenario {
   /**
-   * The number of steps that result from converting the whole run, as this node saw it. Undefined if the
-   * candidate is a handwritten test case.
+   * How many steps the whole failed run amounts to, for the node that this candidate was derived from.
+   * Undefined if the candidate is a handwritten test case.
    */
   readonly runSteps?: number;
 }
 
 /**
- * A run can violate further rules besides its main violation. At most this many test cases for those rules
- * are tried early. The remaining ones are tried last, so that time is left for the steps derived from the
- * run.
+ * A failed run may have violated several rules. The search first tries the test cases for the main rule, and
+ * then at most this many test cases for the other rules. Any further test cases are postponed to the end, to
+ * leave time for replaying excerpts of the run.
  */
 const earlyCasesMax = 50;
 
@@ -36,8 +36,8 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
     cases.filter(({ rule }) => rule === violation);
   const [main = [], ...others] = run.violations.map(casesAbout);
   const secondary = roundRobin(others);
-  // If no test case targets any of the violated rules, try all test cases. Any of them may find the
-  // violation, because the harness checks some rules in every test case.
+  // If no test case targets any of the violated rules, try all test cases. The harness checks some rules in
+  // every test case, so an unrelated test case may still trigger the bug.
   const late = main.length + secondary.length === 0 ? cases : secondary.slice(earlyCasesMax);
   return [
     main.map(scenarioOfCase),
@@ -47,20 +47,22 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
   ];
 }
 
-/** Takes the first item of every list, then the second, and so on, so that one long list does not delay the others. */
+/**
+ * Interleaves the lists, so that one long list does not delay the others: [a1, a2], [b1] gives a1, b1, a2.
+ */
 function roundRobin<Item>(lists: readonly (readonly Item[])[]): readonly Item[] {
   const ranked = lists.flatMap((list) => list.map((item, rank) => ({ item, rank })));
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ item }) => item);
 }
 
 interface Round {
-  /** The number of consecutive steps of the run in one candidate. */
+  /** The length of each candidate: how many consecutive steps it takes from the run. */
   readonly length: number;
-  /** Omits client requests that are not evidence of the failure. */
+  /** If true, the candidates omit the client requests that are not part of the evidence for the failure. */
   readonly isSparse: boolean;
   /**
-   * Runs the steps with one voter fewer. Some bugs need an even number of voters, and runs usually have an
-   * odd number.
+   * If set, the candidates have one voter fewer than the run had. Some bugs need an even number of voters,
+   * and runs usually have an odd number.
    */
   readonly removedVoters?: 1;
 }
@@ -73,26 +75,31 @@ const rounds: readonly Round[] = [
   { length: 40, isSparse: false },
 ];
 /**
- * Each round tries only this many excerpts of the run, starting with those closest to the violation, so that
- * a search that finds nothing ends soon.
+ * Each round of the search tries at most this many excerpts of the run, the latest excerpts first. The limit
+ * keeps an unsuccessful search short.
  */
 const candidatesPerRoundMax = 15;
 /**
- * The distance between the starts of two excerpts of the run, as a fraction of their length. Excerpts
- * overlap, so that the steps that trigger the bug are less likely to be split between two of them.
+ * The distance between the starts of two consecutive excerpts of the run, as a fraction of the excerpt
+ * length. The excerpts overlap, so that the steps that trigger the bug are more likely to fall within one
+ * excerpt.
  */
 const stride = 2 / 3;
-/** Small, so that the node takes a snapshot within a few steps. */
+/**
+ * The snapshot threshold of the candidates. It is small, so that the node takes a snapshot within a few
+ * steps.
+ */
 const snapshotEntries = 8;
 
 /**
- * Converts the run into steps for each node, and returns excerpts of those steps as candidates. Within a
- * round, the latest excerpts come first, and suspected nodes come before the others.
+ * Converts the run into one list of steps per node, and returns excerpts of those lists as candidates. For
+ * each entry of `rounds`, the latest excerpts come first. Among equally late excerpts, those of the nodes in
+ * `run.suspects` come first.
  */
 export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
   const { voters } = run.facts.plan;
   const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
-  // A step that needs a feature which the nodes do not have cannot have mattered.
+  // Drop steps that need a feature that the nodes do not have. Such steps cannot have caused the failure.
   const isSupported = (step: Step): boolean => missingFeature(step, run.facts.features) === undefined;
   const sparse = nodes.map((node) => stepsOfRun(node, run, true).filter(isSupported));
   const full = nodes.map((node) => stepsOfRun(node, run).filter(isSupported));
@@ -119,10 +126,11 @@ function* variantsOfWindow(steps: readonly Step[], end: number, length: number):
   const window = steps.slice(start, Math.max(0, end));
   const plain = [...lastingSteps(steps.slice(0, start)), ...window.filter(isNotBehind)];
   yield plain;
-  // Some bugs show only in a joint configuration.
+  // Some bugs occur only in a joint configuration, so also try the excerpt without the steps that leave one.
   const stayingJoint = plain.filter((step, at) => !endsJoint(step, plain[at - 1]));
   if (stayingJoint.length < plain.length) yield stayingJoint;
-  // The step `behind` is allowed only at the start of a scenario, so also try the excerpt from that step on.
+  // The step `behind` is allowed only at the start of a scenario, so it was removed above. If the excerpt had
+  // such a step, also try a variant that starts with that step.
   const behind = window.findLastIndex((step) => step.do === 'behind');
   if (behind >= 0) yield window.slice(behind).filter((step, at) => at === 0 || isNotBehind(step));
 }
@@ -132,8 +140,9 @@ function endsJoint(step: Step, previous: Step | undefined): boolean {
 }
 
 /**
- * Given the steps before an excerpt of the run, returns the few that are needed to set up the excerpt. These
- * steps restore the configuration, the node's leadership, and the node's links to its peers.
+ * Takes the steps that precede an excerpt of the run, and returns a few steps that recreate the state at the
+ * start of the excerpt. That state is the cluster configuration, whether the node is leader, and which peers
+ * the node can reach.
  */
 function lastingSteps(steps: readonly Step[]): readonly Step[] {
   const last = (...names: readonly Step['do'][]): readonly Step[] =>

@@ -1,4 +1,4 @@
-/** Checks that a scenario fails reliably before it becomes a reproducer. */
+/** Checks that a scenario fails reliably, before the lab saves the scenario as a reproducer. */
 import type { Scenario } from '../steps/steps.ts';
 import { race } from './race.ts';
 import { reproduces, type SearchOptions } from './search.ts';
@@ -12,7 +12,7 @@ export const confirmingReplays = 20;
 
 /**
  * Replays the scenario `confirmingReplays` times, and returns true if every replay reproduces the violation.
- * Returns false as soon as one does not, or when `abandoned` is aborted.
+ * Returns false as soon as a replay does not reproduce it, or when `abandoned` is aborted.
  */
 export async function failsReliably(
   scenario: Scenario,

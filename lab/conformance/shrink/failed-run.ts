@@ -1,4 +1,4 @@
-/** Extracts from a failed run what the search for a reproducer needs. */
+/** Extracts the data that the search for a reproducer needs from a failed run. */
 import type { Facts } from '../../check/facts/facts.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
@@ -11,15 +11,21 @@ import { sameViolations } from './same-violation.ts';
 export interface FailedRun {
   readonly facts: Facts;
   readonly exchanges: readonly CapturedExchange[];
-  /** The violations that count as reproducing the run (see `sameViolations`). Never empty. */
+  /**
+   * A list of rule names, never empty. A scenario reproduces this run if the node violates any one of these
+   * rules (see `sameViolations`).
+   */
   readonly violations: readonly CheckName[];
-  /** The Raft rule that the violation at `untilNs` is reported under, if any. */
+  /** The Raft rule that the evidence for the failure names, if any. */
   readonly rule: RaftRuleName | undefined;
-  /** When the violation was observed. */
+  /** The time in the run at which the failure was observed. */
   readonly untilNs: number;
-  /** The client operations that prove the violation, by the history index of their invocation. */
+  /**
+   * The client operations that prove the history non-linearizable, as indices of history events. Empty for
+   * other kinds of failure.
+   */
   readonly proof: ReadonlySet<number>;
-  /** The nodes that the evidence names, the most suspicious first. */
+  /** The nodes that appear in the evidence for the failure. The node most likely to be faulty comes first. */
   readonly suspects: readonly NodeId[];
 }
 
@@ -29,7 +35,8 @@ export type Unshrinkable = 'not-failed' | 'no-messages' | 'needs-cluster';
 export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
   const { properties, facts } = judgement;
   const allFailed = properties.filter(({ verdict, concern }) => verdict === 'fail' && concern !== 'lab');
-  // Evidence that names the faulty node is closer to the cause than evidence of its consequences.
+  // Prefer a failed property whose evidence names the faulty node. Such evidence is closer to the bug,
+  // whereas other properties may show only its consequences.
   const failed = allFailed.find(({ evidence }) => evidence[0]?.deed !== undefined) ?? allFailed[0];
   if (failed === undefined) return 'not-failed';
   if (facts.messages === undefined || facts.messages.length === 0) return 'no-messages';

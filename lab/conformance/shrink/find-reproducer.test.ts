@@ -1,4 +1,4 @@
-/** Tests the search against fake nodes: each is a function from steps to the result of a replay. */
+/** Tests the search for a reproducer. Each fake node is a function that maps steps to a replay result. */
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
@@ -30,7 +30,10 @@ const testCase = (name: string) => candidateOf([{ do: 'question', name }]);
 const namesOf = (steps: readonly Step[]) =>
   steps.map((step) => (step.do === 'question' ? step.name : step.do));
 
-/** Returns the names of the reproducer's steps, or the summary of a search that found none. */
+/**
+ * Runs the search. Returns the names of the reproducer's steps, or the search statistics if there is no
+ * reproducer.
+ */
 async function search(
   groups: Candidate[][],
   node: FakeNode,
@@ -47,13 +50,13 @@ async function search(
   return 'scenario' in outcome ? namesOf(outcome.scenario.steps) : outcome;
 }
 
-/** Fails at the first restart after a stall. */
+/** A fake node that fails at the first `restart` step after a `stall` step. */
 function losesLog(steps: readonly string[]): Result {
   const restart = steps.includes('stall') ? steps.indexOf('restart', steps.indexOf('stall')) : -1;
   return restart < 0 ? passed : failed(restart + 1);
 }
 
-/** Returns a node that fails every replay, except that every `period`-th one has the result `exception`. */
+/** Returns a fake node that fails its replays, except that every `period`-th replay returns `exception`. */
 function failsExceptEvery(period: number, exception: Result): FakeNode {
   let replays = 0;
   return (steps) => ((replays += 1) % period === 0 ? exception : failed(steps.length));

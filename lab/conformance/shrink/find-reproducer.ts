@@ -1,6 +1,6 @@
 /**
- * The search for a reproducer: replays candidates until one shows the same violation as the run, then shrinks
- * that candidate.
+ * Searches for a reproducer of a failed run. Replays candidate scenarios until one fails in the same way as
+ * the run, and then shrinks that candidate.
  */
 import type { Skip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -21,18 +21,20 @@ export interface NotFound {
   readonly wasStopped: boolean;
   /** The number of candidates that were replayed to their end. */
   readonly tried: number;
-  /** The number of candidates that showed the violation once, but not in all confirming replays. */
+  /** The number of candidates that reproduced the failure once, but not reliably when replayed again. */
   readonly unconfirmed: number;
   readonly inconclusive: number;
-  /** The number of replays, including those for confirmation, that stayed inconclusive because of overload. */
+  /** The number of replays that were still inconclusive after retries, because the machine was overloaded. */
   readonly overloadedReplays: number;
-  /** The violations that candidates showed instead of the wanted ones. */
+  /** The checks that candidates failed, other than the checks that the search was looking for. */
   readonly otherViolations: readonly CheckName[];
   /** Why disk faults could not be injected, if a candidate needed them. */
   readonly skippedDiskFaults: Skip | undefined;
 }
 
-/** @param groups a group is tried only if the earlier ones yield no reproducer */
+/**
+ * @param groups the candidates, in groups. A group is tried only if the earlier groups yield no reproducer.
+ */
 export async function findReproducer(
   groups: readonly (readonly Candidate[])[],
   given: SearchOptions,
@@ -49,8 +51,8 @@ export async function findReproducer(
   const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
     if (reproduces(result, options)) return { candidate, scenario: candidate, result };
-    // Do not record the result of a cancelled candidate. It was cancelled because another candidate failed
-    // first, and must be tried again if that other candidate turns out to be flaky.
+    // A candidate is cancelled when another candidate reproduces the failure first. Leave the cancelled
+    // candidate out of `results`, so that it is tried again if the other candidate turns out to be flaky.
     if (!cancelled.aborted) results.set(candidate, result);
     return undefined;
   };

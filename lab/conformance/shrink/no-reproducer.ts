@@ -9,7 +9,9 @@ export type NoReproducer =
   | { readonly reason: Unshrinkable }
   | {
       readonly reason: 'interrupted' | 'time-limit' | 'not-reproduced';
-      /** The violations that the search was looking for, the main one first. */
+      /**
+       * The names of the violations that the search tried to reproduce. The run's main violation comes first.
+       */
       readonly violations: readonly CheckName[];
       readonly search: NotFound;
     };

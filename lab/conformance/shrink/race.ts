@@ -1,14 +1,14 @@
 interface RaceOptions {
   /** The maximum number of attempts in parallel. */
   readonly concurrency: number;
-  /** Cancels the running attempts, and starts no more. */
+  /** Aborting this signal cancels the running attempts, and prevents new ones from starting. */
   readonly signal?: AbortSignal;
 }
 
 /**
  * Calls `attempt` for the items in order, several in parallel, and returns the first result that is not
- * undefined. The other attempts are then cancelled and awaited, so that no node process outlives the call. An
- * error also cancels the other attempts, and is rethrown even if it comes from a cancelled attempt.
+ * undefined. Before returning, cancels the other attempts and waits for them, so that no node process is left
+ * running. If any attempt throws, even a cancelled one, the rest are cancelled and the error is rethrown.
  */
 export async function race<Item, Result>(
   items: Iterable<Item>,

@@ -9,14 +9,14 @@ import type { SearchOptions } from './search.ts';
 import { throttled } from './throttle.ts';
 
 /**
- * The maximum number of writes per key that are recorded when the node is probed. Recording more would slow
- * down the search for little gain.
+ * Before replaying, the lab sends writes to the node and records the resulting log entries, for fake leaders
+ * to reuse. At most this many writes are recorded per key, because more would slow down the search.
  */
 const pairsMax = 40;
 
 /**
- * Returns upper bounds on the writes and client requests that are large enough for every scenario. With
- * shared bounds, the node has to be probed only once.
+ * Returns one upper bound on writes, and one on client requests, for all the scenarios together. The lab
+ * probes the node once for each distinct pair of bounds, so shared bounds need only one probe.
  */
 export function commonSupply(scenarios: readonly Scenario[]): Supply {
   const supplies = scenarios.map(({ steps }) => supplyFor(steps));
@@ -26,7 +26,7 @@ export function commonSupply(scenarios: readonly Scenario[]): Supply {
   };
 }
 
-/** Returns the options that make a search run its scenarios on `runner`. */
+/** Returns the options for a reproducer search that replays its scenarios on `runner`. */
 export function replayWith(
   runner: TestRunner,
   violations: readonly CheckName[],
@@ -34,15 +34,15 @@ export function replayWith(
   concurrency: number,
 ): Omit<SearchOptions, 'stop'> {
   const attempt: SearchOptions['replay'] = async (scenario, signal, purpose) => {
-    // Run each scenario only once: the search confirms its final result, and `throttled` repeats a replay
-    // that overload made inconclusive.
+    // Turn off the runner's own repetitions. The search confirms its final result itself, and `throttled`
+    // repeats any replay that was inconclusive because of overload.
     const once = { signal, confirms: false, isProvisional: true };
-    // If the search is looking for a crash, `otherChecks` makes the runner report one as a crash, instead of
-    // under the test case's own rule.
+    // The runner normally reports a crash under the test case's own rule. The search may be looking for a
+    // crash, so `otherChecks` tells the runner to report the crash as such.
     if (scenario.steps[0]?.do === 'question')
       return failIfRequired(await runner.run({ ...testCaseOf(scenario), otherChecks: violations }, once));
-    // A confirming replay runs exactly what `raft-lab replay` will run, even though that means probing the
-    // node again.
+    // To confirm a scenario, run exactly the test case that `raft-lab replay` will run. That test case does
+    // not use the shared `supply`, so the node may have to be probed again.
     return runner.run(purpose === 'confirm' ? testCaseOf(scenario) : stepsCase(scenario, supply), once);
   };
   return { replay: throttled(attempt, concurrency), violations, concurrency };

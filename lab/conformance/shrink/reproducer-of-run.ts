@@ -1,4 +1,4 @@
-/** The short search for a reproducer that follows a failed run. */
+/** Searches briefly for a reproducer, right after a run has failed. */
 import type { Judgement } from '../../check/verdict.ts';
 import { headline } from '../../results/report/headline.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
@@ -24,9 +24,9 @@ interface ReproducerOfRunOptions {
   readonly file: string;
   /** The command that replays the file, for the report. */
   readonly again?: string;
-  /** Identifies the node in the reproducer file. */
+  /** How the node was started. This is saved in the reproducer file. */
   readonly record: NodeRecord;
-  /** Stops the search. If it is already aborted, there is no search. */
+  /** Aborting this signal stops the search. If the signal is already aborted, the search does not start. */
   readonly signal: AbortSignal;
   /** Prints progress. */
   readonly logLine: (line: string) => void;
@@ -35,8 +35,8 @@ interface ReproducerOfRunOptions {
 }
 
 /**
- * Searches for a reproducer, writes it to `file`, and returns its description. Returns undefined if none is
- * found. The run's verdict is the same either way.
+ * Searches for a reproducer, writes it to `file`, and returns a description of it for the report. Returns
+ * undefined if no reproducer is found. The search never changes the run's verdict.
  */
 export async function reproducerOfRun(
   judgement: Judgement,

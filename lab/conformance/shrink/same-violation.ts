@@ -1,4 +1,7 @@
-/** Defines when a reproducer shows the same violation as a failed run. docs/reproducers.md explains it for users. */
+/**
+ * Decides whether a reproducer shows the same bug as a failed run. docs/reproducers.md explains the criteria
+ * for users.
+ */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -48,7 +51,8 @@ const progress: Rules = [
   'joint-ends',
 ];
 
-// The guarantees of the Raft paper's figure 3, each with the rules that its proof depends on.
+// The guarantees in figure 3 of the Raft paper. Each list holds the rules that the guarantee's proof relies
+// on.
 const electionSafety: Rules = ['elected-by-quorum', 'one-vote-a-term', ...durableVotes, ...configurations];
 const logMatching: Rules = [...appends, ...electionSafety];
 const leaderCompleteness: Rules = [
@@ -62,11 +66,12 @@ const stateMachineSafety: Rules = [...stateMachine, ...appends, 'leader-complete
 
 /**
  * Maps a violated rule to the rules that could be the root cause, the likeliest first. Rules about votes and
- * commits tend to come last: a violation of those would usually have been visible in the captured messages.
+ * commits tend to come last, because the lab would usually have detected such a bug directly in the captured
+ * messages.
  */
 const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
-  // A cluster run shows that state is missing after a restart, but not whether it was persisted too late or
-  // never.
+  // A cluster run can show that a node lost state in a restart. The run cannot show whether the node
+  // persisted that state too late or not at all, so both are possible causes.
   'term-remembered': durableVotes,
   'votes-remembered': durableVotes,
   'log-remembered': durableLog,
@@ -74,10 +79,11 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   'durable-before-said': [...durableVotes, ...durableLog],
   'terms-grow': durableVotes,
   'one-vote-a-term': durableVotes,
-  // In a cluster run, a vote is checked against the entries that the voter acknowledged earlier. So a vote
-  // also looks wrong if the real bug is that the voter has lost or corrupted those entries.
+  // In a cluster run, the lab checks a vote against the entries that the voter acknowledged earlier. If the
+  // voter has since lost or corrupted those entries, the vote looks wrong although the voting logic is
+  // correct.
   'votes-for-newer-logs': [...durableLog, ...appends],
-  // A node with an outdated configuration counts the wrong quorum.
+  // A node with an outdated cluster configuration computes its quorum from the wrong set of voters.
   'elected-by-quorum': ['latest-configuration'],
   'committed-on-quorum': ['latest-configuration'],
   'latest-configuration': ['snapshots-are-whole', ...durableLog],
@@ -91,8 +97,8 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
 };
 
 /**
- * Maps each property of a cluster run to the single-node violations that count as reproducing a failure of
- * that property. Failures of other properties cannot be reproduced on a single node.
+ * Maps each property of a cluster run to single-node checks. If the property failed, a reproducer must fail
+ * one of those checks. Properties that are not listed have no single-node equivalent.
  */
 const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   linearizable: ['answers'],
@@ -106,13 +112,13 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
 };
 
 /**
- * Returns the violations that count as reproducing a failed run, the best match first:
- * 1. The main violation. This is the run's diagnosed cause, or else its first reported violation.
- * 2. The other violations that the run reported. For a failed property that names no rule, they come from
- *    `violationsOfProperty`.
- * 3. The possible root causes of the main violation.
+ * Returns a list of rules for a failed run. A scenario reproduces the run if the node violates any one of
+ * them. The best match comes first:
+ * 1. The main rule, which the lab diagnosed as the cause. Without a diagnosis, the first reported rule.
+ * 2. The other violated rules. For a failed property that names no rule, see `violationsOfProperty`.
+ * 3. The rules that could be the root cause of violating the main rule.
  *
- * The list is empty if the run failed in a way that no single node can reproduce.
+ * The list is empty if a single node cannot reproduce the run's failure.
  */
 export function sameViolations({
   cause,
@@ -120,8 +126,8 @@ export function sameViolations({
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
   const failed = properties.filter(({ verdict }) => verdict === 'fail');
   const rules = failed.flatMap(({ evidence }) => evidence.flatMap(({ rule }) => rule ?? []));
-  // A failed property is normally represented only by the rules that its evidence names. `linearizable` is
-  // always included as well, because a non-linearizable history is a violation whichever rule explains it.
+  // If the evidence of a failed property names rules, those rules replace the property. `linearizable` is the
+  // exception and is always kept: non-linearizable responses reproduce the failure, whatever their cause.
   const unexplained = failed.filter(
     ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
   );
@@ -134,7 +140,7 @@ export function sameViolations({
   return main === undefined ? [] : [...new Set([...reported, ...withCauses(main)])];
 }
 
-/** Returns the violation, followed by the rules whose violation can cause it. */
+/** Returns the given check, followed by the rules that could be the root cause of failing that check. */
 export function withCauses(violation: CheckName): readonly CheckName[] {
   return [...new Set([violation, ...(causes[violation] ?? [])])];
 }

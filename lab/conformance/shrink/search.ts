@@ -10,16 +10,16 @@ export interface SearchOptions {
     cancelled: AbortSignal,
     purpose: 'search' | 'confirm',
   ) => Promise<TestResult<CheckName>>;
-  /** The violations that count as reproducing the failure; see `sameViolations`. */
+  /** A scenario reproduces the failed run if it fails any one of these checks; see `sameViolations`. */
   readonly violations: readonly CheckName[];
   /** The maximum number of replays in parallel. */
   readonly concurrency: number;
   /**
-   * Aborted by the time limit or by Ctrl-C. The smallest scenario found until then is still replayed, to
-   * confirm that it fails reliably.
+   * Stops the search, at the time limit or on Ctrl-C. After the stop, the smallest scenario found so far is
+   * still replayed, to confirm that it fails reliably.
    */
   readonly stop: AbortSignal;
-  /** How long confirming the best scenario may continue after `stop` is aborted. Default: 30 s. */
+  /** How much time remains for confirming the smallest scenario once `stop` is aborted. Default: 30 s. */
   readonly graceMs?: number;
 }
 

@@ -1,4 +1,4 @@
-/** Searches for a reproducer with a real node. */
+/** Searches for a reproducer by replaying candidate scenarios against a real node. */
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
@@ -17,22 +17,26 @@ import { commonSupply, replayWith } from './replay-with.ts';
 export interface Shrunk {
   readonly reproducer: Reproducer;
   /**
-   * The number of steps that result from converting the whole run, as the node saw it. Undefined if the
-   * reproducer is a handwritten test case.
+   * How many steps the whole failed run amounts to, before shrinking. Undefined if the reproducer is a
+   * handwritten test case.
    */
   readonly runSteps: number | undefined;
 }
 
 export interface ShrinkRunOptions {
-  /** Identifies the node in the reproducer file. */
+  /** How the node was started. This is saved in the reproducer file. */
   readonly record: NodeRecord | undefined;
   /** Stops the search early, with the same effect as reaching `timeLimitMs`. */
   readonly signal: AbortSignal;
-  /** Limits the search. Confirming the best scenario found by then may take up to 30 s more. */
+  /**
+   * The time limit of the search. After the limit, confirming the smallest scenario may take up to 30 s more.
+   */
   readonly timeLimitMs: number;
 }
 
-/** @throws NodeNotTestable if the node cannot lead and commit among correct fake peers */
+/**
+ * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
+ */
 export async function shrinkRun(
   judgement: Judgement,
   node: SingleNode,
@@ -45,9 +49,9 @@ export async function shrinkRun(
 }
 
 /**
- * Searches the candidates for a reproducer of one of the violations. Returns it, or the reason why there is
- * none.
- * @throws NodeNotTestable if the node cannot lead and commit among correct fake peers
+ * Searches for a candidate that reliably fails one of the checks in `violations`, and shrinks it. Returns the
+ * resulting reproducer, or the reason why none was found.
+ * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
  */
 export async function shrinkCandidates(
   groups: readonly (readonly Candidate[])[],
@@ -75,7 +79,10 @@ export async function shrinkCandidates(
   return { reason: search.wasStopped ? stoppedBy : 'not-reproduced', violations, search };
 }
 
-/** Returns a reproducer that names a handwritten test case that has just failed. No replay confirms it. */
+/**
+ * Creates a reproducer from a failed handwritten test case. The reproducer simply refers to the test case by
+ * name. This function does not replay the reproducer to check that it fails again.
+ */
 export function reproducerOfCase(name: string, seen: string, node: NodeRecord | undefined): Reproducer {
   const testCase = caseNamed(name);
   return createReproducer({ ...scenarioOfCase(testCase), mistake: testCase.rule, seen, node });

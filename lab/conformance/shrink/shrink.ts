@@ -1,4 +1,6 @@
-/** Reduces a failing scenario to the steps that its violation needs, by delta debugging. */
+/**
+ * Shrinks a failing scenario by delta debugging: removes every step that is not needed to trigger the bug.
+ */
 import { withoutVoidSteps } from '../reproducer/reproducer.ts';
 import type { Step, StepOf } from '../steps/steps.ts';
 import { failsReliably } from './confirm.ts';
@@ -8,18 +10,18 @@ import { reproduces, type FailingScenario, type SearchOptions } from './search.t
 type Steps = readonly Step[];
 
 /**
- * A smaller scenario is adopted only if it fails this often in a row. Adopting it after a single failure
- * would steer the search towards flaky scenarios.
+ * A smaller scenario replaces the current one only if it fails this many replays in a row. Accepting a single
+ * failure would steer the search towards flaky scenarios.
  */
 const failuresInARow = 2;
-/** How long confirmation may continue after the search has been stopped. */
+/** How much time remains for confirming the smallest scenario once the search has been stopped. */
 const graceMsDefault = 30_000;
-/** Shrinking first tries to keep only this many steps from the end of the scenario. */
+/** Shrinking starts by trying only the last 2, 4, 8, … steps of the scenario. */
 const suffixLengths = [2, 4, 8, 16, 32];
 
 /**
- * Returns the smallest scenario found that fails reliably, or undefined if none does. If the search is
- * stopped early, the result is chosen from the scenarios found until then.
+ * Shrinks `first`, and returns the smallest version that fails reliably. Returns undefined if every version
+ * is flaky. If the search is stopped early, only the versions found so far are considered.
  */
 export async function shrink(
   first: FailingScenario,
@@ -69,7 +71,10 @@ class Shrinker {
     this.history = [this.#smallest];
   }
 
-  /** Tries the last few steps alone, because the cause is usually close to the violation. */
+  /**
+   * Tries to keep only the last few steps, because the steps that trigger a bug usually come just before the
+   * failure.
+   */
   async keepSuffix(): Promise<void> {
     const lengths = suffixLengths.filter((length) => length < this.#steps.length);
     await this.#adoptFirstFailing(lengths.map((length) => this.#steps.slice(-length)));
@@ -83,8 +88,8 @@ class Shrinker {
     const half = (length: number): number => Math.max(1, Math.ceil(length / 2));
     let size = half(this.#steps.length);
     while (!this.#options.stop.aborted) {
-      // Queue the removals of all chunk sizes at once, largest first. There are only a few large chunks, so
-      // parallel workers would otherwise be idle.
+      // Queue the candidates for all chunk sizes at once, largest chunks first. Large chunks give only a few
+      // candidates, so trying one size at a time would leave parallel workers idle.
       const sizes = [size];
       while (size > 1) sizes.push((size = half(size)));
       const before = this.#steps;
@@ -95,7 +100,7 @@ class Shrinker {
     }
   }
 
-  /** Replaces steps by simpler variants until none is left that still fails. */
+  /** Replaces steps with simpler variants, one at a time, as long as the scenario still fails. */
   async simplifySteps(): Promise<void> {
     for (;;) {
       const steps = this.#steps;
@@ -110,7 +115,10 @@ class Shrinker {
     return this.#smallest.scenario.steps;
   }
 
-  /** Replays the candidates in parallel, and returns the first to fail, which becomes the smallest scenario. */
+  /**
+   * Replays the candidate step lists in parallel. The first list that reproduces the failure becomes the new
+   * smallest scenario, and is returned.
+   */
   async #adoptFirstFailing(candidates: readonly Steps[]): Promise<Steps | undefined> {
     const { concurrency, stop } = this.#options;
     const distinct = new Map(candidates.map((steps) => [JSON.stringify(steps), steps]));
@@ -141,8 +149,8 @@ class Shrinker {
 }
 
 /**
- * Drops the steps after the violation. Also drops steps without effect, because a reproducer file omits
- * those. The file then contains exactly the steps that were replayed.
+ * Drops the steps that come after the violation, and the steps that have no effect. Reproducer files omit
+ * steps without effect too, so the saved file will contain exactly the steps that were replayed.
  */
 function trimmed({ scenario, result }: FailingScenario): FailingScenario {
   const steps = withoutVoidSteps({ ...scenario, steps: scenario.steps.slice(0, result.stepsRun) });

@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { stepsOfMessages, type CapturedExchange, type NodeMapping } from './steps-of-messages.ts';
 
 /**
- * Returns the `repeat` steps that are derived from several AppendEntries to n1. Each has `prevLogIndex` 20,
- * and `counts` gives their numbers of entries.
+ * Builds one AppendEntries to n1 for each element of `counts`, with that many entries and `prevLogIndex` 20.
+ * Converts these messages into steps, and returns only the `repeat` steps.
  */
 function stepsAfter(counts: number[]) {
   const before = {

@@ -9,13 +9,13 @@ export type CapturedExchange = Pick<Exchange, 'from' | 'to' | 'request' | 'timeN
 type Exchanges = readonly CapturedExchange[];
 type Append = CapturedExchange & { readonly request: AppendEntries };
 
-/** Steps that must stay together, with the time in the run at which they started. */
+/** A group of steps that must stay together. `atNs` is the time of the corresponding event in the run. */
 export interface StepGroup {
   readonly atNs: number;
   readonly steps: readonly Step[];
 }
 
-/** Maps the nodes of a run to the harness, where `node` becomes n1. */
+/** Maps the node names of a cluster run to the names in the single-node harness. `node` becomes n1. */
 export interface NodeMapping {
   readonly node: NodeId;
   /** The other initial voters, by their names in the harness: n2, n3, … */
@@ -40,7 +40,10 @@ export function* stepsOfMessages(exchanges: Exchanges, mapping: NodeMapping): It
 const isAppend = (exchange: CapturedExchange): exchange is Append =>
   exchange.request.type === 'AppendEntries';
 
-/** Returns the first response that reached the sender, or undefined if none had arrived by `untilNs`. */
+/**
+ * Returns the first response that reached the sender of the request, or undefined if no response had arrived
+ * by `untilNs`.
+ */
 function responseOf(exchange: CapturedExchange, untilNs = Infinity): RpcResponse | undefined {
   return respondedNs(exchange) <= untilNs ? firstDelivered(exchange)?.response : undefined;
 }
@@ -49,7 +52,10 @@ const firstDelivered = ({ responses }: CapturedExchange) => responses.find(({ is
 const respondedNs = (exchange: CapturedExchange): number => firstDelivered(exchange)?.timeNs ?? Infinity;
 const isGranted = (exchange: CapturedExchange): boolean => responseOf(exchange)?.voteGranted === true;
 
-/** Yields a step for each election that the node started, with the votes that it got before it became leader. */
+/**
+ * Yields an `elect` step for each election that the node started. The step lists the votes that the node
+ * received before becoming leader.
+ */
 function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
   const byTerm = Map.groupBy(
     exchanges.filter(({ from }) => from === node),
@@ -68,7 +74,8 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
       receiversOf(voteRequests.filter((exchange) => matches(responseOf(exchange, leaderSinceNs))));
     const by = peersResponding((response) => response?.voteGranted === true);
     const against = peersResponding((response) => response?.voteGranted === false && response.term === term);
-    // A faulty node may count votes that arrive after its next election has started.
+    // Find the votes that arrived after the node had started its next election. A faulty node may count them
+    // towards that next election.
     const nextNs = starts[at + 1]?.first.timeNs ?? Infinity;
     const lateVotes = voteRequests.filter(
       (exchange) => isGranted(exchange) && respondedNs(exchange) > nextNs,
@@ -80,7 +87,7 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
       do: 'elect',
       by,
       ...(against.length > 0 && { against }),
-      // Late votes are irrelevant if the node won with a real majority.
+      // Leave out the late votes if the node had a majority without them and won.
       ...(late.length > 0 && !(isElected && by.length * 2 >= peers.length) && { late }),
     };
     yield { atNs: first.timeNs, steps: [step] };
@@ -88,8 +95,8 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
 }
 
 /**
- * Returns the granted pre-votes that arrived after a majority had been reached, that is, once the real
- * election had started.
+ * Returns the surplus pre-votes: those that were granted after the node already had a majority of pre-votes.
+ * They reach the node during the real election.
  */
 function beyondMajority(preVotes: Exchanges, peers: number): Exchanges {
   return preVotes
@@ -98,7 +105,7 @@ function beyondMajority(preVotes: Exchanges, peers: number): Exchanges {
     .slice(Math.ceil(peers / 2));
 }
 
-/** Yields a step for each configuration entry that a leader sent, in the order in which they were first sent. */
+/** Yields a `members` step for each configuration entry, at the time when a leader first sent the entry. */
 function* configurationChanges(exchanges: Exchanges, { node, nameOf }: NodeMapping): Iterable<StepGroup> {
   const seenEntries = new Set<string>();
   const mapped = (members: readonly NodeId[]): string[] =>
@@ -116,9 +123,9 @@ function* configurationChanges(exchanges: Exchanges, { node, nameOf }: NodeMappi
 }
 
 /**
- * Looks for terms in which the node announced a commit that only a minority had acknowledged. For each such
- * term, yields steps that recreate the situation: the node receives new writes, and the entries reach only
- * that minority.
+ * Looks for terms in which the node, as leader, committed an entry although only a minority had acknowledged
+ * it. For each such term, yields steps that recreate the situation: clients write to the node, and the new
+ * entries reach only that minority.
  */
 function* minorityCommits(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping): Iterable<StepGroup> {
   const appends = exchanges.filter(isAppend);
@@ -144,14 +151,15 @@ function* minorityCommits(exchanges: Exchanges, { node, peers, nameOf }: NodeMap
   }
 }
 
-/** Yields the steps for the requests of other nodes: vote requests, appends and snapshots. */
+/** Converts the requests that other nodes sent into steps: vote requests, AppendEntries and snapshots. */
 function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<StepGroup> {
   const { node, nameOf } = mapping;
   const replication = new Replication(exchanges, mapping);
   let term = 0;
   let voteRequestTerm = 0;
   let leaderAppend: Append | undefined;
-  // The highest index that the current leader has sent to any node, and the highest that has reached this node.
+  // `sent` is the highest log index that the current leader has sent to any node. `received` is the highest
+  // log index that has reached this node.
   let sent = 0;
   let received = 0;
   for (const exchange of exchanges) {
@@ -181,7 +189,7 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
     }
     term = request.term;
     const { prevLogIndex, entries } = exchange.request;
-    // A new leader gets a step even if the node is partitioned and receives nothing from it.
+    // Emit a `lead` step for each new leader, even if a partition keeps the leader's messages from the node.
     if (leaderAppend?.from !== from || leaderAppend.request.term !== term) {
       leaderAppend = exchange;
       sent = received = prevLogIndex;
@@ -190,9 +198,10 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
     const end = lastIndexIn(exchange.request);
     if (reachesNode && entries.length > 0 && end <= received) {
       const back = Math.min(repeatedMax, received - prevLogIndex);
-      // If the duplicate AppendEntries is too long for a step, omit its first entries rather than its last.
-      // The step must keep the number of log entries that follow the duplicate, since a faulty node deletes
-      // those entries.
+      // A `repeat` step holds only a few entries. If the duplicate AppendEntries has more, drop its first
+      // entries and keep its last. The duplicate then ends at the same distance from the end of the node's
+      // log as in the run. That distance matters, because a faulty node truncates its log after the
+      // duplicate.
       const count = Math.min(entries.length, Math.max(1, back - (received - end)));
       yield { atNs, steps: [{ do: 'repeat', back, count }] };
     }
@@ -205,10 +214,12 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
   }
 }
 
-/** Computes how many of the other followers eventually stored the entries of an append. */
+/** Computes how many followers, apart from the node, eventually stored the entries of an AppendEntries. */
 class Replication {
   readonly #peers: number;
-  /** For each term of a leader, the highest index that each other follower acknowledged. */
+  /**
+   * The highest log index that each follower acknowledged, by leader and term. The node itself is left out.
+   */
   readonly #matchIndexes = new Map<string, Map<NodeId, number>>();
   readonly #commitIndexes = new Map<string, number>();
 

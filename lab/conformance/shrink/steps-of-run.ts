@@ -13,7 +13,8 @@ import type { Step } from '../steps/steps.ts';
  */
 const slackNs = 5e7;
 /**
- * The maximum number of consecutive reads, and of consecutive writes. More would only slow down the replay.
+ * The steps keep at most this many reads and this many writes from a series of client requests. More would
+ * only slow down the replay.
  */
 const requestsMax = 2;
 const appendedMax = 8;
@@ -22,8 +23,9 @@ const peerNames = harnessNodes.slice(1);
 const blockingEffects = new Set(['close', 'black-hole', 'hold']);
 
 /**
- * @param isSparse omits client requests that are not evidence of the failure, and adds one write after each
- * election
+ * Converts what `node` experienced in the run into steps.
+ * @param isSparse if true, omits the client requests that are not part of the evidence for the failure, and
+ * adds one write after each election
  */
 export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): readonly Step[] {
   const { voters } = run.facts.plan;
@@ -48,7 +50,7 @@ export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): read
   return steps;
 }
 
-/** Appends the step, or merges it with an earlier one that has the same effect. */
+/** Appends `step` to `steps`. If an earlier step has the same effect, the two are merged into one. */
 function add(steps: Step[], step: Step): void {
   const last = steps.at(-1);
   const isSame = step.do !== 'ask' && JSON.stringify(last) === JSON.stringify(step);
@@ -74,22 +76,25 @@ function add(steps: Step[], step: Step): void {
 }
 
 /**
- * Returns whether the step resends entries up to the very end of the log. A faulty node deletes the entries
- * that follow a duplicate append, so such a step cannot expose that bug.
+ * Returns whether the step resends entries up to the very end of the log. Some faulty nodes truncate their
+ * log after a duplicate AppendEntries. A step that reaches the end leaves nothing to truncate, so it cannot
+ * expose that bug.
  */
 function reachesEnd(step: Step | undefined): boolean {
   return step?.do === 'repeat' && step.count === step.back;
 }
 
-/** Yields the steps for the node's restarts and for changes of its links. */
+/**
+ * Yields a step each time the node restarts, and each time a fault changes which peers the node can reach.
+ */
 function* faultSteps(
   history: readonly HistoryEvent[],
   { node, nameOf }: NodeMapping,
   others: readonly NodeId[],
 ): Iterable<StepGroup> {
   /**
-   * For each active fault, the peers that it makes unreachable. The key is the plan step that injected the
-   * fault.
+   * For each active fault, the peers that the node cannot reach because of the fault. The key is the plan
+   * step that injected the fault.
    */
   const unreachableByFault = new Map<string, readonly NodeId[]>();
   let isPowerCut = false;
@@ -119,9 +124,9 @@ function* faultSteps(
 }
 
 /**
- * The steps that stand for a power cut in the run. The disk stalls, and the node receives an append and a
- * vote request. A faulty node responds to both without having written anything to disk. Then the power is
- * cut.
+ * A power cut in the run is converted into these steps. First the disk stalls, and the node receives an
+ * AppendEntries and a vote request. A faulty node responds to both before its state is on disk. Finally the
+ * power is cut.
  */
 const powerCut: readonly Step[] = [
   { do: 'stall' },
@@ -130,12 +135,14 @@ const powerCut: readonly Step[] = [
   { do: 'restart', power: true },
 ];
 
-/** Writes that no follower can acknowledge, so that a correct node does not report success. */
+/**
+ * Isolates the node and sends it two writes. No follower receives them, so the node must not report success.
+ */
 const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
 /**
- * Returns steps that provoke a stale read. In the run, the node may have been behind only briefly. These
- * steps partition the node instead, so that the result does not depend on timing.
+ * Returns steps that provoke a stale read: the node is partitioned, misses two writes, and receives a read.
+ * In the run, the node may have lagged only briefly. The partition makes the lag independent of timing.
  */
 const staleRead = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'connect', to: [] },
@@ -161,8 +168,9 @@ function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isSparse: bool
 }
 
 /**
- * Returns steps that retry writes: one immediately, and one after a later write. If the node applies that
- * second retry again, the final read returns the older value.
+ * Returns steps that retry two writes. The first write is retried immediately. The second is retried after a
+ * newer write to the same key. If the node wrongly applies the second retry, the final read returns the older
+ * value.
  */
 function retriedWrite(key: 'x' | 'y'): readonly Step[] {
   return [

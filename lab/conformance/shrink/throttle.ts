@@ -1,7 +1,7 @@
 /**
  * Adapts the number of parallel replays to the machine. Starting many nodes at once can stall the lab's own
- * process. The lab then cannot trust the order in which it observed messages, and replays that depend on that
- * order become inconclusive.
+ * process. After a stall, the lab cannot be sure in which order messages arrived, so a replay whose result
+ * depends on that order is inconclusive.
  */
 import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { SearchOptions } from './search.ts';
@@ -9,24 +9,24 @@ import type { SearchOptions } from './search.ts';
 type Replay = SearchOptions['replay'];
 
 /**
- * The maximum number of attempts at a replay that is inconclusive because the lab's process stalled. Retrying
- * is worthwhile: each such attempt ends quickly, and has already seen a likely violation.
+ * How many times a replay is attempted if stalls of the lab's process keep making it inconclusive. Retrying
+ * is worthwhile, because these attempts end quickly and have probably triggered the bug.
  */
 const stalledAttemptsMax = 5;
 /**
- * The maximum number of attempts at a replay that is inconclusive because a wait timed out under load. The
- * number is low, because each attempt takes a whole timeout.
+ * How many times a replay is attempted if it keeps timing out on an overloaded machine. The number is low,
+ * because each attempt waits for a whole timeout.
  */
 const timedOutAttemptsMax = 2;
 /** How much the concurrency limit grows after each replay that was not affected by a stall. */
 const growth = 1 / 4;
 
 /**
- * Wraps `replay` to limit its concurrency, and to repeat attempts that overload made inconclusive. The limit
- * starts at half of `concurrency`. As in TCP congestion control, the limit is halved after a stall and grows
- * slowly otherwise.
- * @param busyMs how long a replay counts against the limit. A replay that takes longer is mostly waiting, and
- * must not block others.
+ * Wraps `replay` to limit how many replays run at once, and to retry replays that are inconclusive because of
+ * overload. The limit starts at half of `concurrency`. As in TCP congestion control, the limit is halved
+ * after a stall of the lab, and grows slowly while there are no stalls.
+ * @param busyMs after this time, a running replay frees its slot for another replay. A replay that takes so
+ * long is mostly waiting, and uses little CPU.
  */
 export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): Replay {
   let limit = Math.ceil(concurrency / 2);

@@ -7,7 +7,7 @@ interface AbsentPeer {
   /** The index of the step. */
   readonly at: number;
   readonly message: string;
-  /** True if the step has no effect at all. Otherwise it still runs with the remaining peers. */
+  /** True if the missing peer makes the whole step do nothing. If false, the step runs without that peer. */
   readonly voidsStep: boolean;
 }
 

@@ -20,13 +20,13 @@ import type { CorrectPeers } from './correct-peers.ts';
 import type { Receivers } from './steps.ts';
 
 /**
- * How long to wait for the node to apply a committed configuration. The node is this slow only on an
+ * How long to wait for the node to apply a committed configuration. A correct node needs this long only on an
  * overloaded machine.
  */
 const appliedMs = 2_000;
 /** How long to wait for a membership change to complete when the node can reach a majority. */
 const changedMs = 3_000;
-/** A node that still reports an outdated configuration after this time violates a rule. */
+/** The node must report the latest cluster configuration within this time, or the scenario fails. */
 const configuredMs = 5_000;
 /**
  * The HTTP status with which a leader rejects a membership change until it has committed an entry of its
@@ -72,7 +72,7 @@ export async function changeByPeer(
   if (!peers.isVoter(name)) peers.stopLeader();
 }
 
-/** Requests a membership change from the node as leader. Returns whether the node remains leader. */
+/** Asks the node, which must be leader, to change the membership. Returns whether the node remains leader. */
 export async function changeByNode(
   peers: CorrectPeers,
   to: MemberLists,
@@ -102,7 +102,8 @@ export async function changeByNode(
 }
 
 /**
- * Throws `ViolationError` if two consecutive configurations of the node have quorums that do not intersect.
+ * Checks the configuration entries that the node has appended as leader. Throws `ViolationError` if a quorum
+ * of one configuration can be disjoint from a quorum of the next.
  */
 function checkConsecutiveConfigurations(calls: readonly Call[], first: VoterConfig | undefined): void {
   let before = first;

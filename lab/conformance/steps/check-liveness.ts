@@ -1,6 +1,6 @@
 /**
- * The final phase of every scenario. All faults are healed, and the node must then work as leader and as
- * follower, in the configuration that the steps ended with. This exposes lasting damage and lost liveness.
+ * The final phase of every scenario. The lab heals all faults, and checks that the node still works both as
+ * leader and as follower. This exposes any lasting damage from the scenario's steps.
  */
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -20,7 +20,7 @@ const keys = ['x', 'y'] as const;
 const staleCandidatesMax = 2;
 /** A node that sends no heartbeat for this many heartbeat intervals is not considered leader. */
 const heartbeatsAwaited = 3;
-/** The final membership change adds this node, or removes it if it is already a voter. */
+/** The liveness check ends with a membership change that adds n6 as a voter, or removes n6 if it is one. */
 const newNode = 'n6';
 
 export async function checkLiveness(executor: StepExecutor): Promise<void> {
@@ -28,8 +28,8 @@ export async function checkLiveness(executor: StepExecutor): Promise<void> {
   peers.history.step = 'the end';
   await executor.resumeNode();
   await executor.resumeDisk();
-  // Wait before reconnecting the peers. The node may have responded to a client too early. That response must
-  // be recorded before the peers acknowledge the write, or the response would look legitimate.
+  // Wait before reconnecting the peers. A faulty node may have acknowledged a write without a majority. The
+  // lab must record that response while the peers are still cut off, or the response would look legitimate.
   await harness.time.wait(heartbeatMs);
   await checkWithoutFakeLeader(executor);
   elections.isUnrestricted = false;
@@ -41,8 +41,8 @@ export async function checkLiveness(executor: StepExecutor): Promise<void> {
 }
 
 /**
- * Asserts that the node becomes or remains leader when no fake peer is leader. This is not required if a peer
- * has a newer log, or if the node is being removed.
+ * If no fake peer is leader, asserts that the node becomes or remains leader. The assertion is skipped if a
+ * peer has a newer log than the node, or if the node is being removed from the cluster.
  */
 async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
   const { harness, peers, elections } = executor;
@@ -72,8 +72,8 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
 }
 
 /**
- * Asserts that the node serves reads, a write and a retry of that write. Returns false instead if a request
- * fails and `isExcused` reports that the node need not be leader.
+ * Asserts that the node serves reads, a write and a retry of that write. When a request fails, `isExcused` is
+ * asked whether the node has a valid reason not to be leader. If so, returns false instead of throwing.
  */
 async function checkServing(
   { harness, clients }: StepExecutor,
@@ -103,7 +103,7 @@ async function checkServing(
   return true;
 }
 
-/** Elects a peer, and asserts that the node accepts its whole log. */
+/** Makes a fake peer the leader, and asserts that the node accepts that leader's whole log. */
 async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promise<void> {
   // Peers with outdated logs request votes, which a correct node rejects.
   const laggards = harness.peers.voters.filter((peer) => !hasLatestLog(harness, peer));
@@ -126,7 +126,7 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   const joint = executor.hasChangedMembers ? await checkLatestConfiguration(executor) : undefined;
   if (await isLeaving(harness)) return;
   await mustSucceed(harness, 'voters-campaign', 'an election win', async () => {
-    // The node may have ignored the last candidate, and still be leader.
+    // The node may still be leader, if it ignored the most recent vote request from a peer.
     if (peers.leader === undefined && (await sendsHeartbeats(harness))) return true;
     await elections.runElection({ by: [...peers.others] });
     return elections.isLeading;
@@ -151,8 +151,8 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
 }
 
 /**
- * Repeats `attempt` until it succeeds. Reaching the liveness timeout is a violation, unless the machine was
- * overloaded.
+ * Repeats `attempt` until it succeeds. If the liveness timeout expires first, the node has violated `rule`.
+ * On an overloaded machine, the timeout makes the result inconclusive instead.
  */
 async function mustSucceed(
   { time }: Harness,
@@ -167,7 +167,7 @@ async function mustSucceed(
     : violation(expected, `${expected} was required of n1, but ${seen}`, rule);
 }
 
-/** Asserts that the leading node replicates its log to all voters. */
+/** Asserts that the node, as leader, replicates its log to all voters. */
 async function checkReplication(harness: Harness): Promise<void> {
   const { index } = harness.peers.latestLog.last;
   const voters = await votersOf(harness);
@@ -187,7 +187,10 @@ async function isLeaving(harness: Harness): Promise<boolean> {
   return !(await votersOf(harness)).includes(realNode);
 }
 
-/** Elects a peer if possible. In some configurations that requires the node's vote. */
+/**
+ * Makes any fake peer the leader, if possible. If the peers alone are not a quorum, a peer first requests the
+ * node's vote.
+ */
 async function electAnyone(peers: CorrectPeers): Promise<void> {
   if (peers.leader === undefined) await peers.electPeer();
   if (peers.leader !== undefined) return;

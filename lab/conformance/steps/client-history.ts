@@ -34,7 +34,8 @@ export interface Anomaly {
 
 export class ClientHistory {
   /**
-   * The running step, such as "step 3". The explanation of an anomaly uses it to say when an operation ran.
+   * The name of the current step, such as "step 3". It is stored with each operation, so that an error
+   * message can say when the operation ran.
    */
   step = 'the beginning';
   readonly #nowMs: () => number;

@@ -20,8 +20,9 @@ export function isVoterIn({ voters, outgoing }: VoterConfig, node: NodeId): bool
 }
 
 /**
- * Returns the sequence of configurations that leads to the members `to`. It goes through a joint
- * configuration if the node supports that, and otherwise changes one voter at a time.
+ * Returns the configuration entries that change the membership to `to`. A change of several voters goes
+ * through a joint configuration if `supportsJoint` is true. Without that support, each entry changes one
+ * voter.
  */
 export function changesTo(
   { voters, joint, learners: others }: Configuration,

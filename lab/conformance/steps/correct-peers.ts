@@ -1,7 +1,7 @@
 /**
- * Drives the fake peers so that they follow Raft for any sequence of steps: a peer becomes leader only with a
- * quorum of votes, and commits only what a quorum has. Shrinking can therefore remove any step without making
- * the peers faulty.
+ * Drives the fake peers so that they follow Raft for any sequence of steps. A peer becomes leader only with a
+ * quorum of votes, and commits an entry only when a quorum has stored it. Shrinking can therefore remove any
+ * step without making the peers faulty.
  */
 import type { RpcResponse, Call, Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -28,17 +28,17 @@ interface OpenWrite {
   readonly end: ReturnType<ClientHistory['invoke']>;
 }
 
-/** How long to wait for the node's vote. The usual response time (`harness.paceMs`) is added to it. */
+/** How long to wait for the node's vote, on top of the node's usual response time (`harness.paceMs`). */
 const voteMs = 150;
 /**
- * A leader may serve lease reads for one minimum election timeout after its last acknowledged heartbeat.
- * Before electing another leader, the peers wait for that timeout times this factor, which allows for clock
- * drift.
+ * As leader, the node may serve lease reads for one minimum election timeout after its last acknowledged
+ * heartbeat. The peers wait for this lease to expire before they elect another leader. They multiply the wait
+ * by this factor, to allow for clock drift.
  */
 const leaseFactor = 1.2;
 /**
- * How many fake leaders in a row try to replicate an append. One leader may not suffice: if the node's
- * election timer fires, the node's higher term makes the fake leader step down.
+ * The maximum number of attempts to replicate an append, each with a new fake leader. An attempt fails if the
+ * node's election timer fires, because the node's higher term makes the fake leader step down.
  */
 const appendTries = 3;
 
@@ -58,7 +58,7 @@ export class CorrectPeers {
   successor: NodeId | undefined;
   /** All voter configurations so far. */
   readonly voterConfigs: VoterConfig[];
-  /** The peers whose messages reach the node. The opposite direction may still be cut. */
+  /** The peers whose messages reach the node. Messages from the node to these peers may still be dropped. */
   connected: ReadonlySet<NodeId>;
   /** The previous fake leader, which may not know yet that it was deposed. */
   formerLeader: FakeLeader | undefined;
@@ -68,7 +68,7 @@ export class CorrectPeers {
   #openWrites: OpenWrite[] = [];
   /** The index in `commands.writes` of the next unused write. */
   #nextWrite = 0;
-  /** The peer that the node voted for, by term. */
+  /** For each term, the peer that the node voted for. */
   readonly #votesOfNode = new Map<number, NodeId>();
   /** The term of the latest election, whether the candidate was a peer or the node. */
   #electionTerm = 0;
@@ -139,8 +139,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Deposes a fake leader that has seen a later term in a response from the node. On an overloaded machine
-   * this can also happen between two steps.
+   * Makes a fake leader step down because the node responded with a later term. On an overloaded machine,
+   * such a response can also arrive between two scenario steps.
    */
   stepDown(leader: FakeLeader, term: number): void {
     this.#observeTerm(term, leader.name);
@@ -216,7 +216,8 @@ export class CorrectPeers {
     for (const peer of [wanted, ...this.others.filter((other) => other !== wanted)]) {
       if (!this.isVoter(peer)) continue;
       const { term, vote } = this.#fakes.follower(peer);
-      // A term must not be won twice, or two different logs could grow in it.
+      // Reuse the current term only if no peer has led it yet. Two leaders in one term could write
+      // conflicting entries.
       const isCandidate =
         term > this.#ledTerm &&
         vote === peer &&
@@ -228,8 +229,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Appends writes or a configuration at the fake leader, replicates them, and commits them if a quorum has
-   * them.
+   * Appends writes or a configuration entry to the fake leader's log, and replicates the new entries. Commits
+   * them if a quorum has stored them.
    */
   async append(keys: readonly string[], receivers: Receivers, configuration?: Configuration): Promise<void> {
     let isWritten = false;
@@ -254,8 +255,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Appends a client write to the log of a fake leader. Does nothing if all entries that were recorded for
-   * this key have been used.
+   * Appends a client write to the log of a fake leader. The log entry is one that the lab recorded from the
+   * node beforehand. Does nothing if no unused entry for this key is left.
    */
   appendWrite(leader: FakeLeader, key: string): void {
     const { writes } = this.harness.commands;
@@ -275,7 +276,9 @@ export class CorrectPeers {
     return isQuorum(voterConfigOf(this.configurationOf(peer)), isIn);
   }
 
-  /** Makes `peer` the leader of `term` if a quorum would vote for it, and returns whether it did. */
+  /**
+   * Makes `peer` the leader of `term` if a quorum would vote for it. Returns whether `peer` became leader.
+   */
   #win(peer: NodeId, term: number): boolean {
     const { log } = this.#fakes.follower(peer);
     const voters = this.others.filter((voter) => {
@@ -288,9 +291,9 @@ export class CorrectPeers {
       this.#isQuorum(peer, (voter) => [...some, ...votesOfNode].includes(voter));
     if (!isElectedBy(voters)) return false;
     this.stopLeader();
-    // Only a minimal quorum of peers enters the new term, if possible without the previous leader. The other
-    // peers stay in their old terms. A later step can then still make one of them a rival candidate in the
-    // new term.
+    // Move only a minimal quorum of peers to the new term, leaving out the previous leader if possible. The
+    // other peers have not voted in the new term, so a later step can make one of them a rival candidate in
+    // that term.
     let needed = voters;
     for (const voter of [this.formerLeader?.name, ...voters.toReversed()]) {
       const fewer = needed.filter((other) => other === peer || other !== voter);
@@ -311,13 +314,13 @@ export class CorrectPeers {
       (peer) => peer !== leader.name && members.has(peer) && this.#fakes.follower(peer).term <= leader.term,
     );
     // If `receivers` is `most`, every peer except the previous leader gets the entries, as if that leader
-    // were still partitioned. The previous leader thus keeps any entries that only it has.
+    // were still partitioned. The previous leader's unreplicated entries are thus not overwritten.
     const before = this.formerLeader?.name ?? others.at(-1);
     const allButOne = others.filter((peer) => peer !== before);
     const holding = [leader.name, ...allButOne, ...(this.isConnected(leader.name) ? [realNode] : [])];
     const isMajority = this.#isQuorum(leader.name, (voter) => holding.includes(voter));
-    // After a membership change, the peers without the previous leader may be too few for a quorum. `most`
-    // then means every peer.
+    // After a membership change, a quorum may be impossible without the previous leader. In that case, `most`
+    // includes the previous leader too.
     const most = isMajority ? allButOne : others;
     const holders = { all: others, most, one: others.slice(0, 1), none: [] }[receivers];
     for (const peer of holders) {
@@ -333,7 +336,10 @@ export class CorrectPeers {
     if (own.term < term) own.enter(term);
   }
 
-  /** Commits the last entry if a quorum has it and it is from the leader's own term (Raft §5.4.2). */
+  /**
+   * Commits the leader's last entry, if a quorum has stored it and it is from the leader's term (Raft
+   * §5.4.2).
+   */
   #commit(leader: FakeLeader): void {
     const { last } = leader.log;
     const has = (voter: NodeId): boolean =>

@@ -20,8 +20,8 @@ interface ClientWrite {
   /** Completes the operation in the history. Undefined once the outcome is known. */
   end: ReturnType<ClientHistory['invoke']> | undefined;
   /**
-   * True if no attempt of the write can have taken effect. A retry is then recorded as a new operation in the
-   * history.
+   * True if the write has certainly not taken effect: it is unsent, or the node rejected every attempt. The
+   * next attempt is recorded in the history as a new operation.
    */
   isRefused: boolean;
   isUnknown: boolean;
@@ -36,7 +36,7 @@ type WriteStep = Omit<StepOf<'write'>, 'do' | 'key'> & { readonly key: string };
 type OpenFlag = Pick<StepOf<'write'>, 'open'>;
 
 /**
- * How long to wait for a response that a correct node sends at once. The node is this slow only on an
+ * How long to wait for a response that a correct node sends at once. The timeout is generous, to allow for an
  * overloaded machine.
  */
 const responseTimeoutMs = 2_000;
@@ -61,8 +61,8 @@ export class NodeClients {
   /** Resolves with the type of the outcome, or with undefined if no response came in time. */
   write({ key, client, large, open }: WriteStep): Promise<Outcome['type'] | undefined> {
     const number = this.#writes.length + 1;
-    // Use other client names than during the probing of the node. The snapshot that was recorded during
-    // probing may contain sessions for the names used then.
+    // These client names must differ from the names that the lab used when it probed the node. The snapshot
+    // from that probe may still contain sessions of the earlier clients.
     const name = `tester${client ?? 1}`;
     // A client has only one request in flight, so a concurrent write uses a new client.
     const isBusy = this.#writes.some(({ id, waiting }) => waiting > 0 && id.startsWith(`${name}/`));

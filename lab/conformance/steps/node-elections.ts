@@ -24,7 +24,8 @@ import type { CorrectPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
 
 /**
- * How long to wait for an election that the node can win. It takes this long only on an overloaded machine.
+ * How long to wait for the node to win an election. The timeout is generous, to allow for an overloaded
+ * machine.
  */
 const electionWaitMs = 3_000;
 /** How long to wait for the node to replicate its log to reconnected peers. */
@@ -43,7 +44,9 @@ export class NodeElections {
   #heartbeatsOnly: ReadonlySet<NodeId> = new Set();
   /** Peers that delay their responses until the next `connect` step. Heartbeat responses are not delayed. */
   #slow: ReadonlySet<NodeId> = new Set();
-  /** What happens to the node's vote request to each peer. Set only during an `elect` step. */
+  /**
+   * For each peer, whether the node's vote request is delivered or refused. Set only during an `elect` step.
+   */
   #electors: ReadonlyMap<NodeId, Delivery> | undefined;
   /** Peers whose votes are delayed until the node's next election. */
   #late: ReadonlySet<NodeId> = new Set();
@@ -79,8 +82,9 @@ export class NodeElections {
       this.#electionTerm = Math.max(this.#electionTerm, call.term);
       const delivery = this.#electors?.get(to) ?? 'lost';
       if (delivery === 'delivered' && isLate) return 'held';
-      // `refused` makes a peer pretend to have voted for itself, which is possible only in a term that the
-      // peer has not entered yet. Otherwise the peer responds according to its actual state.
+      // `refused` makes a peer pretend to have voted for itself in the request's term. If the peer has
+      // already entered that term, pretending could contradict its real vote, so the request is delivered
+      // normally.
       return delivery === 'refused' && this.#harness.peers.follower(to).term >= call.term
         ? 'delivered'
         : delivery;
@@ -91,8 +95,8 @@ export class NodeElections {
   }
 
   /**
-   * Changes which peers the node is connected to. If the node is leader, waits until it has sent the
-   * connected peers their missing entries or a snapshot.
+   * Changes which peers the node is connected to. If the node is leader, waits until the node has brought the
+   * connected peers up to date.
    */
   async connect(step: Omit<StepOf<'connect'>, 'do'>): Promise<void> {
     const { to, beats = [], hears: inbound = [], late = [], open } = step;
@@ -105,11 +109,11 @@ export class NodeElections {
     if (!this.isLeading || open === true) return;
     const { index } = peers.latestLog.last;
     const haveAll = (): boolean => peers.voters.every((peer) => !to.includes(peer) || peers.has(peer, index));
-    // A timeout is not a violation here, so the steps continue.
+    // Continue after a timeout. The node is not required to finish replicating during this step.
     await completes(time.until('n1 sends its log', haveAll, { withinMs: catchUpWaitMs }));
   }
 
-  /** Stops the fake leader, lets the node start an election, and waits for its result. */
+  /** Stops the fake leader, lets the node start an election, and waits for the election's result. */
   async runElection({ by, against = [], late = [] }: Omit<StepOf<'elect'>, 'do'>): Promise<void> {
     const peers = this.#peers;
     const since = this.#harness.peers.received.length;
@@ -119,8 +123,8 @@ export class NodeElections {
       ...against.map((peer) => [peer, 'refused'] as const),
       ...by.map((peer) => [peer, 'delivered'] as const),
     ]);
-    // The votes of the peers in `late` are delayed only if the other peers and the node form a quorum.
-    // Otherwise the node would never win its pre-vote.
+    // Delay the votes of the peers in `late` only if the node can reach a quorum without those peers. If it
+    // cannot, the node would never win its pre-vote, and the real election would not start.
     this.#late = new Set(this.#isMajority((peer) => !late.includes(peer)) ? late : []);
     const isVoter = isVoterIn(this.#config, realNode);
     // A correct leader sends TimeoutNow only to a voter that has its whole log.
@@ -163,8 +167,8 @@ export class NodeElections {
   }
 
   /**
-   * Returns whether the node wins if the peers in `by` receive its vote request. A peer votes for the node
-   * only if the request passes the up-to-date check.
+   * Returns whether the node would win the election if the peers in `by` received its vote request. A peer
+   * votes for the node only if the node's log is at least as up to date as the peer's.
    */
   #canWin(request: Call, by: readonly NodeId[]): boolean {
     if (!isCampaign(request)) return false;

@@ -16,8 +16,8 @@ import type { StalledDisk } from './stalled-disk.ts';
 
 const responseTimeoutMs = 1_000;
 /**
- * The maximum number of AppendEntries in one catch-up. Each rejection halves `nextIndex`, so this is enough
- * for the longest log that a scenario can build.
+ * The maximum number of AppendEntries that a fake leader sends to bring the node up to date. Each rejection
+ * halves `nextIndex`, so this number is enough for the longest log that a scenario can build.
  */
 const attemptsMax = 20;
 
@@ -110,8 +110,8 @@ export class Replicator {
   }
 
   /**
-   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` does not skip the first
-   * entry after that snapshot. The snapshot is thus sent only if the node rejects that entry too.
+   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` first stops at the entry
+   * just after the snapshot. The leader sends the snapshot only if the node rejects that entry too.
    */
   #backOff(previous: number): void {
     const half = Math.ceil(previous / 2);

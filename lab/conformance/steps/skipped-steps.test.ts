@@ -60,8 +60,8 @@ test('fuzzing omits disk faults and reports that', async () => {
   const enough = new AbortController();
   const { open } = targetWithoutRoot();
   let opened = 0;
-  // Stop fuzzing once a few seeds have run, which is measured by the number of opened clusters. One cluster
-  // checks the disks, and one probes the node. The first seeds open further clusters, because they use
+  // Stop fuzzing after a few seeds. The number of opened clusters serves as the measure of progress: one
+  // cluster checks the disks, one probes the node, and the first few seeds open more, because they use
   // different numbers of voters.
   const counting: TestTarget['open'] = (settings) => {
     opened += 1;

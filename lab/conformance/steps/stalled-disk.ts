@@ -10,7 +10,10 @@ import { realNode } from '../harness/settings.ts';
 
 export class StalledDisk {
   readonly #harness: Harness;
-  /** When the stall started, and a term that is higher than all terms before the stall. */
+  /**
+   * Set while the disk is stalled. `atMs` is when the stall began, and `term` is higher than any term used
+   * until then.
+   */
   #since: { readonly atMs: number; readonly term: number } | undefined;
   /** The entries that were created during the stall, which the node therefore cannot have persisted. */
   #unsaved: Position[] = [];
@@ -47,7 +50,7 @@ export class StalledDisk {
   }
 
   #mustBeOnDisk(action: string): void {
-    // A stall may end by itself after `stallMsMax`.
+    // A disk stall may end by itself after `stallMsMax`, so a later response proves nothing.
     if (this.#since === undefined || this.#harness.time.nowMs - this.#since.atMs > stallMsMax) return;
     const found = checkPersistedBeforeSent(realNode, { kind: 'stalled-disk', action });
     const expected = 'no response before the state is on disk';

@@ -1,4 +1,7 @@
-/** Steps in virtual time: a mutant fails with the expected rule, and a correct node passes any sequence. */
+/**
+ * Runs scenario steps in virtual time. Each mutant must violate the expected rule, and a correct node must
+ * pass every sequence of steps.
+ */
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
@@ -117,8 +120,8 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   [
     'installs-without-restoring',
     'answers',
-    // The snapshot contains client sessions. The client that writes here must not be confused with those
-    // clients.
+    // The snapshot contains the sessions of earlier clients. This write also checks that the lab's new client
+    // does not reuse one of those sessions.
     [{ do: 'behind' }, { do: 'elect', by: ['n2', 'n3'] }, { do: 'write', key: 'x' }],
   ],
   ['installs-old-snapshots', 'runs-on', [{ do: 'behind' }, write('all', 2), { do: 'install' }]],

@@ -127,7 +127,10 @@ export class StepExecutor {
     }
   }
 
-  /** Gives every fake voter the learned snapshot, while the node's log is still empty. */
+  /**
+   * Starts every fake voter with a snapshot that the lab recorded earlier, while the node's log is still
+   * empty.
+   */
   #startBehind(): void {
     const { call, holds } = learnedSnapshot(this.harness);
     this.#startedBehind = true;
@@ -211,15 +214,16 @@ export class StepExecutor {
 
   async #restart({ power }: StepOf<'restart'>): Promise<void> {
     this.elections.isLeading = false;
-    // End the stalled-disk check before the kill. A process that is blocked on its disk may run for a moment
-    // before dying, and a response sent in that moment is not a violation.
+    // Stop checking for responses during the disk stall before killing the node. A process that was blocked
+    // on its disk may run for a moment before dying, and is allowed to respond in that moment.
     this.peers.disk.resume();
     if (this.peers.replicator !== undefined) this.peers.replicator.hasRestarted = true;
     try {
       await this.harness.restart(power === true ? 'power-cut' : 'kill');
       if (this.hasChangedMembers) await refreshVoterConfigs(this.peers);
     } catch (error) {
-      // Only an exit is a violation. A correct node may start slowly on an overloaded machine.
+      // Report a crash only if the node exited. A timeout is not a crash, because a correct node may start
+      // slowly on an overloaded machine.
       if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
       throw crashViolation(error.message, error.output);
     }

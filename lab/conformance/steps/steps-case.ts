@@ -19,8 +19,8 @@ export function stepsCase(
 ): TestCase<CheckName> {
   return {
     name: 'steps',
-    // The default rule. It is reported only for a malformed message, since every other violation names its
-    // own rule.
+    // A failure that names no rule is reported under this rule. In a sequence of steps, the only such failure
+    // is a malformed message.
     rule: 'messages',
     otherChecks: ['answers', 'runs-on'],
     source: 'Raft §5',
@@ -37,8 +37,9 @@ export function stepsCase(
       }
       harness.stepNumber = steps.length + 1;
       await checkLiveness(executor);
-      // If the probing of the node was cut short, the fake leaders may have had no entries for some writes.
-      // The scenario is then inconclusive instead of passed.
+      // The fake leaders append log entries that the lab recorded from the node beforehand. If that recording
+      // was incomplete, some writes may have been left out, so report the scenario as inconclusive, not
+      // passed.
       if (harness.commands.obstacle !== undefined) throw harness.commands.obstacle;
     },
   };

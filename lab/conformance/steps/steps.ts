@@ -41,9 +41,9 @@ export const stepSchema = z.discriminatedUnion('do', [
    */
   z.strictObject({ do: z.literal('append'), writes: few, peers: holders }),
   /**
-   * The fake leader resends `count` entries that the node has already acknowledged, starting with the last
-   * `back` acknowledged entries. For example, if index 10 is acknowledged, `back: 3, count: 2` resends 8 and
-   * 9.
+   * The fake leader resends entries that the node has already acknowledged. It goes back `back` entries, and
+   * resends `count` entries from there. For example, if the node has acknowledged index 10, `back: 3, count:
+   * 2` resends 8 and 9.
    */
   z.strictObject({ do: z.literal('repeat'), back: few, count: few }),
   /**
@@ -51,7 +51,7 @@ export const stepSchema = z.discriminatedUnion('do', [
    * AppendEntries after the next one.
    */
   z.strictObject({ do: z.literal('echo') }),
-  /** A delayed append from the previous fake leader arrives. */
+  /** The node receives a delayed AppendEntries from the previous fake leader. */
   z.strictObject({ do: z.literal('late') }),
   /**
    * The node starts an election. The peers in `by` vote for the node, those in `against` vote for themselves,
@@ -65,8 +65,9 @@ export const stepSchema = z.discriminatedUnion('do', [
     late: peers.optional(),
   }),
   /**
-   * The current leader, which may be the node, changes the membership. With `half`, a fake leader stops in
-   * the joint configuration. `peers` is how many other peers receive the entry of a fake leader.
+   * The current leader, which may be the node, changes the membership. Two fields apply only to a fake
+   * leader: `half` leaves the change unfinished, in the joint configuration, and `peers` is how many other
+   * peers receive the configuration entry.
    */
   z
     .strictObject({
@@ -100,7 +101,10 @@ export const stepSchema = z.discriminatedUnion('do', [
    */
   z.strictObject({ do: z.literal('retry'), back: z.union([z.literal(0), z.literal(1)]), open }),
   z.strictObject({ do: z.literal('read'), key, open }),
-  /** A client sends a compare-and-set that expects the value that was last written at the node. */
+  /**
+   * A client sends a compare-and-set. The expected value is the last value that a client wrote through the
+   * node.
+   */
   z.strictObject({ do: z.literal('swap'), key, open }),
   /**
    * The node is told to transfer leadership to `peer`. That peer takes over when it receives TimeoutNow,
@@ -149,7 +153,10 @@ const needs: Partial<Record<Step['do'], Feature>> = {
   transfer: 'transfer',
 };
 
-/** Returns the feature that the step requires, unless it is among `features`. */
+/**
+ * Returns the feature that the step needs, if it is missing from `features`. Returns undefined if nothing is
+ * missing.
+ */
 export function missingFeature(step: Step, features: Iterable<string>): Feature | undefined {
   const feature = step.do === 'members' && step.half === true ? 'joint' : needs[step.do];
   return feature === undefined || [...features].includes(feature) ? undefined : feature;

@@ -28,7 +28,10 @@ const unscaled = { factor: 1 };
 
 export interface ItemResult {
   readonly status: ItemStatus;
-  /** The exit code of the drill command. 0 means that the drill continues: the item passed or was skipped. */
+  /**
+   * The exit code of `raft-lab drill`. It is 0 if the rubric item passed or was skipped, in which case the
+   * drill continues with the next item.
+   */
   readonly exitCode: ExitCode;
   /** The verdict on the run. Set only if the rubric item ran a plan. */
   readonly judgement?: Judgement;
@@ -48,8 +51,8 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
   };
 
   /**
-   * Runs the rubric item's contract checks, if it has any, and records the features that the node lists in
-   * its status. Returns false if aborted.
+   * Runs the rubric item's checks of the node contract, if there are any. Also records the features that the
+   * node lists in `/status`. Returns false if aborted.
    */
   const examine = async (item: Item): Promise<boolean> => {
     const sections = item.kind === 'contract' ? item.sections : [];
@@ -115,8 +118,9 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       return lists('rpc') ? items.toSorted((a, b) => rank(a) - rank(b)) : items;
     },
     /**
-     * Runs a rubric item as `raft-lab grade` does, but runs a plan with only the first seed. If the lab
-     * itself made the run inconclusive, the run is retried. Resolves with undefined if aborted.
+     * Runs a rubric item as `raft-lab grade` does, except that a test plan runs with only its first seed. A
+     * run is retried if the lab, rather than the node, made it inconclusive. Resolves with undefined if
+     * aborted.
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');

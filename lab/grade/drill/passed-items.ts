@@ -39,8 +39,8 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
 /**
- * Returns the key that records a rubric item as skipped rather than passed. On a machine without disk faults,
- * an item runs with plain kills instead. If that run finds no violation, the item counts as skipped.
+ * Returns the key that marks a rubric item as skipped in `drill.json`. For example, a machine that cannot
+ * inject disk faults runs the item with plain kills instead. Passing that weaker test is recorded as skipped.
  */
 export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
 

@@ -1,6 +1,6 @@
 /**
- * Stores reproducers for the bugs that `raft-lab drill` has found. Each later drill replays them first, until
- * the bugs are fixed.
+ * Stores reproducers for the bugs that `raft-lab drill` has found. Every later drill starts by replaying
+ * these reproducers, until the bugs are fixed.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
