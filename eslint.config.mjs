@@ -9,7 +9,9 @@ const restrictedSyntax = [
   { selector: 'ExportDefaultDeclaration', message: 'Export a name.' },
 ];
 
-/** Four words in a row, in the argument of a matcher. */
+/**
+ * Matches four words in a row. The rule below uses it to detect sentences in the arguments of Jest matchers.
+ */
 const sentence = '/[a-z]+,? [a-z]+,? [a-z]+,? [a-z]+/i';
 const sentenceInMatcher = {
   selector: `CallExpression[callee.property.name=/^to(Be|Equal|StrictEqual|Match|Contain|Throw|Have)/] :matches(Literal[raw=${sentence}], TemplateElement[value.raw=${sentence}]):not(.callee *)`,
@@ -82,7 +84,7 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-deprecated': 'off' },
   },
   {
-    // Starters declare things that only later chapters use.
+    // The starter code for students declares things that only later chapters of the course use.
     files: ['examples/starters/**/*.ts'],
     rules: { '@typescript-eslint/no-unused-vars': 'off' },
   },

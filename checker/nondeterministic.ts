@@ -1,4 +1,7 @@
-/** Checks a nondeterministic object as a deterministic one whose state is the set of possible states. */
+/**
+ * Converts a nondeterministic model into a deterministic one. Each state of the new model is the set of
+ * states that the original could be in.
+ */
 import type { Model, ModelState } from './model.ts';
 import { structuralKey } from './search/structural-key.ts';
 

@@ -10,8 +10,9 @@ import { casRegister } from './models/register.ts';
 const model = casRegister<number>({ initial: initialNumber });
 
 /**
- * Returns the history as it was at time `position`. Operations that return later get an unknown outcome.
- * Operations with the outcome `fail` are the exception: they count as failed from the start.
+ * Returns the history as it was at time `position`. A successful operation that has not returned yet gets an
+ * unknown outcome. A failed operation counts as failed even before it returns.
+ * @param isOver whether an operation with this return time has already returned
  */
 function known(history: readonly RegisterOperation[], isOver: (end: number) => boolean, position: number) {
   return history
@@ -55,8 +56,8 @@ describe('the longest linearizable prefix', () => {
     }
     expect(seen.whole).toBeGreaterThan(500);
     expect(seen.broken).toBeGreaterThan(500);
-    // The search sees the whole history, including the future responses of open operations. So in some
-    // histories, the search should hit the violation before the linearizable prefix ends.
+    // The search knows in advance what each open operation will return. So in some histories, it should
+    // detect the violation before it reaches the end of the linearizable prefix.
     if (engine === 'search') expect(seen.later).toBeGreaterThan(0);
   });
 

@@ -37,7 +37,7 @@ export function longestPrefix(
   return order === undefined ? undefined : { until, completing: broken.id, order };
 }
 
-/** Returns the operation at whose return the history became illegal. */
+/** Returns the first operation whose response makes the history non-linearizable. */
 function findFirstIllegal(
   model: Model,
   possible: readonly Operation[],
@@ -50,9 +50,9 @@ function findFirstIllegal(
       if (report.verdict === 'undecided') break;
     }
   }
-  // The monitor does not apply, so use binary search. Start at `completing`, the return at which the main
-  // search got stuck. The main search could see the future responses of open operations. So it may have got
-  // stuck before the true end of the prefix, but never later.
+  // The monitor does not apply, so use binary search. Start at `completing`, the operation at which the main
+  // search got stuck. The prefix ends there or later: the main search can get stuck early, because it knows
+  // in advance what each open operation will return.
   const { operation, isFirst } = findIllegalReturn(model, possible, allowance, completing);
   return isFirst ? operation : undefined;
 }

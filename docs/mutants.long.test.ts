@@ -12,8 +12,8 @@ import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-pa
 
 const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
 /**
- * Rules that need not catch a mutant, because `sim-invariants.test.ts` already shows that the simulator
- * reports their violations.
+ * Rules that are not required to detect a mutant here. `sim-invariants.test.ts` already shows that the
+ * simulator reports their violations.
  */
 const exempt: readonly InvariantName[] = ['log-matching', 'committed-never-changes', 'equal-applied-hash'];
 const checkedRules = deciders()
@@ -23,8 +23,8 @@ const checkedRules = deciders()
   .map(({ rule }) => rule);
 
 /**
- * Rules that docs/mutants.md never lists as catching a mutant, because the mutant violates another rule
- * first. Each is mapped to a mutant that violates it later in the run.
+ * Maps a rule to a mutant that violates it, but only after violating another rule. docs/mutants.md lists only
+ * the first violated rule, so these rules never appear there.
  */
 const later: Partial<Record<InvariantName, string>> = {
   'earlier-terms-ignored': 'obeys-old-leaders',

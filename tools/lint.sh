@@ -16,7 +16,7 @@ need() {
   command -v "$1" >/dev/null || fail "$1 is not on the PATH. $2"
 }
 
-# Runs one linter. A finding fails the script at its end, so that one run shows all findings.
+# Runs one linter. If it finds problems, the script continues and fails at the end, so that all problems are shown.
 run() {
   "$@" || failed=1
 }
@@ -38,7 +38,7 @@ select_files() {
 }
 
 install_linters() {
-  # The copy of the list is written last, so an interrupted installation starts again.
+  # A copy of linters.txt marks a complete installation. It is written last, so an interrupted installation is redone.
   if cmp -s tools/linters.txt "$linters/linters.txt" && "$linters/bin/mypy" --version &>/dev/null; then return; fi
   local remedy='Install Python 3.10 or newer with its venv module (Debian, Ubuntu: apt install python3-venv).'
   need python3 "$remedy"
@@ -59,11 +59,13 @@ lint_python() {
   fi
   run "$linters/bin/ruff" check --quiet "${files[@]}"
   run "$linters/bin/ruff" format --quiet --diff "${files[@]}"
-  # Each folder is a program of its own, and several have a node.py, so mypy gets one at a time. Tests need no annotations.
+  # Run mypy on one folder at a time, because each is a separate program and several have a node.py.
+  # Tests are left out, because they need no type annotations.
   local folder
   select_files "$(sources '*.py' ':!*/tests/*' ':!*/testdata/*' ':!examples/class/does-not-build' | sed 's|/[^/]*$||' | sort -u)"
   for folder in "${files[@]}"; do
-    # A package is checked with the program that imports it. The PySyncObj node imports modules of examples/python.
+    # Skip packages: mypy checks them as part of the program that imports them.
+    # MYPYPATH is set because the PySyncObj node imports modules from examples/python.
     [[ -f $folder/__init__.py ]] || MYPYPATH=examples/python run "$linters/bin/mypy" --no-error-summary "$folder"/*.py
   done
 }

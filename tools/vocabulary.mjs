@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 
-/** Retired everywhere, each with its replacement. */
+/** Words that must not be used anywhere, each with its replacements. */
 const retired = [
   ['(un)?answer(s|ed|ing)?', 'response, respond, result'],
   ['questions?|askable', 'test case'],
@@ -36,7 +36,7 @@ const retired = [
   ['whoever|anew', 'a named subject; again'],
 ];
 
-/** Ordinary words in a sentence, but retired as a part of a name. */
+/** Words that are allowed in sentences, but not in names. */
 const retiredInNames = [
   ['ask(s|ed|ing)?', 'request, run, query'],
   ['tell(s|ing)?|told|says?|said', 'describe, report, message'],
@@ -45,7 +45,7 @@ const retiredInNames = [
   ['in words', 'describe, format'],
 ];
 
-/** Captured output, files of released versions, and this file. */
+/** The files that are not checked: captured output, files of released versions, and this file. */
 const exempt =
   /^(docs\/released\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
 
@@ -71,7 +71,7 @@ function matches(text, rules) {
   return rules.flatMap(([pattern, use]) => [...text.matchAll(pattern)].map(([word]) => ({ word, use })));
 }
 
-/** The retired words of one line. */
+/** Returns the retired words that occur in a line. */
 function check(line) {
   const found = [];
   const sentence = line

@@ -1,11 +1,11 @@
 /**
- * A union-find structure that tracks when a queue can have been empty. Time is divided into numbered slots. A
- * slot is "occupied" if the queue certainly held an element then, and "free" otherwise.
+ * A union-find structure that tracks when a queue might have been empty. Time is divided into numbered slots.
+ * A slot is "occupied" if the queue certainly held an element then, and "free" otherwise.
  */
 export class FreeSlots {
   /**
-   * For each time slot, the slot itself if the queue can have been empty then, and otherwise a later slot.
-   * Following these links leads to the next slot in which the queue can have been empty.
+   * Links that lead to the next free slot. A free slot points to itself, and an occupied slot points to a
+   * later slot.
    */
   readonly #next: Int32Array;
 
@@ -22,7 +22,7 @@ export class FreeSlots {
     }
   }
 
-  /** Returns the first time slot, from `slot` on, in which the queue can have been empty. */
+  /** Returns the first free slot at or after `slot`. */
   first(slot: number): number {
     let root = slot;
     for (let next = this.#next[root] ?? 0; next !== root; next = this.#next[root] ?? 0) {

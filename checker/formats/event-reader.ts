@@ -107,7 +107,10 @@ export class EventReader {
     return this.#times !== undefined;
   }
 
-  /** Whether a field other than `time` may hold a timestamp, even if it was not used. */
+  /**
+   * Whether the events have a field besides `time` that looks like a timestamp. The reader may or may not
+   * have used that field.
+   */
   get mayHaveOtherTime(): boolean {
     return this.#timeField !== undefined || this.#mayHaveUnreadTime;
   }
@@ -208,8 +211,8 @@ export class EventReader {
     }
     const name = String(process);
     const earlierNumber = this.#numbers.get(name);
-    // If the first event of a named process is `info`, the process is not a client. It gets no process
-    // number, and the event is skipped.
+    // A process whose first event has the type `info` is not a client. It gets no number, and the event is
+    // skipped.
     if (earlierNumber !== undefined || type === 'info') return earlierNumber;
     const number = -1 - this.#numbers.size;
     this.#numbers.set(name, number);

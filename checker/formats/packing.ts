@@ -6,7 +6,7 @@ export interface Packing {
   readonly command: string;
 }
 
-/** The number of bytes at the start of a file that are enough to recognize any of the formats below. */
+/** Reading this many bytes from the start of a file is enough to recognize any of the formats below. */
 export const signatureBytes = 512;
 
 /**

@@ -2,8 +2,8 @@
 import { isMap, isSet, structuralKey } from './structural-key.ts';
 
 /**
- * A long array is hashed from a sample: this many elements from its start, as many from its end, and as many
- * evenly spaced.
+ * A long array is hashed from three samples of this size: its first elements, its last elements, and evenly
+ * spaced elements.
  */
 const sampled = 8;
 const mostWhole = 3 * sampled;

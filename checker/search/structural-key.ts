@@ -2,14 +2,15 @@
  * Serializes plain data to a canonical string: two values get the same key iff they are structurally equal.
  */
 
-/** The value is not plain data, so it has no key: functions, symbols, and instances of classes. */
+/** Thrown for a value that is not plain data: a function, a symbol, or an instance of a class. */
 export class NotPlainDataError extends Error {
   override readonly name = 'NotPlainDataError';
 }
 
 /**
- * Objects, arrays, maps and sets are compared by content, and numbers like `Map` keys (`NaN` equals itself,
- * `0` equals `-0`). The key is injective, because strings are quoted and each type has its own syntax.
+ * Returns a string that identifies the value by its content. This includes the content of objects, arrays,
+ * maps and sets. As in a `Map`, `NaN` equals itself and `0` equals `-0`. Different values never get the same
+ * string, because strings are quoted and each type has its own syntax.
  * @throws NotPlainDataError for functions, symbols and class instances.
  */
 export function structuralKey(value: unknown): string {

@@ -8,7 +8,7 @@ import { mostSmallSlots } from './slot-sets.ts';
 /** The order in which open operations are tried: by call time, or by return time (deadline). */
 export type Order = 'calls' | 'deadlines';
 
-/** An operation with an unknown outcome that may have changed the state. */
+/** An operation whose outcome is unknown. It may or may not have changed the state. */
 export interface Unknown {
   readonly operation: number;
   /**
@@ -16,15 +16,18 @@ export interface Unknown {
    * in one group have the same effect.
    */
   readonly classId: number;
-  /** The index in `Timeline.ends` of the first return at or after this operation's call. */
+  /**
+   * When this operation was called, given as the index in `Timeline.ends` of the first return at or after the
+   * call.
+   */
   readonly from: number;
   /** The next operation with the same `classId`, in call order. */
   next: Unknown | undefined;
 }
 
 /**
- * The returns of a history, and the operations that are open at each. Operations are identified by their
- * index.
+ * Lists the moments at which operations return, and the operations that are open at each of these moments. An
+ * operation is identified by its index in the history.
  */
 export interface Timeline {
   /** The `ok` operations, sorted by return time. */
@@ -36,8 +39,8 @@ export interface Timeline {
   readonly open: readonly number[];
   readonly openFrom: Int32Array;
   /**
-   * For each operation, its bit position in the sets that the search keeps of open operations. A position is
-   * reused after its operation returns, so concurrent operations never share one. `slots` is the number of
+   * For each operation, its position in the search's bit sets of open operations. Concurrent operations have
+   * different positions. Once an operation has returned, its position is reused. `slots` is the number of
    * positions.
    */
   readonly slot: Int32Array;
@@ -50,14 +53,14 @@ export interface Timeline {
    */
   readonly openReads: Int32Array;
   /**
-   * The operations with an unknown outcome, in call order. Of several that have the same effect, only the
-   * first is listed.
+   * The operations with an unknown outcome, in call order. If several have the same effect, only the first is
+   * listed, and its `next` field links to the others.
    */
   readonly unknown: readonly Unknown[];
 }
 
 /**
- * @param operations of one partition, sorted by call time. Failed operations are skipped.
+ * @param operations the operations on one key, sorted by call time. Failed operations are skipped.
  * @param order the order in which open operations are tried.
  */
 export function buildTimeline(
@@ -76,7 +79,10 @@ export function buildTimeline(
   const freeSlots: number[] = [];
   let slots = 0;
   let reading = 0;
-  /** The currently open operations, in the order to try them. `ending` is the one that returns first. */
+  /**
+   * The currently open operations, in the order in which the search tries them. The variable `ending` below
+   * holds the one that returns first.
+   */
   const active: number[] = [];
   const endOf = new Float64Array(operations.length);
   let ending = 0;

@@ -20,7 +20,7 @@ export interface WorkerOptions {
    * scheduling cannot affect the verdict.
    */
   readonly budget?: Partial<Budget>;
-  /** Aborts the check. The verdict is then undecided, unless some key is already illegal. */
+  /** Aborts the check. The verdict is then `undecided`, or `illegal` if a violation was already found. */
   readonly signal?: AbortSignal;
   readonly engine?: 'best' | 'search';
   /** The number of worker threads. Default: one per CPU. */
@@ -33,9 +33,9 @@ export interface WorkerOptions {
 const defaultStepsAtOnce = 20_000;
 
 /**
- * Like `checkOperations`, but searches hard keys on worker threads. Easy keys are checked on the calling
- * thread, which is faster than sending them to a worker. Inputs and outputs are copied to the workers, so
- * they must be plain data.
+ * Like `checkOperations`, but uses worker threads for keys that need a long search. The other keys are
+ * checked on the calling thread, which is faster than sending them to a worker. Inputs and outputs are copied
+ * to the workers, so they must be plain data.
  * @throws HistoryError if the history is invalid; TypeError if `source` does not name a model.
  */
 export async function checkOperationsInWorkers<Input, Output>(

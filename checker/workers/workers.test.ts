@@ -16,7 +16,10 @@ const source: ModelSource = {
   arguments: [{ initial: initialNumber }],
 };
 const keys = ['a', 'b', 'c', 'd', 'e'];
-/** Values repeat, so every key needs a search. The keys' operations overlap in time. */
+/**
+ * A history of five keys whose operations overlap in time. The same values are written repeatedly, so no key
+ * can be checked without a search.
+ */
 const history = keys
   .flatMap((key, index) =>
     simulate(seededDraw(index + 1), { operations: 1_000, clients: 4, values: 4, key: () => key }),
@@ -66,7 +69,8 @@ describe('keys checked on worker threads', () => {
     });
     expect(before.verdict).toBe('undecided');
     expectGolden(before.reason);
-    // Hundreds of concurrent swaps and a read that none of them explains, which makes the search very long.
+    // Each key gets 400 concurrent swaps, and a read of a value that no swap wrote. Searching such a history
+    // takes very long.
     const endless = keys.flatMap((key, place) =>
       Array.from({ length: 401 }, (_, index): RegisterOperation => {
         const id = place * 1_000 + index;

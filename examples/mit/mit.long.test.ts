@@ -87,8 +87,8 @@ const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: st
 };
 
 /**
- * The line number of the send on `applyCh` in raft.go with the bug `applies-with-lock`. The bug deletes one
- * line above the send, so the zero-based index in the original file is the line number in the patched file.
+ * The line of raft.go that sends on `applyCh`, after the bug `applies-with-lock` is injected. `findIndex`
+ * counts from 0, but no 1 is added, because the bug deletes one line above the send.
  */
 const sendLine = readFileSync(join(import.meta.dirname, 'raft.go'), 'utf8')
   .split('\n')

@@ -11,8 +11,8 @@ const decimalsMin = 3;
 const decimalsMax = 9;
 
 /**
- * Returns a formatter with milliseconds (`4.534 s`), or more decimals if needed to show that one operation
- * ended before another started.
+ * Returns a function that formats times in seconds with three decimals (`4.534 s`). It uses more decimals if
+ * they are needed to show that one operation ended before another started.
  */
 export function operationTimes(operations: readonly Operation[]): TimeText {
   const moments = operations

@@ -38,7 +38,7 @@ export interface ClusterOptions {
   readonly nodes: readonly NodeId[];
   /** The initial configuration (`RAFT_VOTERS`), a subset of `nodes`. */
   readonly voters: readonly NodeId[];
-  /** An existing directory for each node's output, `<id>.log`. */
+  /** The directory in which each node's output is saved as `<id>.log`. It must already exist. */
   readonly logDirectory: string;
   /**
    * Returns the current time in nanoseconds on the clock of the operation history. Node logs use it for their
@@ -123,8 +123,8 @@ export interface Cluster extends AsyncDisposable {
   /** Undefined if the links have no proxy, as in the simulator. */
   readonly proxy?: ProxyInfo | undefined;
   /**
-   * The reason why this cluster cannot capture messages. Set only if the lab could otherwise parse the nodes'
-   * protocol.
+   * Why this cluster cannot capture the messages between nodes, although the lab understands their protocol.
+   * Undefined in all other cases.
    */
   readonly captureSkipped?: Skip | undefined;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
@@ -178,7 +178,7 @@ export interface Cluster extends AsyncDisposable {
 
   /** The HTTP endpoint of a node. Usable whether the node runs or not. */
   endpoint(node: NodeId, via: AccessPath): Endpoint;
-  /** Calls `listener` once for each exit of a node that the lab did not cause. */
+  /** Calls `listener` each time a node exits, unless the lab caused the exit. */
   onExit(listener: (exit: NodeExit) => void): void;
   /**
    * Calls `listener` when the lab wipes the disk of a node that is about to join the cluster. This happens

@@ -2,8 +2,8 @@ import type { CreateCluster } from './cluster.ts';
 
 /**
  * Creates a cluster of containers from `options.source.image`, started by Testcontainers and connected
- * through Toxiproxy. Rejects with a `LabError`: `engine`, `image`, `links`, `environment`, or `usage` if the
- * source is not an image.
+ * through Toxiproxy. If the source is not an image, rejects with `LabError('usage')`. Other failures are a
+ * `LabError` with the code `engine`, `image`, `links` or `environment`.
  */
 export const createDockerCluster: CreateCluster = async (options) => {
   // Testcontainers takes half a second to load, so import it only when needed.

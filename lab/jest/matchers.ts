@@ -46,8 +46,8 @@ interface MatcherResult {
 const preconditions = ['lab', 'alive', 'coverage'] as const;
 
 /**
- * Implements a Jest matcher for one property of a run. If the property is violated, that is the result. If
- * the property holds, the `preconditions` must also have passed; otherwise the result is inconclusive.
+ * Implements a Jest matcher for one property of a run. A violation of the property is always reported. A pass
+ * counts only if the `preconditions` passed too. Otherwise the result is inconclusive.
  */
 function matcher(
   name: string,

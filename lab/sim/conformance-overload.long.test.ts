@@ -50,7 +50,10 @@ test.each(seeds)('a correct node on an overloaded machine fails no test case (se
       clock.sleep = (ms, signal) => sleep(ms + lateMs(), signal);
       const listen = cluster.playPeers.bind(cluster);
       cluster.playPeers = (node, events) => {
-        /** RPCs to each peer are delayed, but not reordered. */
+        /**
+         * For each peer, the delivery of the latest RPC. The next RPC waits for it, so delays never reorder
+         * RPCs.
+         */
         const latest = new Map<string, Promise<unknown>>();
         const onCall: PeerEvents['onCall'] = (to, call, respond) => {
           const arrival = Promise.all([latest.get(to), sleep(lateMs())]);

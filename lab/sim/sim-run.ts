@@ -32,7 +32,7 @@ export interface SimOutcome {
   readonly seed: number;
   readonly verdict: OverallVerdict;
   readonly exitCode: ExitCode;
-  /** The results of all checks. An invariant violation comes before the findings from the history. */
+  /** The results of all checks. If an invariant was violated, that violation is listed first. */
   readonly judgement: Judgement;
   /** Undefined if everything passed. */
   readonly finding: FirstFinding | undefined;

@@ -13,8 +13,8 @@ export function tickElection(state: State): void {
   state.electionElapsed += 1;
   if (state.electionElapsed < state.electionTimeout) return;
   if (mayCampaign(state)) beginPreVote(state);
-  // A node that cannot campaign, such as a learner, only forgets the leader when its election timer fires.
-  // The node then stops forwarding requests to that leader.
+  // A node that cannot campaign, such as a learner, forgets its leader instead. It then stops forwarding
+  // requests to that leader.
   else if (state.leader !== null) becomeFollower(state, state.term, null);
 }
 

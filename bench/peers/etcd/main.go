@@ -18,8 +18,8 @@ func main() {
 	})
 }
 
-// read prepares the history as etcd's tests do: a request with an error may take effect at any time, and is
-// dropped if it is a read.
+// read loads the history, and treats errors as etcd's tests do. A read that got an error is dropped. Any
+// other request that got an error may take effect at any time after its call.
 func read(file *os.File) []porcupine.Operation {
 	history := []porcupine.Operation{}
 	for decoder := json.NewDecoder(file); decoder.More(); {

@@ -4,7 +4,8 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-// Safety guard: this process is PID 1, or a child of PID 1, only inside a build container.
+// Safety guard: refuse to run outside a build container. Only in a container is this process PID 1 or a child
+// of PID 1.
 if (![process.pid, process.ppid].includes(1)) {
   console.error('This build misbehaves on purpose. It runs only in a container.');
   process.exit(1);

@@ -20,7 +20,10 @@ export interface Violation<Rule = RaftRuleName> {
   readonly expected?: string;
   /** When the violation was observed, on the clock of the run. */
   readonly atNs?: number;
-  /** The term of the violation. Traces share no clock, so their violations are ordered by term. */
+  /**
+   * The term in which the violation occurred. Violations found in traces are ordered by term, because the
+   * nodes' traces have no common clock.
+   */
   readonly term?: number;
   /** The client operation whose response was the violation. */
   readonly operation?: Operation | undefined;

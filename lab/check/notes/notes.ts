@@ -32,7 +32,8 @@ const settledAfterTimeouts = 5;
 const electionsMin = 2;
 
 /**
- * Reports elections without a fault, which suggest late heartbeats or an election timeout that is too short.
+ * Warns about elections that no fault explains. They suggest late heartbeats, or an election timeout that is
+ * too short.
  */
 function spuriousElections(facts: Facts): string | undefined {
   const { electionMs, heartbeatMs } = facts.plan;

@@ -29,7 +29,8 @@ const electionsInGrace = 10;
 const kinds = ['read', 'write or compare-and-set'] as const;
 
 /**
- * An interval in which a majority had to serve requests, with either the reads or the writes sent during it.
+ * An interval in which a majority had to serve requests, and the operations of one kind (reads or writes)
+ * that were sent during it.
  */
 interface Service {
   readonly kind: (typeof kinds)[number];
@@ -119,7 +120,7 @@ function servedTimes(operations: readonly Operation[], { nodes, fromNs, toNs }: 
     .toSorted((a, b) => a - b);
 }
 
-/** Returns the gaps between successful operations that are longer than the grace period. */
+/** Returns the outages: the periods without a successful operation that last longer than the grace period. */
 function outagesOf(interval: Span, served: readonly number[], graceNs: number): Span[] {
   return [...served, interval.toNs]
     .map((toNs, at) => ({ fromNs: served[at - 1] ?? interval.fromNs, toNs }))

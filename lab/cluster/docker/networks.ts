@@ -91,8 +91,8 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
     .map((config) => config.Subnet ?? '')
     .filter((cidr) => cidr.includes('.'))
     .map(parseCidr);
-  // Also avoid the subnets in this machine's routing table. If the container engine is remote, the routes of
-  // its machine cannot be queried.
+  // Also avoid the subnets in this machine's routing table. If the container engine runs on another machine,
+  // the lab cannot read that machine's routes.
   const routes = await readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
   return [...ofEngine, ...routes];
 }

@@ -129,8 +129,8 @@ export class ProxiedLink {
 }
 
 /**
- * Whether these toxics are certain to drop every byte. A downstream `reset_peer` gives no such certainty. If
- * that toxic is removed while a response is in flight, the response still reaches the leader.
+ * Whether these toxics are certain to drop every byte. A downstream `reset_peer` does not count: if it is
+ * removed while a response is in flight, that response is still delivered.
  */
 function dropsAll([first]: Iterable<NamedToxic>): boolean {
   return first?.type === 'timeout' || (first?.type === 'reset_peer' && first.stream === 'upstream');

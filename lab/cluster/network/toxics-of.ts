@@ -41,8 +41,8 @@ export interface ToxicPlacement extends Flow {
 type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' }>;
 
 /**
- * The latency that implements the `hold` fault. About 11 days is longer than any fault lasts, but does not
- * overflow any timer.
+ * The `hold` fault is implemented as a latency of about 11 days. That is longer than any fault lasts, but too
+ * short to overflow a timer.
  */
 const holdMs = 1_000_000_000;
 /**
@@ -58,16 +58,16 @@ function latency(latencyMs: number, jitterMs = 0): ToxicBody {
 }
 
 /**
- * Returns the toxics for a rule. Bytes from `from` to `to` travel upstream on connections that `from` opened,
- * and downstream on connections that `to` opened. So a rule needs toxics on both proxies between two nodes.
- * Nodes never connect to clients, so a rule for clients needs only one proxy.
+ * Returns the toxics for a rule. Two nodes have two proxies between them, and a rule needs toxics on both:
+ * the sender's bytes travel upstream on connections that the sender opened, and downstream on connections
+ * that the receiver opened. Nodes never connect to clients, so a rule for clients needs only one proxy.
  */
 export function toxicsOf({ flow, effect }: LinkRule): ToxicPlacement[] {
   if (effect.kind === 'message') return [];
   const { from, to } = flow;
   const toxics = toxicsFor(effect);
-  // A one-way `close` fault must leave the direction from `to` to `from` working. So connections that `to`
-  // opened stay open, and only the responses from `from` on them are dropped.
+  // A one-way `close` fault must leave the opposite direction working. So connections that the receiver
+  // (`to`) opened stay open, and only the responses on them are dropped.
   const responseToxics = effect.kind === 'close' && to !== 'clients' ? [blackHole] : toxics;
   return [
     ...(to === 'clients' ? [] : [{ from, to, stream: 'upstream', toxics } as const]),

@@ -84,7 +84,10 @@ function candidateRanges(count: number, outgoing: EphemeralPorts): number[] {
   return below.length > 0 ? below : firsts;
 }
 
-/** Whether the kernel may assign one of the `count` ports from `first` to an outgoing connection. */
+/**
+ * Whether the kernel may use any port of a range for an outgoing connection. The range has `count` ports and
+ * starts at `first`.
+ */
 function isEphemeral(first: number, count: number, { range, reserved }: EphemeralPorts): boolean {
   const last = first + count - 1;
   if (first > range[1] || last < range[0]) return false;

@@ -3,8 +3,8 @@ import { Proxy, type ProxySettings } from './proxy.ts';
 import type { Traffic } from './toxic.ts';
 
 /**
- * An error that the API sends in Toxiproxy's format: HTTP `status` with `{"error": message, "status":
- * status}`.
+ * An API error. As in Toxiproxy, the response has the HTTP status `status`, and a JSON body with the fields
+ * `error` (the message) and `status`.
  */
 export class ApiError extends Error {
   readonly status: number;

@@ -124,8 +124,8 @@ async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<
 }
 
 /**
- * Requests a transfer, and checks that the node sends no TimeoutNow to `to`.
- * @param successor the requested transfer target, if it is not `to`
+ * Requests a leadership transfer to `successor`, and checks that the node sends no TimeoutNow to the peer
+ * `to`. By default, these are the same peer.
  */
 async function mustNotHandOver(harness: Harness, to: NodeId, why: string, successor = to): Promise<void> {
   if (await tryTransfer(harness, to, successor))

@@ -20,7 +20,10 @@ export type StallCounter = Pick<StallDetector, 'stalledMs'>;
 
 export interface WaitOptions {
   readonly withinMs?: number;
-  /** Called on a timeout. Returns the rule that obliged the node to meet the precondition, if any. */
+  /**
+   * Called if the wait times out. If a Raft rule requires the awaited event to happen, returns that rule, so
+   * that the timeout can be blamed on the node.
+   */
   readonly requiredBy?: () => RaftRuleName | undefined;
 }
 

@@ -77,9 +77,9 @@ export class NodeProfiles {
   }
 
   /**
-   * Probes the node in `cluster`, and returns a profile with a snapshot from that cluster. Returns undefined
-   * if probing fails. Some nodes append log entries of their own at startup. A snapshot of such a node may
-   * contain member IDs that are valid in only one cluster, so other clusters cannot reuse the snapshot.
+   * Probes the node in `cluster`, and returns a profile with a snapshot taken there. Returns undefined if
+   * probing fails. This is needed for nodes that append log entries of their own at startup. Their snapshots
+   * may contain member IDs that are valid in only one cluster.
    */
   async inCluster(cluster: Cluster, settings: HarnessSettings): Promise<NodeProfile | undefined> {
     const probing =
@@ -171,8 +171,8 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
  */
 function portable(profile: NodeProfile, { supply }: ProfileRequest): NodeProfile {
   if (!profile.commands.hasOwnEntries) return profile;
-  // Disable the scenario steps that need snapshots or membership changes. Scenarios cannot use the snapshots
-  // of such a node, and only some of the node's membership changes can be expressed as log entries.
+  // Disable the scenario steps that need snapshots or membership changes. The node's snapshots are valid in
+  // only one cluster, and some of its membership changes cannot be expressed as log entries.
   const unusable: readonly Feature[] = supply === undefined ? [] : ['snapshot', 'membership'];
   const features = profile.features.filter((feature) => !unusable.includes(feature));
   return { ...profile, features, commands: { ...profile.commands, snapshot: undefined } };

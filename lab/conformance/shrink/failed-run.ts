@@ -16,7 +16,7 @@ export interface FailedRun {
    * rules (see `sameViolations`).
    */
   readonly violations: readonly CheckName[];
-  /** The Raft rule that the evidence for the failure names, if any. */
+  /** The violated Raft rule, if the evidence names one. */
   readonly rule: RaftRuleName | undefined;
   /** The time in the run at which the failure was observed. */
   readonly untilNs: number;

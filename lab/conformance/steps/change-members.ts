@@ -41,8 +41,8 @@ const leavingMs = 1_200;
 
 /**
  * Makes a fake leader change the configuration.
- * @param isHalf whether to append only the first configuration entry of the change, such as the joint one
- * @param receivers the fake peers that receive the entry; if they are too few, the entry is not committed
+ * @param isHalf whether to stop after the first configuration entry, for example in the joint configuration
+ * @param receivers the fake peers that receive the entry. If they are too few, the entry is not committed.
  */
 export async function changeByPeer(
   peers: CorrectPeers,
@@ -51,7 +51,8 @@ export async function changeByPeer(
   receivers: Receivers = 'all',
 ): Promise<void> {
   if (peers.leader === undefined) await peers.electPeer();
-  // A change may start only after the previous change and an entry of the leader's term are committed.
+  // The leader may start a change only after it has committed the previous change, and also an entry of its
+  // own term.
   const isReady = (): boolean =>
     peers.leader !== undefined && peers.leader.commitIndex >= peers.leader.lastIndex;
   if (!isReady()) await peers.append(['y'], 'all');

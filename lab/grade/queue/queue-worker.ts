@@ -64,7 +64,10 @@ export async function workForQueue({
   signal,
   logLine,
 }: QueueWorkerOptions): Promise<void> {
-  /** Aborted with the error if this machine proves unable to grade. The worker then accepts no more tasks. */
+  /**
+   * If this machine turns out to be unable to grade, this controller is aborted with the error. The worker
+   * then accepts no more tasks.
+   */
   const unfit = new AbortController();
   const shutdown = AbortSignal.any([signal, unfit.signal]);
   const connection = await connectionOptions(url, shutdown);

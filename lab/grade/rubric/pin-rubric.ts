@@ -8,7 +8,10 @@ import { selectCases, allCases } from '../../conformance/cases/all-cases.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { judgesByAll, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
-/** @param earlier the rubrics that these students were graded with before, oldest first */
+/**
+ * Returns `rubric`, limited to the test cases and properties that were used when the class was graded before.
+ * @param earlier the rubrics of those earlier gradings, oldest first
+ */
 export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
   const parts = rubric.parts.map((part): Part => {
     const before = earlier.flatMap((candidate) => candidate.parts.filter(({ name }) => name === part.name));
@@ -23,8 +26,8 @@ export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
 }
 
 /**
- * Returns the checks that `rubric` has but `pinned` does not. Test cases are keyed by `part/item`, and
- * properties by `part`.
+ * Returns the names of the checks that are in `rubric` but not in `pinned`. In the map, test cases are listed
+ * under the key `<part name>/<item name>`, and properties under `<part name>`.
  */
 export function leftOutBy(pinned: Rubric, rubric: Rubric): ReadonlyMap<string, readonly string[]> {
   const kept = checksOf(pinned);
@@ -58,9 +61,10 @@ function pinItem(item: Item, before: readonly Item[]): Item {
 /** Returns false if the instructor has edited the rubric item's `rules` field since `before` was recorded. */
 function namesSameRules({ selectors = [] }: RulesItem, before: RulesItem): boolean {
   if (before.selectors !== undefined) return isDeepStrictEqual(new Set(selectors), new Set(before.selectors));
-  // Older journals store the selected test cases, but not the `rules` field itself. So assume that the field
-  // is unchanged if two conditions hold. Every stored test case is still selected. And every entry of the
-  // field selects a stored test case, or only advisory ones.
+  // Older journals store the selected test cases, but not the `rules` field itself. Assume that the field is
+  // unchanged if:
+  // - it still selects every stored test case, and
+  // - each of its entries selects at least one stored test case, or selects only advisory test cases.
   const selections = selectors.map(selectCases);
   const cases = allCases.filter(({ name }) => before.questions.includes(name));
   return (

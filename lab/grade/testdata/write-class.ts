@@ -1,9 +1,12 @@
-/** Writes a class to disk for end-to-end tests: submissions, a rubric, and a one-second plan. */
+/**
+ * Writes the input files for end-to-end tests of grading: student submissions, a rubric, and a one-second
+ * plan.
+ */
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * @param folder receives `class/`, `rubric.yaml` and `quiet.yaml`
+ * @param folder the folder in which `class/`, `rubric.yaml` and `quiet.yaml` are created
  * @param manifests the manifest of each submission, by id
  */
 export async function writeClass(

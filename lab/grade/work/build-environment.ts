@@ -34,15 +34,19 @@ export async function ensureHome(environment: NodeJS.ProcessEnv = process.env): 
 const notFound =
   /^(?:\S*sh: (?:line )?(?:\d+: )?|make(?:\[\d+\])?: )([\w.+-]+): (?:(?:command )?not found|Permission denied|No such file or directory)$/im;
 
-/** @param output the output of a build that ran on this machine in the folder `copy` */
+/**
+ * Returns advice if the build failed because a program is not installed on this machine.
+ * @param output what the build printed
+ * @param copy the folder in which the build ran
+ */
 export function whyToolIsMissing(output: string, copy: string): string | undefined {
   const program = notFound.exec(output)?.[1];
   return program === undefined ? undefined : whyNotInstalled(program, copy);
 }
 
 /**
- * Returns advice to install `program` on this machine. Returns undefined if `program` is a path or a file of
- * the submission, since the machine is then not at fault.
+ * Returns advice to install `program` on this machine. Returns undefined if the machine is not at fault:
+ * either `program` is a path, or the submission's folder (`copy`) has a file with that name.
  */
 export function whyNotInstalled(program: string, copy: string): string | undefined {
   if (program.includes('/') || existsSync(join(copy, program))) return undefined;
@@ -62,7 +66,10 @@ export async function whyNoSpace(folders: readonly string[]): Promise<string | u
 const unreachableRegistry =
   /dial tcp|no such host|i\/o timeout|TLS handshake|toomanyrequests|connection (refused|reset)|Client\.Timeout|proxyconnect|Service Unavailable|ECONNRESET|ECONNREFUSED|EPIPE|socket hang up|no space left/i;
 
-/** @param end the result of an image build; its `problem` is the container engine's message */
+/**
+ * Returns advice if an image build failed because of the container engine or its registry. `problem` is the
+ * engine's error message.
+ */
 export function whyEngineFailed({ problem = '' }: BuildEnd): string | undefined {
   // If a Dockerfile step failed, the submission is at fault. Check for this first: the error message quotes
   // the step's command, which could match `unreachableRegistry` by accident.

@@ -1,6 +1,6 @@
 /**
- * The one-sentence summary of a run's verdict. The report of a failed run does not use this sentence, but one
- * that describes the specific failure.
+ * A generic one-sentence summary of each verdict. The report of a failed run describes the specific failure
+ * instead.
  */
 import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';

@@ -31,8 +31,8 @@ export function pinsOf(history: readonly HistoryEvent[]): Pins {
       pins.set(turnOf(step, turn), { kind: 'resolved', nodes, rules });
     }
     if (stage !== 'skipped') continue;
-    // A skipped disk fault that has target nodes was skipped only because the machine did not support disk
-    // faults. Keep those target nodes, because later plan steps can refer to them.
+    // If a skipped disk fault has target nodes, it was skipped only because the machine did not support disk
+    // faults. Keep those targets, because later plan steps can refer to them.
     const hadTargets = affectsDisks(fault) && nodes.length > 0;
     if (hadTargets) fallbacks.add(fallbackId(step));
     pins.set(
@@ -75,8 +75,8 @@ export function pinnedFault(fault: Fault, pin: Resolution): Fault {
 }
 
 /**
- * Returns a remark for the history if the replay injects a fault for the leader into a node that is not
- * leader now. This happens because a replay targets the node that was leader in the recorded run.
+ * Returns a remark for the history if a fault was meant for the leader, but hits a node that is not the
+ * leader now. This can happen because a replay targets the node that was leader in the recorded run.
  */
 export function pinnedRemark(fault: Fault, { nodes }: ResolvedFault, { leader }: View): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Mutants that misbehave in only one rare situation, each keyed by the name of the test case that detects it.
- * The file also has one correct node that could easily be taken for faulty.
+ * Mutants that misbehave in only one rare situation. Each is listed under the name of the test case that
+ * detects it. The file also has one correct node that could easily be mistaken for a faulty one.
  */
 import type { Effects, Input, RequestId } from '@raft-lab/node/core/effects.ts';
 import type { NodeId } from '@raft-lab/node/core/ids.ts';

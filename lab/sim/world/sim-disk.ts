@@ -100,7 +100,8 @@ export class SimDisk {
 
   /**
    * Simulates a crash of the node, which cancels all pending operations.
-   * @param isPowerCut forces a power cut. Otherwise the conditions decide at random whether power is lost.
+   * @param isPowerCut if true, the power is cut too. If false, the power is cut at random, according to the
+   * run's disk conditions.
    */
   crash(isPowerCut = false): void {
     this.#crashes += 1;

@@ -50,8 +50,8 @@ export class RpcPeer {
   }
 
   /**
-   * Sends messages as requests and responses. Returns false if the requests could not be sent, in which case
-   * none of them was sent.
+   * Sends each message as an RPC request or response. The requests are sent together or not at all. Returns
+   * false if they could not be sent.
    */
   send(messages: readonly Message[]): boolean {
     const requests: RpcLine[] = [];

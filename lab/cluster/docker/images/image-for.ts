@@ -1,4 +1,7 @@
-/** Pairs of a regular expression for an interpreter's name and the official image of that interpreter. */
+/**
+ * The official image of each interpreter. `program` is a regular expression that matches the interpreter's
+ * name.
+ */
 const images: readonly (readonly [program: string, image: string])[] = [
   [String.raw`python[\d.]*`, 'python:3.12-slim'],
   ['node', 'node:24-bookworm-slim'],

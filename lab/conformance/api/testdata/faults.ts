@@ -440,7 +440,8 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
     fails: ['restart-keeps-data', 'kill-keeps-data'],
 hint: lostWriteHints.notPersisted,
     mutant: 'forgets-log',
-    // List no features, because the trace checks would also detect the lost log.
+    // The node reports no features, so the trace checks are skipped. Otherwise they would fail too, because
+    // of the lost log.
     reply: status(() => ({ features: [] })),
   },
   'commits its restored log only after the next write': {

@@ -54,7 +54,7 @@ interface ZipOptions {
   readonly method?: number;
 }
 
-/** Builds an uncompressed zip. It allows file names that `zip` would not write. */
+/** Builds an uncompressed zip archive. Unlike the `zip` command, this function accepts any file name. */
 export function zipOf(files: Files, { encoding = 'utf8', system = 0, method = 0 }: ZipOptions = {}): Buffer {
   const short = (...values: number[]): Buffer => Buffer.from(Uint16Array.from(values).buffer);
   const long = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);

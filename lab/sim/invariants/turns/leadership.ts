@@ -165,7 +165,7 @@ export class LeaderChecker {
 
   #checkRead({ node, after: { status }, log, report }: Turn, read: string): void {
     const arrivalRound = this.#readRounds.get(read);
-    // A read that arrived before this node was elected was confirmed by another leader.
+    // Skip a read that arrived before this node was elected. Another leader confirmed that read.
     if (arrivalRound === undefined) return;
     this.#readRounds.delete(read);
     const hasConfirmed = (voter: NodeId): boolean =>
@@ -180,7 +180,10 @@ function raise(values: Map<NodeId, number>, peer: NodeId, value: number): void {
   values.set(peer, Math.max(values.get(peer) ?? 0, value));
 }
 
-/** Returns the key of a ReadIndex request from another node. The key of a local read is its request number. */
+/**
+ * Returns the key in `#readRounds` for a ReadIndex request from another node. Local reads use their request
+ * number as the key instead.
+ */
 function remoteReadKey(
   from: NodeId,
   { incarnation, attempt }: Pick<ReadIndex, 'incarnation' | 'attempt'>,

@@ -13,7 +13,7 @@ import { ExtensibleRaft } from './extensible-raft.ts';
 
 /**
  * A faulty leader that responds to ReadIndex requests with its persisted commit index, which can be outdated.
- * The bug lasts until the persisted commit index reaches the leader's own term.
+ * It does so until that index covers an entry of the leader's own term.
  */
 class ReadsSavedCommit extends Raft {
   #saved: LogIndex;
@@ -172,7 +172,7 @@ class InstallsIndexAlone extends Registers {
 
 export const state: Mutations = {
   // A new leader serves followers' reads at its persisted commit index, which can lag behind its real commit
-  // index (tikv#9208). The bug lasts until the persisted commit index reaches the leader's own term.
+  // index (tikv#9208). It does so until the persisted index covers an entry of the leader's own term.
   'reads-with-the-saved-commit': {
     parts: withCore(ReadsSavedCommit),
   },
