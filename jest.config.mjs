@@ -68,7 +68,8 @@ export default {
     },
   ],
   maxWorkers: availableParallelism(),
-  // Concurrent tests of one file run one at a time, because two cores can serve only one cluster per worker.
+  // Run even a file's `test.concurrent` tests one at a time. On two cores, each worker can run only one
+  // cluster.
   maxConcurrency: 1,
   reporters: ['default', '<rootDir>/.ci/summary-reporter.mjs'],
 };

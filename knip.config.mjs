@@ -27,7 +27,8 @@ export default {
         'lab/**/main.ts',
         'lab/**/testdata/*.{ts,mjs}',
       ],
-      // Dependencies of the packages that are published with the lab.
+      // Only the packages in `node` and `workloads` import these. They are declared here too, because those
+      // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],
       ignoreBinaries: ['go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
     },

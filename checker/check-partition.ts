@@ -114,9 +114,8 @@ export function resultOfSearch(
 }
 
 /**
- * Returns the index of the first operation whose response made the history illegal. This takes extra
- * searches, because the model's shortcuts (`foresee` and `decide`) give a verdict without identifying that
- * operation.
+ * Returns the index of the first operation whose response made the history non-linearizable. This takes extra
+ * searches, because the model's shortcuts (`foresee` and `decide`) give only a verdict.
  */
 function findFirstIllegal(model: Model, operations: readonly Operation[]): number | undefined {
   const possible = operations.filter(({ outcome }) => outcome !== 'fail');

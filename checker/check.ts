@@ -68,8 +68,8 @@ export function checkEvents<State extends ModelState, Input, Output>(
 
 /**
  * Like `checkOperations`, but also finds the longest linearizable prefix of each key's history.
- * `visualizeHistory` uses the prefix to mark the response that made the history illegal. Finding the prefix
- * takes a second pass over the illegal keys. Both passes share one search budget.
+ * `visualizeHistory` uses the prefix to mark the response that broke linearizability. Finding the prefix
+ * takes a second pass over the keys that are not linearizable. Both passes share one search budget.
  */
 export function checkOperationsVerbose<State extends ModelState, Input, Output>(
   typedModel: Model<State, Input, Output>,

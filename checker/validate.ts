@@ -1,6 +1,7 @@
 /**
- * Validates each history once, when it enters the package. Plain JavaScript callers have no type checks, and
- * a misspelled outcome must not be treated as an unknown outcome.
+ * Validates each history once, when it enters the package. This is needed because plain JavaScript callers
+ * have no type checks. For example, a misspelled outcome must cause an error, and not be treated as `info`
+ * (may or may not have happened).
  */
 import { formatValue } from './format-value.ts';
 import { HistoryError, type Operation, type Outcome } from './operation.ts';
@@ -22,7 +23,7 @@ interface ValidatedModel {
 interface Survey {
   /** Whether the operations are sorted by call time. */
   readonly isByCall: boolean;
-  /** The key of all operations; `undefined` if there are several, or none. */
+  /** The key that all operations share. `undefined` if they use different keys, or if there is no key. */
   readonly onlyKey: string | undefined;
 }
 

@@ -92,7 +92,8 @@ export const catalogue: Readonly<Record<string, (initial?: unknown) => Catalogue
 
 /**
  * Combines a model with the translators for its recorded operations.
- * @param translators keyed by the operation's name, `f`. The one under `any` handles all other names.
+ * @param translators one translator per operation name (`f`). The translator named `any` is the fallback for
+ * all other operations.
  */
 function entry<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,

@@ -12,8 +12,8 @@ type TextOperation = Operation<
 >;
 
 /**
- * Returns a predicate that rejects a string if the string already contradicts some read, whatever is appended
- * later.
+ * Returns a predicate that tells whether a value of the key is worth exploring. It returns false if the value
+ * already contradicts a read, and no later append can fix that.
  */
 export function foreseeText(operations: readonly TextOperation[]): (state: string | null) => boolean {
   const writers = writersOf(operations);
@@ -79,9 +79,10 @@ interface Marks {
 }
 
 /**
- * Returns functions that split a string into the appended substrings, which `written` lists. Splitting needs
- * a delimiter, like the ";" in "a;b;": a character that starts every substring, or ends every substring, and
- * occurs nowhere else. Without a delimiter the split could be ambiguous, so the result is `undefined`.
+ * Returns functions that split a string into the appended substrings. This needs a delimiter, like the ";" in
+ * "a;b;". The delimiter must be the first character of every substring, or the last of every substring, and
+ * occur nowhere else. Without one, the split could be ambiguous, so the result is `undefined`.
+ * @param written all substrings that clients appended
  */
 function marksOf(written: readonly string[]): Marks | undefined {
   const [some = ''] = written;

@@ -29,14 +29,14 @@ interface Block {
 interface PlacedValue {
   readonly block: Block;
   /**
-   * The value that this one replaced, if a compare-and-set wrote this one. Undefined for a plain write, and
-   * cleared once this value has been replaced too. The field refers to an object and not to the raw value,
-   * because a client may write the same raw value again.
+   * The previous value, if a compare-and-set wrote this value. Undefined for a plain write, and cleared once
+   * this value is itself replaced. It is a `PlacedValue` because a raw value is ambiguous: a client may write
+   * the same one again.
    */
   from: PlacedValue | undefined;
   /**
-   * The time by which a compare-and-set had certainly replaced this value. For example, after cas(a→b) and
-   * cas(b→c), a is gone as soon as any operation that wrote or read b or c has returned.
+   * The time by which a compare-and-set had certainly replaced this value. For example, given cas(a→b) and
+   * cas(b→c), the value a is gone once any write or read of b or c has returned.
    */
   leftAt: number;
   /** Whether a compare-and-set has replaced this value. */
@@ -78,8 +78,8 @@ export class RegisterMonitor {
   begin(id: number, action: RegisterAction, call: number): MonitorStep {
     const value = leftBy(action);
     if (value === undefined) return 'fine';
-    // Only retained values count as repeated. A discarded value can be reused, because any later operation
-    // that observes the value must have seen the new write.
+    // Writing a value twice is a problem only while the monitor remembers the first write. Once that write is
+    // discarded, any operation that observes the value must have seen the new write.
     if (this.#placed.has(value) || this.#possible.has(value)) return 'repeated value';
     this.#possible.set(value, { id, call, from: action.does === 'swap' ? action.from : undefined, value });
     return 'fine';
@@ -96,7 +96,10 @@ export class RegisterMonitor {
     return this.#placed.get(value)?.writtenBy?.id === id ? 'violation' : 'fine';
   }
 
-  /** Records that an operation invoked at `call` returned at `now` with this effect. */
+  /**
+   * Records that an operation returned and took effect. `call` is its call time, and `now` is its return
+   * time.
+   */
   complete(action: RegisterAction, call: number, now: number): MonitorStep {
     switch (action.does) {
       case 'nothing':
@@ -146,7 +149,7 @@ export class RegisterMonitor {
     const placed = this.#place(value, now);
     if (placed === undefined) return 'violation';
     placed.writtenBy = undefined;
-    // A compare-and-set observed the value that it replaced.
+    // If a compare-and-set wrote this value, the previous value is gone by now.
     this.#leave(placed.from, now);
     return this.#extend(placed.block, call);
   }
@@ -190,8 +193,8 @@ export class RegisterMonitor {
   }
 
   /**
-   * Records that the value `from` had been replaced by time `now`. So had all values from which
-   * compare-and-sets derived `from`.
+   * Records that the value `from` was gone by time `now`. If a chain of compare-and-sets led to `from`, the
+   * earlier values of that chain are marked as gone too.
    */
   #leave(from: PlacedValue | undefined, now: number): void {
     for (let placed = from; placed?.leftAt === Infinity;) {

@@ -10,8 +10,9 @@ import type { VerbosePartition, Wording } from '../result.ts';
 import { stateTexts } from './states.ts';
 
 /**
- * @param time converts a `call` or `return` to a coordinate on the time axis. An operation that never
- * returned ends at `Infinity`, which becomes null in the page's JSON.
+ * Builds the visualization's data for one key. An operation that never returned ends at `Infinity`, which
+ * becomes null in the page's JSON.
+ * @param time converts a call or return time to a coordinate on the time axis
  */
 export function keyData(
   model: Model,
@@ -25,8 +26,8 @@ export function keyData(
   const found = prefix?.order ?? order;
   const until = prefix?.until ?? Infinity;
   const inOrder = indicesOf(found);
-  // Drop the responses that arrive after the linearizable prefix ends, because the linearization of the
-  // prefix need not satisfy those responses.
+  // Treat operations that return after the linearizable prefix as unfinished. The order found for the prefix
+  // does not have to explain their responses.
   const completed = operations.map((each) => (deadline(each) < until ? each : withoutEnd(each)));
   return {
     key,

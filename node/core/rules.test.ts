@@ -366,7 +366,8 @@ const cases: Readonly<Record<string, Case>> = {
   ),
 
   'changes-too-early': golden('membership-2015.txt', { onlyCorrect: 'n2 change 3: in-progress' }),
-  // The second change does not include n4, so the mutant removes n4 right after adding it.
+  // The mutant accepts the second change while the first is in progress. The second does not list n4, so n4
+  // is removed right after it is added.
   'changes-twice-at-once': script(
     `cluster n1 n2 n3
      elect n1

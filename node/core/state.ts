@@ -112,15 +112,18 @@ export interface Leader {
   /** Whether this leader has sent TimeoutNow in this term. */
   hasHandedOver: boolean;
   /**
-   * The highest log index that could hold a configuration entry. The leader proposes no new configuration
-   * until this index is committed.
+   * No entry after this index is a configuration entry. The leader proposes no new configuration until this
+   * index is committed.
    */
   lastChange: LogIndex;
   change: Change | null;
   transfer: Transfer | null;
 }
 
-/** A membership change in progress at the leader that received the request. */
+/**
+ * The leader's record of a membership change in progress. Only the leader that received the request keeps
+ * one.
+ */
 export interface Change {
   readonly request: RequestId;
   readonly target: Membership;
@@ -162,7 +165,9 @@ export interface State extends Required<Omit<RaftOptions, 'recovered'>> {
   storageFull: boolean;
   /** The latest durable snapshot. */
   snapshot: Snapshot | null;
-  /** The log's new starting point after a snapshot, until that change is submitted to storage. */
+  /**
+   * The log's new starting point after a snapshot. It is null again once it has been submitted to storage.
+   */
   unsavedBase: LogBase | null;
   incoming: Incoming | null;
   install: Snapshot | null;
@@ -173,7 +178,7 @@ export interface State extends Required<Omit<RaftOptions, 'recovered'>> {
   newReads: RequestId[];
   /** The client reads that are waiting for each pending ReadIndex request, keyed by its `attempt` number. */
   readonly pendingReadIndexes: Map<number, readonly RequestId[]>;
-  /** Reads whose read index is known, but not yet committed on this node. */
+  /** Reads that have a read index, and are waiting for this node's commit index to reach it. */
   awaitingCommit: { readonly index: LogIndex; readonly requests: readonly RequestId[] }[];
   readable: RequestId[];
   refused: Refusal[];

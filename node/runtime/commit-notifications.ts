@@ -10,8 +10,8 @@ import type { Append, Message, Outgoing } from '../core/messages.ts';
 
 export class CommitNotifications {
   /**
-   * For each peer that forwarded a client command, the log index that must commit before the client gets a
-   * response.
+   * The log index that each peer is waiting to see committed. The peer forwarded a client command, and cannot
+   * respond to the client until then.
    */
   readonly #awaited = new Map<NodeId, LogIndex>();
   /** The latest deferred notification for each peer. */

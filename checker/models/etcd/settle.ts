@@ -1,7 +1,7 @@
 /**
- * Simplifies an etcd history before the search. Revisions order all writes and nearly every response includes
- * one, so the order of most requests is known in advance. This often holds even for a request without a
- * response, because a later read shows the value that it put.
+ * Simplifies an etcd history before the search. etcd numbers its writes with revisions, and nearly every
+ * response includes a revision. So the order of most requests is known in advance. Even a put without a
+ * response can often be ordered, because a later read shows its value.
  */
 import { countWhile } from '../../count-while.ts';
 import type { EtcdAction } from './requests.ts';

@@ -16,8 +16,8 @@ export function restoredUpTo({ pollsByNode }: Facts, { node, life, status }: Pol
 }
 
 /**
- * Returns whether restarts lost the entry at `index`. Of the nodes that applied the entry and then restarted,
- * more than half must have come back without the entry.
+ * Returns whether the entry at `index` was lost in restarts. Only nodes that applied the entry and then
+ * restarted are considered. The entry counts as lost if more than half of them no longer have it.
  */
 function isForgotten({ pollsByNode }: Facts, index = Infinity): boolean {
   const kept = [...pollsByNode.values()].flatMap((polls) => {
@@ -28,7 +28,10 @@ function isForgotten({ pollsByNode }: Facts, index = Infinity): boolean {
   return kept.filter((isKept) => !isKept).length > kept.length / 2;
 }
 
-/** @param pair the first two statuses with different hashes at the same applied index */
+/**
+ * Returns the rule that explains why two nodes have different state hashes at the same applied index.
+ * @param pair the first two statuses that show this difference
+ */
 export function ruleOfDifferentHashes(facts: Facts, pair: readonly [Poll, Poll]): RaftRuleName {
   if (isForgotten(facts, pair[0].status.appliedIndex)) return 'log-remembered';
   const restored = pair.filter((poll) => restoredUpTo(facts, poll) > 0);

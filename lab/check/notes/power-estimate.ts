@@ -20,16 +20,17 @@ const votersMeasured = 5;
  * The limit is this low because even a correct cluster loses almost half of its throughput to the faults.
  */
 const responsesPerSecondMin = 400 / 3;
-/** The maximum time that the measured runs spent on starting the nodes and on the final checks. */
+/** The most time that any measured run spent on starting the nodes and on the final checks. */
 const overheadSeconds = 10;
 /** Features that improve the reports, but do not change which bugs a run detects. */
 const irrelevantFeatures: readonly Feature[] = ['trace', 'rpc'];
 /**
- * Another run takes about a minute, and is worthwhile if it is expected to detect this many additional bugs.
+ * One more run is worthwhile if it is expected to detect at least this many additional bugs. A run takes
+ * about a minute.
  */
 const extraBugsMin = 1;
 
-/** Returns the expected number of known bugs that `runs` runs of this length detect. */
+/** Returns how many of the known bugs are expected to be detected in `runs` runs that last `seconds` each. */
 export function expectedShown(runs: number, seconds: number): number {
   return measuredPower.reduce((sum, [, caughtAfter]) => {
     const caught = caughtAfter.filter((after) => after !== null && after <= seconds).length;

@@ -28,8 +28,8 @@ describe('coverage', () => {
     expect(seen(150, 160)).toBe(1);
     expect(seen(150, 300)).toBe(1);
     expect(seen(201, 300)).toBeUndefined();
-    // A kill counts as active from the start of its plan step, because it aborts operations before the
-    // history records the fault as active.
+    // A kill can abort an operation before the history records the kill as active. So a kill counts from the
+    // start of its plan step.
     expect(seenOf('kill')(50, 105)).toBe(1);
     expect(seenOf('kill')(50, 99)).toBeUndefined();
   });

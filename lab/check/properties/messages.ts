@@ -34,8 +34,8 @@ export const messages = property('messages', 'safety', (facts) => {
   const responses = [...writeResponses(facts), ...operatorResponses(facts)].filter(
     ({ node }) => !fakePeers.includes(node),
   );
-  // Every run that records its proxy in the history also uses one clock for messages and history events. Such
-  // a run needs no allowance for clock error.
+  // If the history records which proxy was used, then messages and history events were timed by the same
+  // clock. No allowance for clock error is needed in that case.
   const clockErrorNs = facts.proxy === undefined ? undefined : 0;
   const index = MessageIndex.of(captured);
   const { violations, compared } = checkResponses(
@@ -97,7 +97,10 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
   };
 }
 
-/** Returns the responses to the writes whose values can be searched for in captured log entries. */
+/**
+ * Returns the responses to client writes. A write is included only if its value can be identified in the
+ * captured log entries.
+ */
 function writeResponses({ operations }: Facts): readonly WriteResponse[] {
   const comparedNs = new Map<string, number>();
   for (const { invoke, startNs } of operations)

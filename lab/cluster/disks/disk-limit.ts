@@ -20,7 +20,7 @@ export interface LimitedNode {
   killForLimit(limit: string): Promise<void>;
 }
 
-/** Checks the disk usage of all nodes periodically until it is disposed of. */
+/** Checks the disk usage of all nodes periodically. Dispose of the result to stop the checks. */
 export function watchDisks(nodes: readonly LimitedNode[], bytesMax = diskBytesMax): Disposable {
   const over = new AbortController();
   const limit = `it stored more than ${bytesMax / mebibyte} MiB in RAFT_DATA`;

@@ -112,8 +112,8 @@ describe('links', () => {
     });
   });
 
-  // If a toxic is in front of a `reset_peer` toxic, changing the first toxic would block Toxiproxy's API. So
-  // the lab must recreate the whole proxy instead of changing individual toxics.
+  // Toxiproxy's API blocks on a change to a toxic that comes before a `reset_peer` toxic. So the lab must
+  // recreate the whole proxy instead of changing individual toxics.
   test('are recreated if a reset comes after another toxic', async () => {
     const changed = jest.spyOn(toxiproxy.api, 'post');
     const removed = jest.spyOn(toxiproxy.api, 'delete');

@@ -7,7 +7,7 @@ import { eventually } from '../testdata/eventually.ts';
 import { echoCommand, singleNode, type SingleNode } from '../testdata/single-node.ts';
 import { livingProcesses } from './proc.ts';
 
-/** Ways in which a wrapper script's child leaves its process group. */
+/** Shell commands that each start a child outside the wrapper script's process group. */
 const escapes = [
   'timeout 120 ./child &',
   `bash -mc './child; :' &`,

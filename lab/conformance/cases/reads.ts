@@ -104,8 +104,8 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       await harness.electNodeAndCommit('x', 'one');
       harness.peers.deliveryFilter = (_, call) => (isHeartbeat(call) ? 'held' : 'delivered');
-      // The delayed heartbeat responses are valid proof of leadership for this read, but not for a later
-      // read.
+      // Start a first read while the heartbeat responses are held back. Those responses may confirm this
+      // read, but must not confirm a later one.
       void harness.client.read('x');
       await harness.time.wait(2 * harness.heartbeatMs);
       // The transfer target is elected immediately, before any lease of the node would expire.
@@ -268,8 +268,8 @@ export const reads: CaseDefinitions = {
 };
 
 /**
- * Makes n2 replicate the writes x = one and x = two to the node, with a commit index that covers only x =
- * one. A majority has x = two as well, so n2 may already have acknowledged x = two to a client.
+ * Makes n2 replicate two writes to the node: x = one, then x = two. The node learns only that the first is
+ * committed. But a majority has the second too, so n2 may already have acknowledged it to a client.
  */
 export async function followWithStaleCommitIndex(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').replicateCommitted();
@@ -277,8 +277,8 @@ export async function followWithStaleCommitIndex(harness: Harness): Promise<Fake
 }
 
 /**
- * Makes the node follow n2 with x = one committed. n2 then commits x = two without the node, and responds to
- * ReadIndex requests with the index of x = two.
+ * Makes the node a follower of n2, and commits x = one. n2 then commits x = two, but does not send that entry
+ * to the node. n2 responds to ReadIndex requests with the index of that entry.
  */
 async function prepareFollowerRead(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').commit();

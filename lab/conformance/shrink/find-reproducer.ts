@@ -11,7 +11,7 @@ import { reproduces, type FailingScenario, type SearchOptions } from './search.t
 import { shrink } from './shrink.ts';
 
 export interface Found extends FailingScenario {
-  /** The candidate before shrinking. */
+  /** The scenario that first reproduced the failure, before it was shrunk. */
   readonly candidate: Candidate;
 }
 
@@ -19,21 +19,22 @@ export interface Found extends FailingScenario {
 export interface NotFound {
   /** True if the time limit or Ctrl-C stopped the search. */
   readonly wasStopped: boolean;
-  /** The number of candidates that were replayed to their end. */
+  /** The number of scenarios that were replayed to their end. */
   readonly tried: number;
-  /** The number of candidates that reproduced the failure once, but not reliably when replayed again. */
+  /** The number of scenarios that reproduced the failure once, but not reliably when replayed again. */
   readonly unconfirmed: number;
   readonly inconclusive: number;
   /** The number of replays that were still inconclusive after retries, because the machine was overloaded. */
   readonly overloadedReplays: number;
-  /** The checks that candidates failed, other than the checks that the search was looking for. */
+  /** The checks that failed during the replays, but that the search was not looking for. */
   readonly otherViolations: readonly CheckName[];
-  /** Why disk faults could not be injected, if a candidate needed them. */
+  /** Why disk faults could not be injected, if a scenario needed them. */
   readonly skippedDiskFaults: Skip | undefined;
 }
 
 /**
- * @param groups the candidates, in groups. A group is tried only if the earlier groups yield no reproducer.
+ * @param groups the scenarios to try, in groups. A group is tried only if the earlier groups yield no
+ * reproducer.
  */
 export async function findReproducer(
   groups: readonly (readonly Candidate[])[],
@@ -51,8 +52,8 @@ export async function findReproducer(
   const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
     if (reproduces(result, options)) return { candidate, scenario: candidate, result };
-    // A candidate is cancelled when another candidate reproduces the failure first. Leave the cancelled
-    // candidate out of `results`, so that it is tried again if the other candidate turns out to be flaky.
+    // A replay is cancelled when another scenario reproduces the failure first. Leave the cancelled scenario
+    // out of `results`, so that it is tried again if the other one turns out to be flaky.
     if (!cancelled.aborted) results.set(candidate, result);
     return undefined;
   };

@@ -15,8 +15,9 @@ import { throttled } from './throttle.ts';
 const pairsMax = 40;
 
 /**
- * Returns one upper bound on writes, and one on client requests, for all the scenarios together. The lab
- * probes the node once for each distinct pair of bounds, so shared bounds need only one probe.
+ * Returns upper bounds on writes and client requests that cover all the scenarios. The bounds determine how
+ * many log entries the lab records from the node before replaying. With the same bounds for every scenario,
+ * the lab records only once.
  */
 export function commonSupply(scenarios: readonly Scenario[]): Supply {
   const supplies = scenarios.map(({ steps }) => supplyFor(steps));
@@ -37,12 +38,12 @@ export function replayWith(
     // Turn off the runner's own repetitions. The search confirms its final result itself, and `throttled`
     // repeats any replay that was inconclusive because of overload.
     const once = { signal, confirms: false, isProvisional: true };
-    // The runner normally reports a crash under the test case's own rule. The search may be looking for a
-    // crash, so `otherChecks` tells the runner to report the crash as such.
+    // For a handwritten test case, the runner normally reports a crash as a violation of that case's Raft
+    // rule. The search may be looking for a crash, so `otherChecks` makes the runner report it as a crash.
     if (scenario.steps[0]?.do === 'question')
       return failIfRequired(await runner.run({ ...testCaseOf(scenario), otherChecks: violations }, once));
     // To confirm a scenario, run exactly the test case that `raft-lab replay` will run. That test case does
-    // not use the shared `supply`, so the node may have to be probed again.
+    // not use the shared `supply`, so the lab may have to record the node's log entries again.
     return runner.run(purpose === 'confirm' ? testCaseOf(scenario) : stepsCase(scenario, supply), once);
   };
   return { replay: throttled(attempt, concurrency), violations, concurrency };

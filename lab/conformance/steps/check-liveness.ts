@@ -79,7 +79,8 @@ async function checkServing(
   { harness, clients }: StepExecutor,
   isExcused: () => Promise<boolean>,
 ): Promise<boolean> {
-  // A node that appends entries of its own at startup may do so again after a restart.
+  // Some nodes append their own commands at startup, and serve clients only once those are committed. Wait
+  // for that, because the node may have restarted.
   if (harness.commands.hasOwnEntries) await harness.waitUntilServing();
   const duties = new Map<string, () => Promise<boolean>>();
   // Read before writing. A new leader that omits its no-op entry could serve a stale read, and a write would
@@ -116,7 +117,7 @@ async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promi
     // If no peer can be elected, the node has the newest log and there is nothing to replicate.
     return peers.leader?.isReplicated ?? true;
   });
-  // A follower may serve reads itself, with a read index from its leader.
+  // Read while the node is a follower, because it may serve reads itself, with a read index from its leader.
   for (const key of keys) await clients.read({ key });
 }
 
@@ -211,10 +212,10 @@ async function sendsHeartbeats({ peers, time }: Harness): Promise<boolean> {
 }
 
 /**
- * Asserts that the node uses the latest configuration in the node's log. If that configuration removes the
- * node, a fake leader adds the node as a voter again.
- * @returns the configuration, but only if it is a joint one. The node must then complete the membership
- * change after becoming leader.
+ * Asserts that the node uses the latest configuration in its log. If that configuration removes the node, a
+ * fake leader adds it back as a voter.
+ * @returns the configuration if it is a joint one, and otherwise undefined. With a joint configuration, the
+ * node must complete the membership change once it is leader.
  */
 async function checkLatestConfiguration({
   harness,

@@ -10,8 +10,8 @@ import { missingFeature, needsPowerCuts, type Scenario, type Step } from './step
 const finalRequests = 6;
 
 /**
- * @param supply upper bounds on the writes and client requests in `steps`. The node is probed only once for
- * all test cases with equal bounds.
+ * @param supply upper bounds on the writes and client requests in `steps`. They determine how many log
+ * entries the lab records from the node beforehand. Test cases with equal bounds share one recording.
  */
 export function stepsCase(
   { voters, snapshotEntries, steps }: Scenario,
@@ -19,8 +19,8 @@ export function stepsCase(
 ): TestCase<CheckName> {
   return {
     name: 'steps',
-    // A failure that names no rule is reported under this rule. In a sequence of steps, the only such failure
-    // is a malformed message.
+    // The default rule, for failures that do not name a rule themselves. Here the only such failure is a
+    // malformed message.
     rule: 'messages',
     otherChecks: ['answers', 'runs-on'],
     source: 'Raft §5',

@@ -44,8 +44,8 @@ export function delaysOf(history: readonly HistoryEvent[]): Delays {
 }
 
 /**
- * Returns the machine's load during `span`. A measurement of CPU waits may overlap the span only partly. Its
- * waiting time is then counted up to the length of the overlap.
+ * Returns the machine's load during `span`. Each measurement of CPU waits contributes at most as much time as
+ * its interval overlaps the span.
  */
 export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
   return {
@@ -56,9 +56,9 @@ export function loadDuring({ lags, processorWaits }: Delays, span: Span): Load {
 }
 
 /**
- * Returns whether `span` exceeds the time limit `limitMs`, even after allowing for an overloaded machine.
- * When the lab stalls, the nodes may stall too, so only a stretch without a stall counts. Time spent waiting
- * for a CPU is added to the limit.
+ * Returns whether `span` exceeds `limitMs`, even after allowing for an overloaded machine. The limit must be
+ * exceeded between two stalls of the lab, or before or after them, because the nodes may stall when the lab
+ * does. Time spent waiting for a CPU is added to the limit.
  */
 export function exceededLimit({ lags, processorWaits }: Delays, span: Span, limitMs: number): boolean {
   const stalls = lags.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);

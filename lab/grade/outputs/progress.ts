@@ -37,8 +37,8 @@ function workerLine({ name, busy, processes, measured }: WorkerStatus, at: numbe
 }
 
 /**
- * The remaining time is estimated only once a submission has been graded for this fraction of the points. The
- * first rubric parts are quicker to grade than later ones, so an earlier estimate would be too low.
+ * No time estimate is shown until one submission is graded this far, as a fraction of its points. The first
+ * rubric parts are quicker to grade than later ones, so an earlier estimate would be too low.
  */
 const progressMin = 0.5;
 

@@ -216,8 +216,8 @@ export function haveSameScoring(first: Rubric, second: Rubric): boolean {
 }
 
 /**
- * Returns whether `judgedBy` is the default list of all properties, from this or an earlier release. Only a
- * default list contains the property named `lab`, so the function looks for that name.
+ * Returns whether `judgedBy` is the default list, which names all properties. That list varies between
+ * releases, so it is recognised by the property `lab`, which only a default list contains.
  */
 export function judgesByAll(judgedBy: readonly string[]): boolean {
   return judgedBy.includes('lab');

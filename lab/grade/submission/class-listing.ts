@@ -4,9 +4,9 @@ import type { FoundClass } from './find-submissions.ts';
 import type { ReadSubmission } from './read-submission.ts';
 
 /**
- * Returns one line for each ordinary submission. Cases that need attention come last, so they stay on the
- * screen.
- * @param namesMax the maximum number of ignored entries to list per reason
+ * Returns the lines of the listing. Ordinary submissions come first, one per line. Those that need attention
+ * come last, so that they stay on the screen.
+ * @param namesMax how many ignored files or folders to list for each reason
  */
 export function classListing(
   { submissions, ignored, lookalikes, layoutNote }: FoundClass,
@@ -53,7 +53,10 @@ function section(title: string, items: readonly (readonly string[])[], count = i
   return count === 0 ? [] : [`${title} (${count}):`, ...items.flat().map((line) => `  ${line}`)];
 }
 
-/** The path of the selected file starts with the submission's id, so the id needs no line of its own. */
+/**
+ * Returns the lines for one submission. Normally this is just the path of the selected file, which already
+ * starts with the submission's id.
+ */
 function selectedLines({ id, selectedFile = id, selection }: ReadSubmission): string[] {
   return selection === undefined ? [selectedFile] : [id, ...selection.map((line) => `  ${line}`)];
 }

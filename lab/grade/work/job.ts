@@ -53,7 +53,9 @@ const checkSchema = z.strictObject({
   section: z.string(),
   says: z.string(),
   outcome: z.enum(['pass', 'fail', 'not-tried']),
-  /** Why the check was not run, as a code such as `lab` or `earlier-failure`. */
+  /**
+   * Why the check was not run, such as `'lab'` (the lab or its machine was at fault) or `'earlier-failure'`.
+   */
   cause: z.string().optional(),
   /** Set if the check was not run because the lab cannot test it on this machine. */
   skipped: skipSchema.optional(),
@@ -81,7 +83,7 @@ const evidence = {
   smallTest: reproducerInfo.strict().optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
-  /** For a passed run: what the graded properties examined. */
+  /** For a passed run: counts of what the graded checks examined, such as operations. */
   examined: examinedSchema,
   /** For a passed run: the properties that could not be checked, each with the reason and the remedy. */
   unchecked: z.array(z.string()).optional(),
@@ -125,8 +127,8 @@ export function inconclusiveOutcome(property: string, summary: string): JobOutco
 export interface JobProgress {
   readonly outcome: JobOutcome;
   /**
-   * Whether the outcome is final: it is conclusive, or the job has used up its attempts. `retries.ts` may
-   * still retry an inconclusive job later.
+   * True if the outcome is conclusive, or the job has used up its attempts. In the second case, `retries.ts`
+   * may still choose to run the job again later.
    */
   readonly settled: boolean;
   readonly attempts: number;

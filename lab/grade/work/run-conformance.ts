@@ -15,10 +15,7 @@ import type { Widening } from './calibration.ts';
 import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 
-/**
- * Resolves with undefined if `signal` was aborted.
- * @param names the names of the test cases
- */
+/** Runs the conformance test cases listed in `names`. Resolves with undefined if `signal` was aborted. */
 export async function runConformanceJob(
   node: NodeUnderTest,
   names: readonly string[],

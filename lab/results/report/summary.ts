@@ -28,7 +28,7 @@ const evidenceShownMax = 2;
 const detailLinesMax = 12;
 const factWidth = 12;
 /**
- * The indent for continuation lines in the explanation of a failure. It skips the step number and the time.
+ * The indent for wrapped lines in the steps of a failure. It is the width of the step number and the time.
  */
 const stepIndent = 13;
 const smallStepIndent = 7;
@@ -61,8 +61,7 @@ export function renderSummary(
     properties.map(({ name }) => name).join(', ');
   const failed = having('fail');
   const inconclusive = having('undecided');
-  // Sub-checks have a slash in their name. If a property failed, skipped sub-checks are left to the HTML
-  // report.
+  // If a property failed, omit the skipped sub-checks (names with a slash). The HTML report still lists them.
   const skipped = judgement.skipped.filter(({ name }) => failed.length === 0 || !name.includes('/'));
   const story = buildStory(judgement);
   const renderStory = (failure: Story): string[] => {
@@ -97,8 +96,8 @@ export function renderSummary(
       ? [`${paint(badge.style, word)} ${paint('bold', headline(judgement)[language])}`, ...notes, '']
       : renderStory(story)),
     ...failed.flatMap((property, at) => [
-      // If it is unknown what the faulty node did, `renderStory` has already printed the summary of the first
-      // piece of evidence. The last argument prevents printing that summary twice.
+      // The last argument omits the first evidence summary if `renderStory` has already printed it. That
+      // happens when the lab could not tell what the faulty node did.
       ...propertyLines(
         property,
         paint,

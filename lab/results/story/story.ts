@@ -30,7 +30,7 @@ export interface StoryStep extends StepText {
   readonly moment: Moment;
   /** The range of log indexes to show for all nodes. */
   readonly part: LogPart;
-  /** The debug output that the node involved in this step printed at this time. */
+  /** The debug output of this step's node, from the time of the step. */
   readonly printed: Printout | undefined;
 }
 

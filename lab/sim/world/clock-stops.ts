@@ -8,8 +8,8 @@ import type { VirtualTime } from './virtual-time.ts';
 /**
  * Wraps a node's Raft core and state machine. Whenever one of them completes a client request, the virtual
  * clock waits until the client has handled the response.
- * @param incarnation identifies the node's current process. A command with the same incarnation was submitted
- * through this process, so applying the command completes a client request.
+ * @param incarnation identifies the node's current process. It is used to recognise commands from this
+ * process's own clients, since applying such a command completes a request.
  */
 export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
   return {

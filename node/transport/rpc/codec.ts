@@ -24,7 +24,10 @@ export class RpcCodec {
     this.outgoingCalls = new OutgoingCalls(self);
   }
 
-  /** Encodes a core message as either one request (which has a `type`) or any number of responses. */
+  /**
+   * Encodes a core message. The result is either one request or any number of responses. Only a request has a
+   * `type` field.
+   */
   outgoing(message: Message): readonly RpcLine[] {
     const request = this.outgoingCalls.request(message);
     return request === null ? this.incomingCalls.responses(message) : [request];

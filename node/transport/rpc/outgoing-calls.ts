@@ -110,8 +110,9 @@ export class OutgoingCalls {
       }
       case 'heartbeat': {
         const { round, sent } = request;
-        // A heartbeat normally carries the last sent entry as `prevLogIndex`. If the leader has compacted
-        // that entry, `prevLogIndex` is 0 instead. Every log matches at 0, so success then proves nothing.
+        // A heartbeat's `prevLogIndex` is normally the index of the last entry sent. If the leader has
+        // compacted that entry, it is 0 instead. Every log matches at index 0, so a successful response then
+        // proves nothing.
         const missing = !fields.flag('success') || (sent.index > 0 && sent.term === 0);
         const matched = missing ? 0 : readMatched(fields, previousOf(request).index);
         return [{ kind: 'heartbeat-ack', term, round, matched, missing }];

@@ -131,7 +131,8 @@ test('reports a membership change that succeeds before it is committed', () => {
   const response = { node: 'n1', sentNs: 5 * ms, voters: four };
   expect(rulesOf(messages, { ...response, timeNs: 50 * ms })).toEqual([]);
   expect(rulesOf(messages, { ...response, timeNs: 25 * ms })).toEqual(['done-when-said']);
-  // The entry was sent before this request, so an earlier request may already have set the same voters.
+  // This early response is not a violation. The entry was sent before the request arrived, so an earlier
+  // request may already have set the same voters.
   expect(rulesOf(messages, { ...response, sentNs: 15 * ms, timeNs: 16 * ms })).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** The state of one node, as far as the messages that it sends and receives reveal it. */
+/** Tracks the state of one node, inferred from the messages that it sends and receives. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import { isQuorum, type VoterConfig } from '../quorums.ts';
@@ -10,7 +10,10 @@ import { commitIndexIn, isBindingVoteRequest, matchIndexIn, positionsIn } from '
 interface OwnTerm {
   /** The peers that voted for the node. */
   readonly votes: Set<NodeId>;
-  /** The log index of a configuration that the node was known to use when it requested votes in this term. */
+  /**
+   * The log index of the latest configuration known to be in use at the node when it first requested votes in
+   * this term.
+   */
   configIndexAsCandidate?: number;
   /** The incarnation that last sent a request as the leader. */
   leaderIncarnation?: number;
@@ -23,7 +26,7 @@ interface OwnTerm {
 
 /** The known state of a node at one moment. */
 export interface NodeSnapshot {
-  /** The highest term in a response of the node, and the incarnation that sent that response. */
+  /** The highest term that the node has sent in a response, and the incarnation that sent it. */
   readonly term: { readonly value: number; readonly incarnation: number };
   readonly lastEntry: StoredEntry | undefined;
   readonly diskWipes: number;
@@ -55,8 +58,8 @@ export class NodeState {
    */
   hasOwnVote = true;
   /**
-   * Whether the node must keep the entries that it replicates as the leader. False if a failing disk may lose
-   * them.
+   * Whether the entries that the node replicates as the leader must stay in its own log. False if a failing
+   * disk may lose them.
    */
   keepsOwnEntries = false;
   readonly name: NodeId;
@@ -202,7 +205,10 @@ export class NodeState {
     return { advancesCommit, newConfigs };
   }
 
-  /** An entry of the leader's own term is committed once a quorum has it, even before the leader announces that. */
+  /**
+   * Marks an entry of the leader's own term as committed once a quorum has stored it, even before the leader
+   * announces the commit.
+   */
   #commitReplicated(term: number): void {
     const { matchIndexes, firstOwnIndex } = this.#ownTerm(term);
     for (const index of matchIndexes.values()) {

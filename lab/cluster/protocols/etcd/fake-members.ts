@@ -41,8 +41,8 @@ export class FakeMembers {
   }
 
   /**
-   * Records the ID that the real member uses for a peer in its messages. The ID does not always appear in a
-   * configuration entry that a peer receives: a sole voter can add a member without replicating that entry.
+   * Records a peer's member ID, taken from a message that the real member sent to that peer. Configuration
+   * entries do not always reveal the ID, because a sole voter can add a member without replicating the entry.
    */
   setId(name: NodeId, id: string): void {
     this.#configurations.setName(id, name);

@@ -102,7 +102,7 @@ export function readCall(message: Message, database = ''): Call | undefined {
   }
 }
 
-/** @param request the message to respond to */
+/** Converts an RPC response to an etcd message. `request` is the etcd message that it responds to. */
 export function writeResponse(request: Message, response: RpcResponse): Partial<Message> | undefined {
   const { type, index, entries, context, snapshot } = request;
   const { term, success, voteGranted, index: readable } = response;

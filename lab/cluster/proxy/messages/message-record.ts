@@ -16,8 +16,8 @@ export class MessageRecord implements Disposable {
   #calls = 0;
   #beats = 0;
   /**
-   * The line that marks the capture as incomplete, if that happened before the first message was recorded.
-   * The line is written only if a message is recorded later.
+   * A pending line that marks the capture as incomplete. It is set if the gap comes before the first message,
+   * and is written only if a message follows.
    */
   #missed: MessageLine | undefined;
   #hasGap = false;

@@ -16,8 +16,8 @@ type Kind = TraceLine['raft'];
 const kindsPerWrite: readonly Kind[] = ['append', 'commit', 'apply'];
 const kindsPerNode: readonly Kind[] = ['start', 'vote'];
 /**
- * The kinds of trace line that at least one node must print: a leader was elected, and a follower
- * acknowledged entries.
+ * The kinds of trace line that at least one node must print, because some node became leader and some
+ * follower acknowledged entries.
  */
 const kindsPerCluster: readonly Kind[] = ['leader', 'ack'];
 

@@ -43,8 +43,7 @@ export interface Fault {
   /** Rewrites a trace line before it is printed. Returning undefined drops the line. */
   readonly rewriteTrace?: (line: TraceFields) => object | undefined;
   /**
-   * If set, the cluster reports that the node has sent a peer a malformed message. This text is the reported
-   * description of the defect.
+   * If set, the cluster reports a malformed message from the node to a peer, with this text as the problem.
    */
   readonly badLineProblem?: string;
   /** The address of a real HTTP server, for the checks that open sockets. */

@@ -30,7 +30,10 @@ const writes = (target: string, count: number): Fault => ({ kind: 'burst', targe
 const stalled = (target: string): Fault => ({ kind: 'stalled-disk', target });
 const powerCut = (target: string): Fault => ({ kind: 'power-cut', target });
 
-/** Extra time reserved after these faults, so that a delayed membership change can finish and be reverted. */
+/**
+ * Extra time to reserve in the schedule for a combination that changes the membership. The change may be
+ * delayed, and needs time to finish and to be reverted.
+ */
 const changedBackMs = 700;
 
 const turns = 7;
@@ -262,8 +265,8 @@ export const deposedDuringChange = (change: Change, target: string, awayMs = 900
   });
 
 /**
- * Kills all nodes and restarts the followers first, which tests that they persisted every entry that they
- * acknowledged. The followers are killed just before the leader, so that nothing is acknowledged in between.
+ * Tests that followers persist every entry that they acknowledge. All nodes are killed, and the followers
+ * restart first. The followers are killed just before the leader, so that nothing is acknowledged in between.
  */
 export const everyNodeDown = (kind: 'kill' | 'power-cut'): FaultTemplate =>
   combination({
@@ -303,7 +306,8 @@ export const unflushedEntries: FaultTemplate = combination({
  * Tests that a leader flushes an entry before counting itself as a replica:
  * 1. The leader's disk is stalled. Two followers are isolated, so that every majority includes the leader.
  * 2. Clients write for 400 ms.
- * 3. The followers that received those writes are isolated instead, and the leader's power is cut.
+ * 3. The followers that received those writes are isolated, and the leader's power is cut.
+ * 4. The leader restarts, and the first two followers are reconnected.
  * If the old leader is then elected again, any entries that it committed without flushing are lost.
  */
 export const unflushedLeader: FaultTemplate = combination({

@@ -89,7 +89,8 @@ const changed = (change: Change, target: string, nodesMin: number, beginsWithinM
 });
 
 function soft(kind: FaultKind, nodesMin: number, generateFault: (random: Random) => Fault): FaultTemplate {
-  // These kinds are one-off requests that leave nothing to heal, so their steps are short.
+  // Snapshots, transfers and bursts are one-off requests. There is nothing to heal afterwards, so their plan
+  // steps are short.
   const forMs = ['snapshot', 'transfer', 'burst'].includes(kind) ? atOnce : brief;
   return { ...single(kind, nodesMin, forMs, generateFault), lane: 'soft' };
 }
