@@ -46,7 +46,8 @@ while [ "$waited" -lt "$start_limit_seconds" ]; do
     log "the container engine is running"
     exit 0
   fi
-  # dockerd exits at once if the package's service has already started another. Give that one a few seconds.
+  # Our dockerd exits at once if installing the package already started a dockerd. Wait a few more seconds for
+  # that one.
   if ! kill -0 "$daemon" 2>/dev/null && [ "$start_limit_seconds" -gt $((waited + 10)) ]; then
     start_limit_seconds=$((waited + 10))
   fi

@@ -69,8 +69,8 @@ const readShareAlone = 0.42;
 /** One in this many clients waits for the full request timeout. The others give up earlier. */
 const patientEvery = 4;
 /**
- * In a run with read-only clients, the fraction of the other clients' requests that are reads. If a third of
- * all clients are read-only, reads then make up about 40% of all requests.
+ * The fraction of a writing client's requests that are reads, if the run also has read-only clients. If a
+ * third of all clients are read-only, reads then make up about 40% of all requests.
  */
 const readShareBesideReaders = 0.13;
 

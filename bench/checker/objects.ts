@@ -20,8 +20,8 @@ import { recordedByEtcd } from './etcd-history.ts';
 interface MeasuredObject {
   readonly model: Model;
   /**
-   * Encodes an operation as a line of the other checker's input file. Returns `undefined` for a read without
-   * a response, which cannot affect the verdict.
+   * Encodes an operation as a line of the input file for the checker that we compare against. Returns
+   * `undefined` for a read without a response, which cannot affect the verdict.
    * @param key the number of the operation's key.
    */
   peerLine(operation: Operation, key: number): string | undefined;
@@ -52,7 +52,7 @@ function inNumbers<State extends ModelState, Input, Output>(
   };
 }
 
-/** The number that stands for a value missing from the response, or for the response "empty" of a queue. */
+/** Stands for a missing value: either the response has none, or it says that the queue was empty. */
 const nothing = -1;
 
 function putOrTake(input: object, output: { readonly value?: unknown } | undefined): Effect {

@@ -61,8 +61,8 @@ interface Bounds {
   readonly earliestEnd: Float64Array;
   readonly latestCall: Float64Array;
   /**
-   * Indexed by operation. If the operation was invoked last in its block, the entry is that block, and
-   * otherwise `none`. Scanning this array therefore yields the blocks sorted by their latest call.
+   * For each operation, its block if the operation has the latest call in that block, and otherwise `none`.
+   * Scanning this array therefore yields the blocks sorted by their latest call.
    */
   readonly lastOf: Int32Array;
 }
@@ -109,11 +109,12 @@ function boundBlocks(actions: Actions, chains: Chains): Bounds | Finding {
 }
 
 /**
- * Orders the blocks, or finds two blocks that must each precede the other. (A block is a write, the
- * compare-and-sets that build on it, and the reads of their values.) A block is "forward" if one of its
- * operations returned before another was invoked. The register must hold that block's values from its
- * earliest return to its latest call. Any other block can take effect in a single instant, which must lie
- * outside all those periods.
+ * Orders the blocks, or finds two blocks that must each precede the other. A block is a write, the
+ * compare-and-sets that build on it, and the reads of their values.
+ *
+ * A block is "forward" if one of its operations returned before another was invoked. A forward block occupies
+ * the register from its earliest return to its latest call. Any other block can take effect in a single
+ * instant, but not while a forward block occupies the register.
  */
 function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
   const { earliestEnd, latestCall, lastOf } = bounds;
@@ -147,8 +148,8 @@ function orderBlocks(chains: Chains, bounds: Bounds): Int32Array | Finding {
     } else if (next === none || timeAt(latestCall, block) <= timeAt(earliestEnd, next)) {
       order[ordered++] = block;
     } else {
-      // One of this block's operations was invoked when the register already held a value of the block
-      // `next`. Blocks cannot interleave, so this whole block must be linearized after `next`.
+      // The block `next` had already begun to take effect when this block's last operation was invoked.
+      // Blocks cannot interleave, so this whole block must be linearized after `next`.
       if (timeAt(earliestEnd, block) < timeAt(latestCall, next))
         return { kind: 'between', blocks: [next, block] };
       waiting.push(block);

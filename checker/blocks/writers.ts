@@ -62,9 +62,9 @@ export function findWriters(actions: Actions): WritersResult {
       if (sole === none) {
         return { kind: 'finding', finding: { kind: 'unwritten', reader: at(neededBy, value) }, neededBy };
       }
-      // The only writer of an observed value must have taken effect. If that writer is a compare-and-set, its
-      // expected value must therefore have been written too. A value with several writers can be skipped,
-      // because the general search handles histories with repeated values.
+      // If an observed value has only one writer, that writer must have taken effect. If it is a
+      // compare-and-set, its expected value must then have been written too. Values with several writers are
+      // skipped here, and left to the general search.
       if (oneBefore(sole) === none) need(sole);
     }
   }

@@ -38,7 +38,8 @@ export function containerModel(rules: Rules) {
 
 /**
  * Decides whether the history of a queue, stack or priority queue is linearizable, without a search.
- * @param keyOf pass this if the operations have not yet been validated or partitioned by key.
+ * @param keyOf returns an operation's key. If given, this function also checks that the operations are valid,
+ * are in order, and all have the same key.
  * @returns undefined if a search is needed. That happens if elements repeat, or if an operation is invalid or
  * unsupported. It also happens if a removal got no response, and the verdict depends on which element that
  * removal took.
@@ -128,9 +129,10 @@ function decideContainer(rules: Rules, operations: readonly ContainerOperation[]
 }
 
 /**
- * Returns the time slot in which an operation returns. (Slot `n` lasts from the history's nth call to the
- * following call.) Searches forward from `slot`, where the operation was called, in doubling steps, since
- * most operations return soon after their call.
+ * Returns the time slot in which an operation returns. Slot `n` lasts from the history's nth call to the
+ * following call. The search moves forward in doubling steps, since most operations return soon after their
+ * call.
+ * @param slot the time slot in which the operation was called
  */
 function lastSlot(slot: number, calls: Float64Array, ends: Float64Array): number {
   const end = ends[slot] ?? 0;
@@ -167,9 +169,9 @@ function assignPendingRemovals(
   }
   const order = explain({ ...lifetimes, outAfter, takenBy });
   if (order !== false) return order;
-  // Matching the elements to the removals in this way gave an illegal history, but another matching might be
-  // legal. So relax the rules: once any removal without a response has been called, any number of elements
-  // may disappear. Report a violation only if the history is illegal even then.
+  // This matching of elements to removals is not linearizable, but another matching might be. So check again
+  // with a looser rule: any number of elements may disappear after the first call of a removal without a
+  // response. Report a violation only if that check fails too.
   const freed = lifetimes.outAfter.map((slot, at) =>
     slot < never || at >= elements ? slot : Math.max(inAfter[at] ?? 0, unknown[0] ?? 0),
   );
@@ -197,9 +199,9 @@ function inOrder(
     if (at < elements) steps.push([begin, isThrough ? through : into, isThrough ? at : rank, put]);
     for (const [nth, { call }] of (peeks.get(at) ?? []).entries()) {
       const slot = peekSlots?.get(at)?.[nth] ?? end;
-      // A peek must take effect while its element is on top of the stack. So order the peek right after the
-      // element's push, if both fall in the same time slot. Otherwise order the peek after the pops of the
-      // elements above.
+      // A peek must take effect while its element is on top of the stack. If the element is pushed in the
+      // same time slot, the peek comes right after that push. Otherwise it comes after the pops that uncover
+      // the element.
       if (isThrough) steps.push([slot, through, at, call]);
       else steps.push(slot === begin ? [slot, into, rank + 0.5, call] : [slot, out, -rank - 0.5, call]);
     }

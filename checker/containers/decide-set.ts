@@ -13,9 +13,9 @@ type Operations<Value> = readonly Operation<
 >[];
 
 /**
- * Each set element has `width` timestamps, stored at the offsets that the next line names. All elements share
- * one array, since millions of small objects would burden the garbage collector. A timestamp that tracks a
- * minimum is stored negated, so that all timestamps can start at -Infinity and be updated with `Math.max`.
+ * The number of timestamps per set element. The next line names their offsets. All elements share one array,
+ * since millions of small objects would burden the garbage collector. A timestamp that tracks a minimum is
+ * stored negated, so that all timestamps can start at -Infinity and be updated with `Math.max`.
  */
 const width = 6;
 const [adding, firstIn, removing, removed, lastSeen, lastMissed] = [0, 1, 2, 3, 4, 5];
@@ -23,7 +23,8 @@ const never = -Infinity;
 
 /**
  * Returns whether the history of a set is linearizable, without a search.
- * @param keyOf pass this if the operations have not yet been validated or partitioned by key.
+ * @param keyOf returns an operation's key. If given, this function also checks that the operations are valid,
+ * are in order, and all have the same key.
  * @returns undefined if a search is needed, or an operation is invalid.
  */
 export function decideSet<Value extends RegisterValue>(
@@ -60,8 +61,8 @@ export function decideSet<Value extends RegisterValue>(
         times[at + lastSeen] = call;
       } else if (output?.contains === false) {
         times[at + lastMissed] = call;
-        // Remember this `contains` if the element had certainly been added before the call. That is already
-        // known here, because the loop visits the operations in call order.
+        // Remember this `contains` if it was called when the element had certainly been added. No second pass
+        // is needed to know that, because the loop visits the operations in call order.
         if (-(times[at + firstIn] ?? 0) < call) missed.push(at, call, end);
       } else return undefined;
     } else if (f === 'add') {
@@ -84,9 +85,9 @@ export function decideSet<Value extends RegisterValue>(
 }
 
 /**
- * Chooses when the element at offset `at` was added and removed: added as late, and removed as early, as the
- * history allows. The element is then absent for as long as possible, which best explains any `contains` that
- * returned false. Stores the removal time in the `lastSeen` field.
+ * Chooses the times at which the element at offset `at` was added and removed. It picks the latest possible
+ * addition and the earliest possible removal. The element is then absent for as long as possible, which best
+ * explains any `contains` that returned false. Stores the removal time in the `lastSeen` field.
  * @returns false if no choice of times fits the history.
  */
 function settle(times: Float64Array, at: number): boolean {

@@ -4,7 +4,7 @@ export class Highest {
   /** For each tree node, the index of the maximum below it. The leaves hold the indices themselves. */
   readonly #winners: Int32Array;
 
-  /** @param count the length of the array, which starts with zeros. */
+  /** @param count the length of the array. All its elements are initially zero. */
   constructor(count: number) {
     this.#numbers = new Int32Array(count);
     this.#winners = new Int32Array(2 * count);

@@ -11,7 +11,8 @@ const fewDigits = 16;
 const digitsOfNumber = 17;
 
 /**
- * Parses a number, as a bigint or string if a `number` would lose digits. Returns `undefined` for other text.
+ * Parses a number. If a `number` would lose digits, returns a bigint or a string instead. Returns `undefined`
+ * if the text is not a number.
  */
 export function exactNumber(text: string): number | bigint | string | undefined {
   const first = text.charCodeAt(0);

@@ -47,10 +47,10 @@ export function componentsOf(
  * @param orders one linearization per component, as indices into operations sorted by call time.
  */
 export function mergeOrders(orders: readonly (readonly number[])[], operations: number): readonly number[] {
-  // Give each operation a linearization time: the latest call among the operation and its predecessors in the
-  // component's order. That time is never after the operation's return. Then sort by these times. `leads`
-  // marks the operations whose time is their own call. `following` links each of them to the operations that
-  // share its time.
+  // Give each operation a linearization time, and sort by it. That time is the latest call time of the
+  // operation and of all that precede it in its component's order. It is never after the operation's return.
+  // `leads` marks the operations whose linearization time is their own call. `following` chains each of them
+  // to the later operations with the same time.
   const leads = new Uint8Array(operations);
   const following = new Int32Array(operations).fill(none);
   for (const order of orders) {

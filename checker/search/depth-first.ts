@@ -20,8 +20,9 @@ export type SearchResult =
   /** A linearization, as operation indices. */
   | { readonly kind: 'linearizable'; readonly order: readonly number[] }
   /**
-   * `completing` is the index of the operation at whose return the history becomes illegal. It is `undefined`
-   * if the model pruned the search, since a pruned search cannot identify that operation.
+   * The history is not linearizable. `completing` is the index of the operation whose return first makes it
+   * so. The index is undefined if the model let the search skip branches, because the search then cannot
+   * identify that operation.
    */
   | { readonly kind: 'illegal'; readonly completing: number | undefined }
   | { readonly kind: 'undecided'; readonly reason: string };
@@ -37,8 +38,8 @@ interface Configuration<State> {
   /** The earliest return of any operation that is not yet linearized, as an index into `Timeline.ends`. */
   readonly front: number;
   /**
-   * The operations that are already linearized although they return later than operation `front`. The number
-   * encodes a set; see `SlotSets`.
+   * The operations that were linearized early: they return after operation `front`, which is not linearized
+   * yet. The number encodes a set; see `SlotSets`.
    */
   readonly taken: number;
   /**
@@ -53,16 +54,15 @@ interface Configuration<State> {
    */
   readonly pendingList: PendingList | undefined;
   untried: PendingList | undefined;
-  /** How many of the candidates for the next linearized operation have been tried from this search state. */
+  /** How many operations have already been tried as the next step from this search state. */
   tried: number;
   /** This search state's entry in the table of visited states. */
   entry: number;
   /** The search state to backtrack to when all operations have been tried in this one. */
   resume: Configuration<State> | undefined;
   /**
-   * The tail of a breadth-first queue of search states. All states in the queue are still waiting to
-   * linearize the same operation, `front`. Used only when the search tries operations in order of return
-   * time.
+   * Points to the last element of a queue of search states, which are explored breadth-first. All states in
+   * the queue have the same `front`. Used only when the search tries operations in order of return time.
    */
   siblings: { last: Configuration<State> } | undefined;
 }
@@ -85,8 +85,8 @@ export class Search<State> {
   #held = 0;
   #stateBytes = 0;
   /**
-   * How far into the history any visited search state has got, as the largest `front`. A search state that
-   * has got further must be new, so it need not be looked up.
+   * The largest `front` of any visited search state. A state with a larger `front` must be new, so it need
+   * not be looked up.
    */
   #furthestVisited = -1;
   #furthest = 0;
@@ -120,8 +120,8 @@ export class Search<State> {
   }
 
   /**
-   * The search's progress: with the operations sorted by return time, the length of the prefix that is fully
-   * linearized.
+   * The search's progress: how many operations are linearized without a gap, counting in order of return
+   * time.
    */
   get explained(): number {
     return this.#at?.front ?? 0;
@@ -156,9 +156,9 @@ export class Search<State> {
       this.#held--;
       return at.resume;
     }
-    // When operations are tried in order of return time, the goal is to linearize the earliest-returning
-    // remaining operation (`front`) in as few steps as possible. So if this step linearized some other
-    // operation, queue the new search state, to be explored breadth-first.
+    // When operations are tried in order of return time, the goal is to linearize operation `front` in as few
+    // steps as possible. If this step linearized another operation instead, queue the new search state for a
+    // breadth-first search.
     if (next.front === at.front && at.siblings !== undefined) {
       const { last } = at.siblings;
       next.siblings = at.siblings;

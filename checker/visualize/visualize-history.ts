@@ -10,8 +10,8 @@ import { pageStyle } from './page/style.ts';
 /** An interval shown alongside the operations, for example a fault or a leader's term. */
 export interface Annotation {
   /**
-   * The name of the row, above the clients' rows, in which the annotation is shown. Annotations can share a
-   * row.
+   * The name of the row that shows the annotation. These rows appear above the clients' rows, and annotations
+   * can share a row.
    */
   readonly row: string;
   readonly label: string;
@@ -36,8 +36,9 @@ export interface Visualization<State extends ModelState, Input, Output> extends 
   readonly model: Model<State, Input, Output>;
   readonly history: readonly Operation<Input, Output>[];
   /**
-   * The result of checking the history. If it comes from `checkOperationsVerbose`, the page also shows the
-   * longest linearizable prefix of each illegal key, and the states along that prefix.
+   * The result of checking the history. A result from `checkOperationsVerbose` adds detail for each key whose
+   * history is not linearizable: the page shows its longest linearizable prefix, and the states along that
+   * prefix.
    */
   readonly result: CheckResult | VerboseResult;
 }

@@ -40,13 +40,16 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
   };
 }
 
-/** Returns the value of `Judgement.cause` for a violation that was not found in the traces. */
+/** Returns the value of `Judgement.cause` for a violation whose evidence does not come from the traces. */
 export function formatCause(
   rule: RaftRuleName,
   details?: ReturnType<typeof formatDetails>,
 ): {
   readonly rule: RaftRuleName;
-  /** The rule and its source. If traces show the violation, this starts with what the node did. */
+  /**
+   * A description of the rule, with its citation. If traces show the violation, the text starts with what the
+   * node did.
+   */
   readonly says: string;
   /** The trace lines that show the violation. */
   readonly proof: readonly string[];

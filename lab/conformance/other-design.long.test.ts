@@ -14,7 +14,8 @@ import { renderSuiteResult } from './report/render-results.ts';
 
 const limitMs = 600_000;
 /**
- * More than this many test cases must pass. The others need root, or a feature that this node does not have.
+ * More than this many test cases must pass. Not all of them can: some need root, or a feature that this node
+ * does not have.
  */
 const passedMin = 95;
 const canRun = process.platform === 'linux' && spawnSync('python3', ['--version']).status === 0;

@@ -10,8 +10,8 @@ import type { GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 /**
- * Prints the ungraded rubric items that need disk faults, if no worker can inject such faults. The workers
- * are probed only if some submission has such an item.
+ * If no worker can inject disk faults, prints the rubric items that need them and have no grade yet. If there
+ * are no such items, the workers are not asked.
  * @param grades the grades so far, in the order of the submissions
  * @returns a predicate that is true for the submissions that can be tested with disk faults
  */

@@ -10,8 +10,8 @@ import type { Stage } from './stage.ts';
 const cutName = 'final-cut';
 const retryEveryMs = 50;
 /**
- * The maximum number of extra rounds of reads, each of which checks one node that installed a snapshot. The
- * number is limited because every round needs an election.
+ * The maximum number of nodes that get an extra round of reads because they installed a snapshot. The number
+ * is limited because every round needs an election.
  */
 const installersMax = 3;
 
@@ -40,8 +40,8 @@ export async function finalReads(stage: Stage, operator: Operator, clients: Clie
     if (signal.aborted) return;
     if (observer.status(needed)?.features.includes('transfer') === true)
       await operator.transferLeadership('final-reads', needed);
-    // Put the current leader first in the list of nodes to isolate, so that it cannot serve the reads from
-    // its own state.
+    // If another node is still the leader, isolate it first, so that it cannot serve the reads from its own
+    // state.
     const others = voters
       .filter((node) => node !== needed)
       .toSorted((a, b) => Number(b === observer.leader) - Number(a === observer.leader));

@@ -265,9 +265,8 @@ export class NemesisRunner {
    * `LabError`, so that the nodes are not blamed for it.
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
-    // If changing the network links takes long, later plan steps are postponed. That does not apply to
-    // `message` faults, whose injection takes long only because it waits for a node to send a matching
-    // message.
+    // The time spent changing network links postpones the later plan steps. `message` faults are exempt,
+    // because their injection time is spent waiting for a node to send a matching message.
     const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
       return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);

@@ -169,7 +169,7 @@ export class Observer {
   #countInstalls(node: NodeId, installs: number): void {
     const before = this.#installs.get(node);
     if (installs > (before ?? 0)) this.#installs.delete(node);
-    // Store a lower count too, because a node's counter is reset to 0 when the node restarts.
+    // The count is stored even if it has decreased, because a restart resets the node's counter to 0.
     if (installs > 0 || before !== undefined) this.#installs.set(node, installs);
   }
 }

@@ -41,7 +41,7 @@ export interface RunDriver {
   drive(): Promise<void>;
 }
 
-/** The run settings that affect its phases. */
+/** The settings that affect the phases of a run. */
 export interface PhaseSettings {
   /** For a replay, the nodes that each plan step targeted in the original run. */
   readonly pins?: Pins;
@@ -50,8 +50,8 @@ export interface PhaseSettings {
    */
   readonly conductor?: RunDriver;
   /**
-   * Returns the names of the plan's coverage requirements that the history does not meet yet. Plan steps that
-   * can meet these requirements are retried.
+   * Returns the names of the plan's coverage requirements that are still unmet, such as a kind of fault that
+   * must occur. Plan steps that could meet them are retried.
    */
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
   /**
@@ -91,8 +91,9 @@ export async function runPhases(
       if (hasLeader) {
         recorder.enter('faults');
         await (driver?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
-        // Checking which required faults have occurred needs the whole history in memory. If the history no
-        // longer fits, the run is long enough to have met all coverage requirements.
+        // Retry the required faults that have not occurred. Finding them needs the whole history in memory.
+        // If the history no longer fits, skip this: a run that long is assumed to have met all its coverage
+        // requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
       }

@@ -173,8 +173,8 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
 }
 
 /**
- * Creates the recorder. With a virtual clock, this avoids Node's `process` global, because the simulator also
- * runs in a browser.
+ * Creates the recorder. The virtual-clock case must not use Node's `process` global, because the simulator
+ * also runs in a browser.
  */
 function startRecorder(
   sink: HistorySink,

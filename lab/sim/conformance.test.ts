@@ -72,8 +72,8 @@ test('a correct node passes even if vote requests are delayed', async () => {
     },
   }));
   const results = await runCasesInVirtualTime({ seed: 1, cases });
-  // One test case is inconclusive, because its vote request must arrive before the node starts another
-  // election.
+  // The delay makes one test case inconclusive: that case works only if its vote request arrives before the
+  // node starts another election.
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toMatchObject([
     { testCase: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
   ]);

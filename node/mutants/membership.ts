@@ -16,8 +16,8 @@ function atOnce(current: Configuration, target: Membership): Configuration {
 }
 
 /**
- * A faulty leader that keeps refusing commands after the target of its leadership transfer has stopped being
- * a voter.
+ * A faulty leader whose leadership transfer gets stuck. If the target of the transfer stops being a voter,
+ * this leader keeps refusing commands.
  */
 class Refuser extends Raft {
   #successor: NodeId | null = null;

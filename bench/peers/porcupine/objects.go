@@ -24,9 +24,9 @@ var objects = map[string]porcupine.Model{
 	"transaction":   withRowState(stepTransaction),
 }
 
-// stepRegister applies a register operation. Kind 0 is a read that returned a, and 1 is a write of a. Kind 2
-// is a compare-and-set from a to b. Kind 3 is a compare-and-set that expected a but found b (-1 if not
-// reported).
+// stepRegister applies a register operation. Kind 0 is a read that returned op.a, and kind 1 writes op.a.
+// Kind 2 is a compare-and-set from op.a to op.b. Kind 3 is a compare-and-set that expected op.a but found
+// op.b (-1 if not reported).
 func stepRegister(held int, op input) (bool, int) {
 	switch op.kind {
 	case 0:
@@ -46,8 +46,8 @@ func stepRegister(held int, op input) (bool, int) {
 	}
 }
 
-// stepMutex applies an acquire (kind 0) or release (kind 1) by owner a. The state is the current owner, or 0
-// if the lock is free.
+// stepMutex applies an acquire (kind 0) or a release (kind 1) by the owner op.a. The state is the current
+// owner, or 0 if the lock is free.
 func stepMutex(holder int, op input) (bool, int) {
 	if op.kind == 0 && holder == 0 {
 		return true, op.a
@@ -68,8 +68,8 @@ func word(number int) string {
 	return string(bytes[:])
 }
 
-// stepQueue applies an enqueue of a (kind 0), or a dequeue that returned a (kind 1; a is -1 if the queue was
-// empty). The state is the elements, oldest first.
+// stepQueue applies a queue operation. Kind 0 enqueues op.a. Kind 1 is a dequeue that returned op.a (-1 if
+// the queue was empty). The state is the elements, oldest first.
 func stepQueue(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -80,8 +80,8 @@ func stepQueue(elements string, op input) (bool, string) {
 	return !op.known || elements[:wordSize] == word(op.a), elements[wordSize:]
 }
 
-// stepStack applies a push of a (kind 0), or a pop that returned a (kind 1; a is -1 if the stack was empty).
-// The state is the elements, oldest first.
+// stepStack applies a stack operation. Kind 0 pushes op.a. Kind 1 is a pop that returned op.a (-1 if the
+// stack was empty). The state is the elements, oldest first.
 func stepStack(elements string, op input) (bool, string) {
 	if op.kind == 0 {
 		return true, elements + word(op.a)
@@ -93,8 +93,8 @@ func stepStack(elements string, op input) (bool, string) {
 	return !op.known || elements[top:] == word(op.a), elements[:top]
 }
 
-// stepPriorityQueue applies an insert of a (kind 0), or an extract that returned a (kind 1; a is -1 if the
-// queue was empty). The state is the numbers in ascending order.
+// stepPriorityQueue applies a priority queue operation. Kind 0 inserts op.a. Kind 1 is an extraction that
+// returned op.a (-1 if the queue was empty). The state is the numbers in ascending order.
 func stepPriorityQueue(numbers string, op input) (bool, string) {
 	if op.kind == 1 {
 		return stepQueue(numbers, op)
@@ -106,8 +106,8 @@ func stepPriorityQueue(numbers string, op input) (bool, string) {
 	return true, numbers[:place] + inserted + numbers[place:]
 }
 
-// stepSet adds element a (kind 0), removes it (kind 1), or applies a membership test that returned b (kind 2;
-// b is 1 or 0). The state has one byte per possible element.
+// stepSet applies a set operation on the element op.a. Kind 0 adds it, and kind 1 removes it. Kind 2 is a
+// membership test that returned op.b (1 or 0). The state has one byte per possible element.
 func stepSet(members string, op input) (bool, string) {
 	has := op.a < len(members) && members[op.a] == '1'
 	switch op.kind {
@@ -131,8 +131,8 @@ func stepSet(members string, op input) (bool, string) {
 	}
 }
 
-// stepText applies an operation on a string or list: a put of a (kind 0), an append of a (kind 1), or a read
-// that returned op.list (kind 2).
+// stepText applies an operation on a string or list. Kind 0 replaces the content with op.a, and kind 1
+// appends op.a. Kind 2 is a read that returned op.list.
 func stepText(marks string, op input) (bool, string) {
 	if op.kind == 2 {
 		return !op.known || marks == op.list, marks

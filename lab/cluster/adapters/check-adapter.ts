@@ -10,8 +10,8 @@ import type { Adapter } from './adapter.ts';
 
 const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const;
 /**
- * The maximum for an adapter's timeouts. A test plan rejects durations above one day. Faults last a multiple
- * of the election timeout, so the timeout must stay far below that limit.
+ * The upper limit for an adapter's timeouts. It must be far below one day, the longest duration that a test
+ * plan accepts, because a fault lasts a multiple of the election timeout.
  */
 const timeMsMax = 600_000;
 

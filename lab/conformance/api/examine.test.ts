@@ -20,8 +20,8 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
 
 /**
  * The checks that are skipped in these tests. The connection checks need sockets, which the simulator does
- * not have. The last check needs a rejected write, but the reference node forwards writes to the leader
- * instead.
+ * not have. `refusal-names-the-leader` needs a follower to reject a write, but the reference node forwards
+ * writes to the leader instead.
  */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
 const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);

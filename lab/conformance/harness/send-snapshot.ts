@@ -1,6 +1,6 @@
 /**
- * Helpers for test cases in which a fake leader sends the node a snapshot. The snapshot was recorded from the
- * same implementation when it was probed (`learn.ts`).
+ * Helpers for test cases in which a fake leader sends the node a snapshot. The lab recorded that snapshot
+ * earlier, in a trial run of the implementation under test (`learn.ts`).
  */
 import type { RpcResponse, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
@@ -18,8 +18,8 @@ export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
 }
 
 /**
- * Starts a fake leader whose log consists of the learned snapshot. `term` is the term of the snapshot's last
- * entry.
+ * Starts a fake leader whose log contains only the snapshot that the lab recorded earlier. `term` is the term
+ * of the snapshot's last entry.
  */
 export function leadFromSnapshot(
   harness: Harness,
@@ -59,7 +59,7 @@ export function sendSecondChunk(harness: Harness, leader: FakeLeader): Promise<R
 
 const halfOf = (data: string): number => Math.floor(data.length / 2);
 
-/** Starts a fake leader and sends its snapshot until the node responds. */
+/** Starts a fake leader, and sends its snapshot to the node. Retries until the node responds. */
 export async function install(harness: Harness): Promise<FakeLeader> {
   const leader = leadFromSnapshot(harness);
   const response = await harness.time.retryUntil(() => sendSnapshot(harness, leader));

@@ -65,9 +65,9 @@ const leaderCompleteness: Rules = [
 const stateMachineSafety: Rules = [...stateMachine, ...appends, 'leader-completeness', ...leaderCompleteness];
 
 /**
- * Maps a violated rule to the rules that could be the root cause, the likeliest first. Rules about votes and
- * commits tend to come last, because the lab would usually have detected such a bug directly in the captured
- * messages.
+ * Maps a violated rule to its possible root causes, which are other rules. The likeliest cause comes first.
+ * Rules about votes and commits tend to come last: if the node had broken one, the captured messages would
+ * usually have shown that directly.
  */
 const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
   // A cluster run can show that a node lost state in a restart. The run cannot show whether the node
@@ -97,8 +97,8 @@ const causes: Readonly<Partial<Record<CheckName, Rules>>> = {
 };
 
 /**
- * Maps each property of a cluster run to single-node checks. If the property failed, a reproducer must fail
- * one of those checks. Properties that are not listed have no single-node equivalent.
+ * For each property that a cluster run can fail, the equivalent checks on a single node. A reproducer of that
+ * failure must fail one of these checks. Properties that are not listed have no equivalent.
  */
 const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
   linearizable: ['answers'],
@@ -112,11 +112,11 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
 };
 
 /**
- * Returns a list of rules for a failed run. A scenario reproduces the run if the node violates any one of
- * them. The best match comes first:
- * 1. The main rule, which the lab diagnosed as the cause. Without a diagnosis, the first reported rule.
- * 2. The other violated rules. For a failed property that names no rule, see `violationsOfProperty`.
- * 3. The rules that could be the root cause of violating the main rule.
+ * Returns the rules that count as the same bug as a failed run. A scenario reproduces the run if the node
+ * violates any one of them. The best match comes first:
+ * 1. The main rule: the diagnosed cause of the failure or, without a diagnosis, the first reported rule.
+ * 2. The other violated rules. If a failed property names no rule, `violationsOfProperty` supplies them.
+ * 3. The possible root causes of the main rule's violation.
  *
  * The list is empty if a single node cannot reproduce the run's failure.
  */
@@ -126,8 +126,8 @@ export function sameViolations({
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
   const failed = properties.filter(({ verdict }) => verdict === 'fail');
   const rules = failed.flatMap(({ evidence }) => evidence.flatMap(({ rule }) => rule ?? []));
-  // If the evidence of a failed property names rules, those rules replace the property. `linearizable` is the
-  // exception and is always kept: non-linearizable responses reproduce the failure, whatever their cause.
+  // A failed property is used only if its evidence names no rule. The exception is `linearizable`, which is
+  // always used: non-linearizable responses reproduce the failure, whatever their cause.
   const unexplained = failed.filter(
     ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
   );
@@ -140,7 +140,7 @@ export function sameViolations({
   return main === undefined ? [] : [...new Set([...reported, ...withCauses(main)])];
 }
 
-/** Returns the given check, followed by the rules that could be the root cause of failing that check. */
+/** Returns the failed check, followed by its possible root causes. */
 export function withCauses(violation: CheckName): readonly CheckName[] {
   return [...new Set([violation, ...(causes[violation] ?? [])])];
 }

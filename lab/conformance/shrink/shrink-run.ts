@@ -1,4 +1,4 @@
-/** Searches for a reproducer by replaying candidate scenarios against a real node. */
+/** Searches for a scenario that reproduces a failure, by trying scenarios against a real node. */
 import type { Judgement } from '../../check/verdict.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
@@ -17,7 +17,7 @@ import { commonSupply, replayWith } from './replay-with.ts';
 export interface Shrunk {
   readonly reproducer: Reproducer;
   /**
-   * How many steps the whole failed run amounts to, before shrinking. Undefined if the reproducer is a
+   * The length of the failed run in scenario steps, before shrinking. Undefined if the reproducer is a
    * handwritten test case.
    */
   readonly runSteps: number | undefined;
@@ -35,7 +35,9 @@ export interface ShrinkRunOptions {
 }
 
 /**
- * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
+ * Searches for a small scenario that reproduces a failed run on a single node.
+ * @throws NodeNotTestable if the node fails to become leader and commit a write, even though all peers
+ * cooperate
  */
 export async function shrinkRun(
   judgement: Judgement,
@@ -49,9 +51,10 @@ export async function shrinkRun(
 }
 
 /**
- * Searches for a candidate that reliably fails one of the checks in `violations`, and shrinks it. Returns the
- * resulting reproducer, or the reason why none was found.
- * @throws NodeNotTestable if the node cannot be elected and commit a write even though all peers cooperate
+ * Searches `groups` for a scenario that reliably fails one of the checks in `violations`, and shrinks it.
+ * Returns the resulting reproducer, or the reason why none was found.
+ * @throws NodeNotTestable if the node fails to become leader and commit a write, even though all peers
+ * cooperate
  */
 export async function shrinkCandidates(
   groups: readonly (readonly Candidate[])[],

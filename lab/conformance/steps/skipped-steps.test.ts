@@ -60,9 +60,8 @@ test('fuzzing omits disk faults and reports that', async () => {
   const enough = new AbortController();
   const { open } = targetWithoutRoot();
   let opened = 0;
-  // Stop fuzzing after a few seeds. The number of opened clusters serves as the measure of progress: one
-  // cluster checks the disks, one probes the node, and the first few seeds open more, because they use
-  // different numbers of voters.
+  // Stop fuzzing after a few seeds, by counting the clusters that it opens. It opens one to check the disks,
+  // and one to probe the node. The first few seeds open more, because they use different numbers of voters.
   const counting: TestTarget['open'] = (settings) => {
     opened += 1;
     if (opened > 5) enough.abort();

@@ -51,7 +51,7 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   [
     'stale-reads',
     'answers',
-    // With four voters, a quorum without the node needs all three peers.
+    // There are four voters, so the three peers form a quorum only if all of them take part.
     [
       { do: 'members', voters: ['n1', 'n2', 'n3', 'n5'], learners: ['n4'] },
       { do: 'elect', by: ['n3', 'n5'] },

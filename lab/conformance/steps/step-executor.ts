@@ -128,8 +128,8 @@ export class StepExecutor {
   }
 
   /**
-   * Starts every fake voter with a snapshot that the lab recorded earlier, while the node's log is still
-   * empty.
+   * Makes the node start behind its peers. The node's log is still empty, and every fake voter gets a
+   * snapshot that the lab recorded earlier.
    */
   #startBehind(): void {
     const { call, holds } = learnedSnapshot(this.harness);
@@ -214,8 +214,9 @@ export class StepExecutor {
 
   async #restart({ power }: StepOf<'restart'>): Promise<void> {
     this.elections.isLeading = false;
-    // Stop checking for responses during the disk stall before killing the node. A process that was blocked
-    // on its disk may run for a moment before dying, and is allowed to respond in that moment.
+    // End the check that the node stays silent during a disk stall, and only then kill the node. A process
+    // that was blocked on its disk may run for a moment before dying, and is allowed to respond in that
+    // moment.
     this.peers.disk.resume();
     if (this.peers.replicator !== undefined) this.peers.replicator.hasRestarted = true;
     try {

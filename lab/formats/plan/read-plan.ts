@@ -35,9 +35,10 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
 }
 
 /**
- * Reports a duration that is suspiciously short. The user probably gave it in seconds, as other tools expect,
- * and a run of five milliseconds would pass without testing anything. A file that sets every field is exempt,
- * because the lab itself stores very short plans for runs that stopped at a violation.
+ * Reports a duration that is suspiciously short. The user probably meant seconds, as in other tools, and a
+ * run of five milliseconds would pass without testing anything. A file that sets every field is exempt,
+ * because the lab itself writes such files. Their duration can be very short if the run stopped at a
+ * violation.
  */
 function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
   const [, electionMax] = electionMs;

@@ -118,8 +118,8 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       return lists('rpc') ? items.toSorted((a, b) => rank(a) - rank(b)) : items;
     },
     /**
-     * Runs a rubric item as `raft-lab grade` does, except that a test plan runs with only its first seed. A
-     * run is retried if the lab, rather than the node, made it inconclusive. Resolves with undefined if
+     * Runs a rubric item as `raft-lab grade` does, but uses only the first seed of a test plan. An
+     * inconclusive run is retried if the cause was the lab and not the node. Resolves with undefined if
      * aborted.
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {

@@ -96,9 +96,9 @@ function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attem
 }
 
 /**
- * Groups a student's entries into uploads, newest first. If an archive was unpacked into a folder, the folder
- * comes first. All loose files form one upload. Loose files from Blackboard are the exception: they form one
- * upload per timestamp.
+ * Groups a student's files and folders into uploads, newest first. A folder comes before an archive with the
+ * same timestamp, from which it may have been unpacked. Loose files from Blackboard form one upload per
+ * timestamp. All other loose files form a single upload.
  */
 function attemptsOf(studentEntries: StudentEntries): readonly StudentEntries[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';

@@ -27,8 +27,8 @@ export const manifestSchema = z
     /** A Dockerfile in the folder, from which the image is built. */
     dockerfile: z.string().min(1).optional(),
     /**
-     * The folder that contains a `raft.go` for MIT's course, or `.`. The lab builds a runnable node around
-     * it.
+     * The folder that contains a `raft.go` for MIT's course; `.` means the submission's own folder. The lab
+     * turns that code into a runnable node.
      */
     course: z.string().min(1).optional(),
     /** If set, the lab's reference node is graded instead of student code. Used in demonstrations. */
@@ -80,7 +80,10 @@ export const submissionRecordSchema = z.strictObject({
   digest: z.string(),
   /** The manifest, or the reason why there is no valid one. */
   manifest: z.union([manifestSchema, problemSchema]),
-  /** Sentences that describe which candidate was graded and which were not. Absent if there was no choice. */
+  /**
+   * Sentences that state which of the student's files was graded and which were not. Absent if there was no
+   * choice.
+   */
   selection: z.array(z.string()).readonly().exactOptional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;

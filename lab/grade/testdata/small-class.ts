@@ -77,7 +77,10 @@ const checks: readonly (readonly [check: string, section: string])[] = [
   ['body-not-json', 'errors'],
 ];
 
-/** Returns the outcome of the contract job, in which the given checks failed or were not run. */
+/**
+ * Returns an outcome of the job that checks the node contract. Every check passes, except those in
+ * `overrides`: `fail` makes a check fail, and any other value is the reason why it was not run.
+ */
 export function examined(
   overrides: Readonly<Record<string, 'fail' | 'lab' | 'earlier-failure'>> = {},
   features: readonly string[] = ['idempotency'],

@@ -11,8 +11,8 @@ export const jobLineSchema = z.strictObject({
   cluster: z.string(),
   job: z.string(),
   /**
-   * A digest of the job's definition. The key alone is not enough, because another rubric can use the same
-   * key for a different plan.
+   * A digest of the job's definition. `job` alone does not identify the job, because another rubric can use
+   * the same name for a different plan.
    */
   content: z.string(),
   ms: z.number(),
@@ -36,9 +36,9 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 
 /**
- * Parses journal lines, and returns the finished jobs. Some lines instead record the rubric and the
- * submissions being graded. The latest such line is returned as `gradedClass`, along with the rubrics of all
- * such lines. The journals of earlier releases have no such lines.
+ * Parses the journal. Each line records either a finished job or a class, that is, a rubric and the
+ * submissions being graded. Returns the jobs, the latest class, and the rubrics of all classes. Journals of
+ * earlier releases record no class.
  */
 export function contentOf(lines: readonly string[]) {
   const jobs: JobLine[] = [];

@@ -27,7 +27,7 @@ export function startLoadMeter(source = thisMachine): LoadMeter {
 
 export interface TimedAttempt<T> {
   readonly result: T;
-  /** The machine's load during each step whose failure may have been a timeout. */
+  /** One element for each step that failed and may have timed out: the machine's load during that step. */
   readonly timeouts: readonly Load[];
 }
 

@@ -46,7 +46,10 @@ export interface WorkerStatus {
   readonly name: string;
   readonly processes: number;
   readonly busy: number;
-  /** The worker's calibration. Undefined until it has been calibrated. */
+  /**
+   * The result of measuring the worker's speed: the factor for its time limits, and a description. Undefined
+   * until measured.
+   */
   readonly measured: { readonly factor: number; readonly says: string } | undefined;
   /** The cluster kinds in which the worker cannot inject disk faults, with the reason. */
   readonly noDiskFaults?: Readonly<Partial<Record<GradingCluster, Skip>>>;

@@ -89,8 +89,8 @@ function limitOf(request: WorkerRequest): number {
   // Allow time for a second attempt, because a build or contract check that timed out under load is repeated
   // with longer limits.
   const withRepeat = 1 + limitFactorMax;
-  // The build gets `buildSeconds`, and building an image gets twice that. So the total is 3,000 ms for each
-  // of the `buildSeconds`.
+  // The build gets `buildSeconds`, and building an image gets twice that. The total is three times
+  // `buildSeconds`, here converted to milliseconds.
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
   if (task.kind === 'contract') return withRepeat * widening.factor * backstopMs;
   return (task.kind === 'plan' ? task.plan.durationMs : 0) + widening.factor * backstopMs;

@@ -131,7 +131,7 @@ describeInBrowser('the report in a browser', () => {
 
   test('the node table shows the time under the pointer, and keeps it when the pointer leaves', async () => {
     await page.click('#zoom-all');
-    // A quarter into the two-second run, n2 has been elected.
+    // Point at 0.5 s of the two-second run. By then n2 is the leader.
     const box = await page.locator('#timeline').boundingBox();
     if (box === null) throw new Error('expected the timeline to be on the page');
     const plotPx = box.width - 92 - 12;

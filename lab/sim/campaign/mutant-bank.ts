@@ -14,7 +14,7 @@ import {
   type ResultFile,
 } from './workers.ts';
 
-/** The result of searching for the first failing seed of a mutant or of the reference node. */
+/** The result of running a mutant, or the reference node, with one seed after another until a run fails. */
 interface Search {
   /** Null if no run failed. */
   readonly caught: (FirstFinding & { readonly seed: number }) | null;

@@ -18,7 +18,7 @@ import {
   type RunRequest,
 } from './workers.ts';
 
-/** To check for false alarms, the reference node gets this many runs for every run of a single mutant. */
+/** The reference node gets this many times as many runs as each mutant, to check for false alarms. */
 const referenceRunsPerSeed = 20;
 /**
  * The number of runs that a careful user is assumed to make. The table shows the probability that at least

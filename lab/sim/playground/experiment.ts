@@ -57,7 +57,8 @@ export class Experiment {
   readonly moments = new Moments(nodeNames);
   readonly acts: TimedAction[] = [];
   /**
-   * The Raft rules that the user has disabled, each identified by the name of the mutant that violates it.
+   * The Raft rules that the user has disabled. Each rule is stored as the name of a mutant: a faulty node
+   * that breaks this rule.
    */
   readonly disabledRules = new Set<string>();
   readonly alerts: Alerts = { rule: undefined, client: undefined };

@@ -54,7 +54,7 @@ export class PeerNetwork {
     return this.#bytesSent;
   }
 
-  /** Routes messages for nodes that are not running to the fake peers. */
+  /** From now on, the fake peers receive every message whose destination is not a running node. */
   setFakePeers(peers: FakePeers): void {
     this.#fakePeers = peers;
   }

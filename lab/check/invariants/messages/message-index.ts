@@ -1,6 +1,7 @@
 /**
- * The Raft state that captured messages reveal. Every check and report that reads messages queries this index.
- * Messages must be added in causal order, which holds because the lab records a message before it forwards it.
+ * Reconstructs Raft state from the captured messages. Checks and reports read messages only through this
+ * index. Messages must be added in causal order. The capture has that order, because the lab records each
+ * message before forwarding it.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
@@ -65,8 +66,8 @@ export class MessageIndex {
   readonly messages: IndexedMessage[] = [];
   readonly commits: Commits;
   readonly configurations = new Configurations();
-  // `exchanges`, `entries` and `timeline` are not updated after the first gap in the message capture. The
-  // checks that read them assume that a message which was not captured was never sent.
+  // `exchanges`, `entries` and `timeline` stop being updated at the first gap in the message capture. After a
+  // gap they would mislead the checks, which assume that every sent message was captured.
   readonly exchanges: Exchange[] = [];
   readonly entries = new Entries();
   readonly timeline = new Timeline();

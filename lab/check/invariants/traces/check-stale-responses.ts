@@ -1,6 +1,7 @@
 /**
- * Explains stale responses, which miss a write that was acknowledged before the request started. The violated
- * rule depends on the node's role, and on the entries that the node had applied by then.
+ * Finds the violated rule behind each stale response. A response is stale if it misses a write that was
+ * acknowledged before the request started. The rule depends on the node's role, and on the entries that the
+ * node had applied by then.
  */
 import type { ClientEvent, NodeId } from '../../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../../formats/history/operations.ts';
@@ -56,8 +57,8 @@ export function checkStaleResponses(
         lastIndex: source.lastIndex,
       });
     if (source !== undefined && retried !== undefined) {
-      // Blame the retry only if no snapshot covers the first copy of the command. Otherwise the cause may be
-      // an incomplete snapshot.
+      // The node may have applied a retried command twice. But if a restored snapshot covers the command's
+      // first copy, the snapshot may have been incomplete instead, so report nothing.
       if (source.index > snapshotIndex) report(retried, context, [source, missed]);
       continue;
     }
@@ -131,8 +132,8 @@ function checkFollowerRead(
   const { key } = operation;
   const node = nodeOf(operation);
   const last = trace.findLast((event) => event.timeNs < operation.endNs && appliedIndexAfter(event) > 0);
-  // The trace shows no applied entry, so the cause is uncertain. For example, the node may have restored an
-  // incomplete snapshot without printing that yet.
+  // If the trace shows no applied entry, the cause is uncertain. For example, the node may have restored an
+  // incomplete snapshot and not yet printed the trace line for it.
   if (last === undefined) return;
   const appliedIndex = appliedIndexAfter(last);
   const violation = checkReadWaitsForApply(node, {

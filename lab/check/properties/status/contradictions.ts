@@ -9,9 +9,9 @@ export interface StatusClaim {
 }
 
 /**
- * Returns, for each pair of nodes, the first two statuses that disagree about a log index, in order of
- * arrival. A node can also contradict itself.
- * @param statementIn extracts what a status reports about a committed entry, or undefined if it reports
+ * Finds pairs of statuses that disagree about a log index. Returns only the first such pair for any two
+ * nodes, with the earlier status first. Both statuses may also come from the same node.
+ * @param statementIn returns what a status reports about a committed entry, or undefined if it reports
  * nothing
  */
 export function contradictions(

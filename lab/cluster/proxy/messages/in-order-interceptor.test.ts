@@ -1,4 +1,7 @@
-/** Tests faults on single messages of hashicorp/raft, whose responses come in the order of the RPCs. */
+/**
+ * Tests faults that target one message of hashicorp/raft. That library sends responses in the same order as
+ * the requests.
+ */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +28,7 @@ const append = (index: number): Call => ({
 });
 const success: RpcResponse = { term: 2, success: true };
 
-/** Returns a connection from n1 to n2 whose ends use the library's encoding. */
+/** Returns a connection from n1 to n2 on which both nodes use the wire format of hashicorp/raft. */
 function connection() {
   const captured = messageCapture.connection('n1~n2', '127.0.0.1:9');
   if (captured?.protocol === undefined) throw new Error('the link is not captured');

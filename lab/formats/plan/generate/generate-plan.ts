@@ -25,9 +25,9 @@ export interface PlanOptions {
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
   /**
-   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. By
-   * default, no kind is listed here. With a non-default election timeout, the default is every one of `kinds`
-   * that the cluster size allows.
+   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
+   * default depends on the election timeout. With the default timeout, the list is empty. With any other
+   * timeout, it has all of `kinds` that the cluster size allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
 }
@@ -39,7 +39,8 @@ const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
 const requestTimeoutMs = 2_000;
 const recoverWithinMs = 5_000;
 /**
- * The time limit for recovery is this many maximum election timeouts, or `recoverWithinMs` if that is longer.
+ * The time limit for recovery, as a multiple of the maximum election timeout. The limit is never less than
+ * `recoverWithinMs`.
  */
 const recoverWithinElections = 10;
 /** Enough clients that some are idle while others wait for a response. */
@@ -135,7 +136,8 @@ export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPr
 }
 
 /**
- * The number of elections that a run must observe under load. It is lower if the plan deposes fewer leaders.
+ * The number of elections that must occur while clients are running. Fewer are required if the plan deposes
+ * fewer leaders.
  */
 const electionsNeeded = 3;
 /**
