@@ -10,11 +10,14 @@ export type Anomaly =
   /** A read saw the new value, and a later read saw the old one again. */
   | 'new then old'
   /**
-   * An acknowledged write was never observed, although at least two operations should have observed it. Also
-   * reported if a compare-and-set succeeded on a value that had already been replaced.
+   * An acknowledged write was never observed, although at least two operations should have observed it. This
+   * anomaly also covers a compare-and-set that succeeded on a value that had already been replaced.
    */
   | 'lost update'
-  /** A read returned a value whose only write failed, or was a compare-and-set that did not swap. */
+  /**
+   * A read returned a value that should not exist. The only attempt to store it was a failed write, or a
+   * compare-and-set that did not swap.
+   */
   | 'aborted read'
   /** A value was read that was never written. */
   | 'phantom'
@@ -37,8 +40,8 @@ export interface Wording {
   /** Names the client that ran the operation with this id, for example "process 3 on n2". */
   readonly who?: (id: number) => string;
   /**
-   * These two format an operation's call and return time, for example "1.204 s". The explanation puts "at"
-   * before the result.
+   * `began` formats an operation's call time, and `ended` its return time, for example as "1.204 s". The
+   * explanation adds the word "at" before the time.
    */
   readonly began?: (id: number) => string;
   readonly ended?: (id: number) => string;
@@ -47,21 +50,21 @@ export interface Wording {
 export interface Violation {
   readonly anomaly: Anomaly;
   /**
-   * The ids of the operations that demonstrate the violation, in call order. For the anomaly `no order`, no
-   * linearization can give the responses of both `core` and `support`, whatever the other operations did.
+   * The ids of the operations that demonstrate the violation, in call order. For the anomaly `no order`, the
+   * responses in `core` and `support` cannot all be correct in any order, whatever the other operations did.
    */
   readonly core: readonly number[];
   /**
-   * The operations in `core` whose call and return times matter. Ignoring the times of any one of them would
-   * make `core` linearizable.
+   * The operations in `core` whose timing is part of the violation. If the call and return times of any one
+   * of them were ignored, `core` would be linearizable.
    */
   readonly bounding: readonly number[];
   /**
-   * Further operations that `core` depends on, such as the chain of compare-and-sets back to a plain write.
-   * Their call and return times do not matter.
+   * Further operations that `core` depends on, such as the earlier writes and compare-and-sets that led to a
+   * value. Their call and return times do not matter.
    *
-   * For the anomaly `no order`, the checker shrinks the history to find `core`. If shrinking runs out of
-   * budget, this field holds the operations that it had not yet eliminated.
+   * For the anomaly `no order`, the checker finds `core` by removing operations from the history. If it runs
+   * out of budget, this field holds the operations that it has not removed yet.
    */
   readonly support: readonly number[];
   /** Returns a human-readable explanation of one or two sentences. */
@@ -85,15 +88,19 @@ export interface PartitionResult {
    */
   readonly violation?: Violation;
   /**
-   * If the search found the history illegal, the id of the operation whose return it could not get past. The
-   * search sees the future responses of open operations, so it can get stuck before a live observer could
-   * notice the violation. `checkOperationsVerbose` finds the moment at which an observer could.
+   * The id of the operation at whose return the search got stuck. Set if the search found the history
+   * illegal. This return can be earlier than the first moment at which an observer could notice the
+   * violation, because the search already knows the responses of pending operations. `checkOperationsVerbose`
+   * finds that first moment.
    */
   readonly completing?: number | undefined;
 }
 
 export interface CheckResult {
-  /** Illegal if any partition is illegal, otherwise undecided if any is undecided. */
+  /**
+   * The overall verdict. It is `illegal` if any partition (key) has that verdict. Otherwise it is `undecided`
+   * if any partition has that verdict.
+   */
   readonly verdict: Verdict;
   readonly reason?: string;
   readonly partitions: readonly PartitionResult[];

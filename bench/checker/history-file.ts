@@ -4,7 +4,10 @@
  */
 import type { Operation } from 'porcupine-ts';
 
-/** The JSON array on one line. An operation with an unknown outcome has neither `output` nor `end`. */
+/**
+ * One line of the file, which is a JSON array. If the operation's outcome is unknown, `output` and `end` are
+ * omitted.
+ */
 type Fields = readonly [process: number, input: unknown, call: number, output?: unknown, end?: number];
 
 /** Serializes an operation as one line. The format cannot represent failed operations. */

@@ -6,8 +6,8 @@ import type { Arguments } from './arguments.ts';
 import type { ReadHistory } from './read-history.ts';
 
 /**
- * There are two key-value models, which differ in their response for an absent key. This maps each model's
- * name to the other model's name and response.
+ * The two key-value models return different values for an absent key. For each model, this map gives the
+ * other model's name and the value that the other model returns.
  */
 const otherStore = new Map([
   ['kv', { absent: '', model: 'kv-empty' }],

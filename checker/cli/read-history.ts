@@ -26,8 +26,8 @@ export interface ReadHistory {
   /** Warnings about the file, printed below the verdict. */
   readonly warnings: readonly string[];
   /**
-   * Returns the history with another order of the events that have equal timestamps. Returns `undefined` if
-   * the order of the lines is certainly right.
+   * Returns the history with events of equal timestamps reordered. Returns `undefined` if the order of the
+   * lines is certainly right.
    */
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
   /** Returns the history in timestamp order, if the timestamps contradict the line order. */
@@ -74,8 +74,8 @@ export async function readHistory(
   }
   if (reader.timeWarning !== undefined) warnings.push(reader.timeWarning);
   const history = pairing.operations;
-  // An operation that never returned has no return event and thus no timestamp, so its `return` stays
-  // Infinity.
+  // Converts an event's position to its timestamp. An operation that never returned has the position Infinity
+  // as its `return`, and keeps that value.
   const timeOf = (event: number) => times[event] ?? event;
   const inTime = () =>
     history.map((each) => ({ ...each, call: timeOf(each.call), return: timeOf(each.return) }));

@@ -10,14 +10,14 @@ import type { Rules, Lifetimes } from './lifetimes.ts';
 export function latestLeaving(lifetimes: Lifetimes, rules: Pick<Rules, 'ranks' | 'bars'>): Int32Array {
   const { inBefore, outAfter, outBefore, elements, never } = lifetimes;
   const [ranks, bars] = [rules.ranks(lifetimes), rules.bars(lifetimes)];
-  // Indices from `elements` on stand for removals that found the queue or stack empty. Those get the highest
-  // rank, which means that they must wait until all elements present have been removed.
+  // An index of `elements` or higher is not an element, but a removal that found the queue or stack empty.
+  // Such a removal gets the highest rank, because all elements present must leave before it.
   const rankOf = (at: number) => (at < elements ? (ranks[at] ?? 0) : Infinity);
   const leaving = [...outBefore.keys()].filter((at) => (outBefore[at] ?? 0) < never);
   leaving.sort((a, b) => (rankOf(a) === rankOf(b) ? 0 : rankOf(b) - rankOf(a)));
   /**
-   * A Fenwick tree for this query: among the removals that cannot take effect until after a given time, which
-   * is the earliest return time?
+   * A Fenwick tree over the removals. Given a time, it finds the earliest return among the removals that must
+   * take effect after that time.
    */
   const earliest = new Int32Array(never + 1).fill(never);
   const latest = new Int32Array(elements);

@@ -5,7 +5,9 @@ export function formatJsonLines(events: readonly HistoryEvent[]): string {
   return events.map((event, index) => `${JSON.stringify({ index, ...event })}\n`).join('');
 }
 
-/** Formats events as EDN for Knossos and Elle. A key is written into the value, as `[key value]`. */
+/**
+ * Formats events as EDN for Knossos and Elle. If an event has a key, its `:value` is the pair `[key value]`.
+ */
 export function formatEdn(events: readonly HistoryEvent[]): string {
   return events
     .map(({ process, type, f, value, key, time }, index) => {

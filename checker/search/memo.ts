@@ -24,18 +24,18 @@ export const alreadyVisited = -1;
  * A hash table of visited search states. Entries are compared in full, so a hash collision never prunes the
  * search.
  *
- * A new state also counts as visited if it cannot succeed where a visited state failed. That is the case if
- * the new state differs only in two ways: it has more reads left to linearize, or fewer operations with an
- * unknown outcome left to use.
+ * A new state also counts as visited if it is only a harder version of a visited state, because it would fail
+ * too. A state is harder if it has more reads left to linearize, or fewer operations with an unknown outcome
+ * left to use, and is otherwise the same.
  */
 export class Memo<State> {
   readonly #machine: Pick<Machine<State>, 'equal' | 'hash'>;
   readonly #used: Bags;
   readonly #fewest: number;
   /**
-   * `#words` holds the entries. Entries form a linked list if they differ only in which reads and which
-   * operations with an unknown outcome are linearized. The hash table `#table` points to the head of each
-   * list.
+   * `#words` holds the entries. The hash table `#table` points to linked lists of entries. The entries of one
+   * list are equal except for two sets: the linearized reads, and the linearized operations with an unknown
+   * outcome.
    */
   #words = new Int32Array();
   #table = new Int32Array();
@@ -43,7 +43,8 @@ export class Memo<State> {
   readonly #states: State[] = [];
 
   /**
-   * @param used stores the multisets that record which operations with an unknown outcome are linearized.
+   * @param used the store for multisets. Each multiset lists the linearized operations with an unknown
+   * outcome.
    * @param fewest the number of entries to allocate on first use; a power of two.
    */
   constructor(machine: Pick<Machine<State>, 'equal' | 'hash'>, used: Bags, fewest: number) {
@@ -58,9 +59,8 @@ export class Memo<State> {
   }
 
   /**
-   * Adds a search state and returns its entry. The state counts as visited only after `close` is called on
-   * that entry. Returns `alreadyVisited` instead if the search has visited the same state, or one that allows
-   * every continuation of this state.
+   * Adds a search state and returns its entry. Call `close` on that entry to mark the state as visited.
+   * Returns `alreadyVisited` instead if the search has visited this state or an easier version of it.
    * @param reads the linearized reads as a bit set, or 0 if they are included in `linearized`.
    */
   add(event: number, state: State, linearized: number, reads: number, used: number): number {

@@ -25,8 +25,8 @@ export const rows = [
 export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
 
 /**
- * The mutants that the tests must catch again. Mutants that the simulator catches in only a few runs per
- * thousand are excluded.
+ * The mutants that the simulator must still catch when the tests rerun it. This excludes mutants that it
+ * catches in only a few runs per thousand.
  */
 export const findable = rows.filter(({ mutant }) => outOfReach[mutant] === undefined);
 

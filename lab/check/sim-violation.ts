@@ -6,8 +6,8 @@ import { formatCause } from './violation-formats.ts';
 import { seconds } from './format.ts';
 
 /**
- * Adds the violation as the first result. Properties that fail only because the simulator stopped the node
- * are changed to skipped.
+ * Returns `results` with the invariant violation added in front. The simulator stopped the violating node,
+ * which can also fail `alive` and the liveness properties. Those results are therefore changed to skipped.
  */
 export function withSimViolation(
   { law: name, node, message, atNs }: NonNullable<Run['brokenLaw']>,

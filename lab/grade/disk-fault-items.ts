@@ -39,8 +39,9 @@ export interface DiskFaultItem {
   readonly name: string;
   readonly points: number;
   /**
-   * Set if only one kind of node needs disk faults for this rubric item. Nodes with the `rpc` feature run the
-   * item's test cases, while other nodes run a fallback plan, and only one of the two may use disk faults.
+   * The kind of node for which this item needs disk faults, or undefined if it needs them for all nodes. The
+   * two kinds are tested differently: nodes with the `rpc` feature run the item's test cases, and other nodes
+   * run its fallback plan.
    */
   readonly onlyFor: 'nodes with rpc' | 'nodes without rpc' | undefined;
 }

@@ -34,8 +34,8 @@ export class ConformanceResults {
   }
 
   /**
-   * The suite's result: `failed` if a test case failed, otherwise `passed`, or `inconclusive` if the results
-   * are not sufficient for a pass.
+   * The suite's result. It is `failed` if a test case failed, and `inconclusive` if none failed but the
+   * results are not sufficient for a pass.
    */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
     return ({ 0: 'passed', 1: 'failed', 3: 'inconclusive' } as const)[this.#exitCode];

@@ -105,8 +105,8 @@ export class Operator implements ClusterOperator {
         const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
-        // An earlier attempt with an unknown outcome may have taken effect by now. In that case the
-        // configuration already includes the change, and no different change must be chosen.
+        // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
+        // outcome has taken effect by now: choosing again could then make a second, different change.
         if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
         const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
         if (outcome.type === 'info') isFree = false;

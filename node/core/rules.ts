@@ -31,8 +31,8 @@ export const raftRules = {
     ticksOfSilence < electionTicksMin,
 
   /**
-   * Any voter may campaign, unless it is installing a snapshot. In a joint configuration, that includes both
-   * the old and the new voters (Raft §6, §7).
+   * Any voter may campaign, unless it is installing a snapshot. In a joint configuration, both the old and
+   * the new voters may campaign (Raft §6, §7).
    */
   mayCampaign: (configuration: Configuration, node: NodeId, installing: boolean): boolean =>
     isVoter(configuration, node) && !installing,
@@ -60,7 +60,10 @@ export const raftRules = {
 
   // Reads
 
-  /** Without a lease, a read waits until a quorum acknowledges a later heartbeat round (thesis §6.4). */
+  /**
+   * Without a lease, a read waits until a quorum acknowledges a heartbeat that was sent after the read
+   * arrived (thesis §6.4).
+   */
   readsNeedRound: (hasLease: boolean): boolean => !hasLease,
 
   /** A leader's commit index is up to date once it has committed an entry of its own term (Raft §8). */
@@ -78,7 +81,10 @@ export const raftRules = {
   mayChange: (underWay: boolean, lastChange: LogIndex, commit: LogIndex): boolean =>
     !underWay && lastChange <= commit,
 
-  /** A change of two or more voters goes through a joint configuration (Raft §6). */
+  /**
+   * Returns the next configuration on the way to a target. If two or more voters change, that is a joint
+   * configuration (Raft §6).
+   */
   towards,
 
   /**

@@ -55,10 +55,10 @@ export function hearsLeader(state: State): boolean {
 /**
  * Whether the vote request comes from a removed node that has not learned of its removal (thesis §4.2.3).
  *
- * A removed node can be added again by a change that this node has missed, and may then need this node's
- * vote. The candidate's commit index tells the two cases apart. If that index has reached this node's
- * configuration entry, the candidate knows of the removal, and would not campaign unless it had been added
- * again.
+ * A removed node may since have been added again, by a change that this node has missed. It may then need
+ * this node's vote. The candidate's commit index shows which case applies. If that index is at least the
+ * index of this node's configuration, the candidate knows of its removal. So it campaigns only because it was
+ * added again.
  */
 export function isFromRemoved({ configuration }: State, from: NodeId, { committed }: VoteRequest): boolean {
   return configuration.removed.includes(from) && committed.index < configuration.index;
@@ -76,6 +76,7 @@ export function committedPosition({ commit, log }: State): Position {
 export function learnCommitted(state: State, committed: Position): void {
   if (committed.index <= state.commit || state.log.termAt(committed.index) !== committed.term) return;
   commitTo(state, committed.index);
-  // A newly committed configuration may need fewer voters to commit later entries.
+  // A configuration may just have been committed. Its quorum may already have stored later entries, so try to
+  // commit those too.
   if (state.role.kind === 'leader') maybeCommit(state, state.role);
 }

@@ -5,7 +5,8 @@ import type { EtcdInput, EtcdKeyValue, EtcdOutput, EtcdResult } from './requests
 export type EtcdOperation = Operation<EtcdInput, EtcdOutput>;
 
 /**
- * One key that a request read. The key had this value from its `modRevision` until at least revision `until`.
+ * One key that a request read, with its value. That value was current from revision `kv.modRevision` until at
+ * least revision `until`.
  */
 export interface KeyRead {
   readonly kv: EtcdKeyValue;
@@ -31,8 +32,8 @@ export function* readsIn(operation: EtcdOperation): Generator<KeyRead> {
   if (input.f !== 'txn') return;
   const actions = succeeded ? input.success : input.failure;
   for (const [index, action] of actions.entries()) {
-    // The response carries the revision after the transaction, which may itself have changed the keys that it
-    // read. So the values read are known to be current only up to the revision before.
+    // `revision` is the revision after the transaction. The transaction may have changed a key after reading
+    // it, so the values read are known to be current only up to `revision - 1`.
     if (action.f === 'range') yield* listed(results[index] ?? {}, revision - 1, action.keysOnly);
   }
 }

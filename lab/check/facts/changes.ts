@@ -22,7 +22,10 @@ export interface ChangeAttempt {
   readonly completion: ChangeEvent | undefined;
 }
 
-/** A committed membership change. `fromNs` is its first request, and `toNs` is the successful response. */
+/**
+ * A committed membership change. `fromNs` is the time of its first request, and `toNs` is the time of the
+ * successful response.
+ */
 export interface CommittedChange extends Span {
   readonly kinds: readonly ChangeKind[];
   /** The new voters, excluding promoted learners. */

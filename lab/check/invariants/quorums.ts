@@ -9,7 +9,10 @@ export interface VoterConfig {
   readonly outgoing: readonly NodeId[];
 }
 
-/** Returns whether any two quorums of the two configurations overlap. Clusters are small, so it tries all subsets. */
+/**
+ * Returns whether every quorum of `one` overlaps every quorum of `other`. Tries all subsets of the voters,
+ * since clusters are small.
+ */
 export function quorumsIntersect(one: VoterConfig, other: VoterConfig): boolean {
   const voters = [...new Set([one, other].flatMap((each) => [...each.voters, ...each.outgoing]))];
   for (let chosen = 0; chosen < 2 ** voters.length; chosen += 1) {

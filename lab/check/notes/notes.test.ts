@@ -10,7 +10,7 @@ const workload = { name: 'registers', rate: 400, concurrency: 4, keys: 2, retrie
 const pause = { kind: 'pause', target: 'leader' } as const;
 
 interface Shape {
-  /** The latency of each response, normally and while the leader is paused. */
+  /** The latency of each response. While the leader is paused, `pausedLatencyMs` applies instead. */
   readonly latencyMs: number;
   readonly pausedLatencyMs?: number;
   /** The times at which a new leader is observed. */

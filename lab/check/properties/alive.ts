@@ -32,9 +32,9 @@ export const alive = property('alive', 'safety', (facts) => {
       details: lines,
     };
     if (value.reason !== 'not-ready') return [violation(evidence)];
-    // Ignore CPU waits here, because the lab already extended the time limit by them before giving up on the
-    // node. Stalls of the lab still count: they can leave the node less than the full limit, and the finding
-    // is then inconclusive.
+    // The node was not ready in time. Time spent waiting for a CPU is no excuse here, because the lab has
+    // already added that time to the limit. But if the lab itself stalled, the node may have had less than
+    // the full limit, and the finding is then inconclusive.
     const limitNs = readyWithinMs * nsPerMs;
     const fromNs = Math.max(time - limitNs, changedNs.get(node) ?? 0);
     return [late({ ...facts, processorWaits: [] }, { fromNs, toNs: time }, limitNs, evidence)];

@@ -43,8 +43,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
     reason: 'no node took a snapshot, and no log grew long enough to require one',
     remedy: 'Run longer, or with a higher --rate.',
   };
-  // Count only the logs that have a snapshot as evidence. A log that is short but has no snapshot does not
-  // show that compaction works.
+  // Only a log with a snapshot shows that compaction works. A short log without one proves nothing.
   const logs = finalPolls.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;
   const noneBehind = {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
@@ -134,8 +133,8 @@ interface LaggingNode {
 }
 
 /**
- * Finds the lagging nodes by comparing the nodes' last statuses before each `fall-behind` fault was healed.
- * Nodes that do not report log indexes are ignored.
+ * Finds the nodes that needed a snapshot when a `fall-behind` fault was healed. It compares the last status
+ * of each node before the heal. Nodes that do not report log indexes are ignored.
  */
 function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {

@@ -43,7 +43,8 @@ export const quorum = property('quorum', 'safety', (facts) => {
     if (hasWritten(completion) && (completion?.index ?? Infinity) < connectivity.endIndex)
       alone.push({ operation, connectivity, nodes });
   }
-  // If any write was acknowledged before it was committed, assume that this bug caused all the violations.
+  // Choose the Raft rule to report. If any of these writes was acknowledged before it was committed, assume
+  // that all of them were.
   const rule = alone.some(({ operation }) => respondedBeforeCommit(facts, operation))
     ? 'answered-when-committed'
     : 'committed-on-quorum';
@@ -63,8 +64,10 @@ export const quorum = property('quorum', 'safety', (facts) => {
 });
 
 /**
- * Returns the nodes that could have acknowledged a request. Such a node is reachable from `targets`, which
- * received the request, and can itself reach `responder`. Paths through other nodes count.
+ * Returns the nodes that could have received a request and sent back an acknowledgement, directly or through
+ * other nodes.
+ * @param targets the nodes to which the request was sent
+ * @param responder the node that the acknowledgements must reach
  */
 function informed(
   connectivity: Connectivity,

@@ -9,8 +9,8 @@ import type { LabNetworks } from './networks.ts';
 import { adminPort } from './ports.ts';
 
 /**
- * The timeout is long because the lab's built-in proxy, the fallback for Toxiproxy, starts slowly on a busy
- * machine.
+ * How long the proxy may take to start. If Toxiproxy is unavailable, the lab uses its own proxy, which starts
+ * slowly on a busy machine.
  */
 const startupTimeoutMs = 60_000;
 /** Both the interval and the timeout of a readiness probe. */

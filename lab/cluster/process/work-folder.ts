@@ -1,4 +1,4 @@
-/** Folders for programs that other users must not be able to modify. */
+/** Creates folders for programs, and protects those folders from changes by other users. */
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,9 +7,9 @@ import { isRoot } from './sandbox-user.ts';
 
 /**
  * Creates the folder for copies of students' submissions. Other users may not list the folder, because a
- * build could leave a setuid program there. If the lab runs as root, each submission runs as a separate
- * sandbox user. Other users then get permission to traverse the folder, so that each can reach its own
- * submission.
+ * build could leave a setuid program there. If the lab runs as root, other users may still traverse the
+ * folder. Each submission then runs as a separate sandbox user, who must be able to reach that submission's
+ * files.
  */
 export async function makeWorkFolder(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: isRoot() ? 0o711 : 0o700 });

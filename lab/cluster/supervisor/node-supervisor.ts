@@ -108,7 +108,7 @@ export class NodeSupervisor {
     await this.#options.disk?.fail(how);
   }
 
-  /** Does nothing if the node has already exited; `onExit` reports that case. */
+  /** Pauses the node. Does nothing if the node has already exited, because `onExit` reports the exit. */
   async pause(): Promise<void> {
     await this.#running?.incarnation.pause();
   }

@@ -199,7 +199,7 @@ export const commits: CaseDefinitions = {
   },
 };
 
-/** More large entries than any known implementation sends in one message. */
+/** This many writes of large values do not fit into one message in any known implementation. */
 const largeWrites = 24;
 
 /**

@@ -47,9 +47,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     says: 'A leader starts no membership change until it has committed an entry from its own term.',
     reports: ['atomix/copycat#23, 2015'],
     async run(harness) {
-      // Leave an uncommitted entry in the node's log, so that the node cannot have applied its whole log.
-      // Otherwise an immediate membership change could be legal: designs in which a configuration takes
-      // effect only when it is applied allow such a change.
+      // Leave an uncommitted entry in the node's log, so that the node cannot have applied its whole log. In
+      // some designs a configuration takes effect only when it is applied. There, a new leader that has
+      // applied its whole log may change the membership at once.
       await followLeader(harness, 'one');
       harness.peers.deliveryFilter = onlyAppendsTo();
       const term = await harness.electNode();

@@ -1,6 +1,7 @@
 /**
- * A final check for test cases in which the node may have lost a write or applied one twice. The node is
- * elected again. Its committed log must then agree with the register values and with the acknowledged writes.
+ * A final check for test cases in which the node may have lost a write or applied one twice. It makes the
+ * node leader again, and compares the node's committed log with the register values and the acknowledged
+ * writes.
  */
 import { checkRetryAppliedOnce } from '../../check/invariants/rules/client-responses.ts';
 import { checkCommittedEntryKept } from '../../check/invariants/rules/commits.ts';
@@ -67,7 +68,10 @@ async function leads(harness: Harness): Promise<boolean> {
   return (await harness.time.within(completes(harness.electNodeAndCommit('y', 'four')), limitMs)) ?? false;
 }
 
-/** Returns the writes in the committed log, or undefined if any entry is unknown. */
+/**
+ * Returns the writes in the committed log. Returns undefined if the harness has not seen an entry, or cannot
+ * tell which write an entry contains.
+ */
 function committedWrites({ commands, peers, judge }: Harness): readonly LoggedWrite[] | undefined {
   const entries = judge.index.entries.logUpTo(peers.latestLog.last, commands.first.length);
   if (entries === undefined) return undefined;
@@ -105,7 +109,8 @@ function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): vo
   const acknowledged = harness.judge.responses.toClients.filter(({ outcome }) => outcome === 'ok');
   for (const value of new Set(acknowledged.map((response) => response.value))) {
     const entries = log.filter((write) => write.isOwn && write.value === value);
-    // A retried request may be acknowledged twice with only one entry.
+    // Skip writes with an idempotency key. If such a write is retried, one log entry can get two
+    // acknowledgements.
     if (entries.some(({ request }) => request !== undefined)) continue;
     const counts = {
       acknowledged: acknowledged.filter((response) => response.value === value).length,

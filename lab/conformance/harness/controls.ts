@@ -48,8 +48,8 @@ export async function takesSnapshot(harness: Harness): Promise<number> {
     await harness.time.wait(2 * harness.heartbeatMs);
     index = await snapshotIndex(harness);
   }
-  // /status may omit `snapshotIndex`. In that case, rely on the probing before the tests: if the node sent a
-  // snapshot then, assume that it has compacted its log now too.
+  // /status may omit `snapshotIndex`. In that case, assume that the node has compacted its log if it sent a
+  // snapshot when the lab probed it before the tests.
   if (index === undefined ? harness.commands.snapshot === undefined : index === 0) {
     const remedy =
       'Compact the log after RAFT_SNAPSHOT_ENTRIES entries, and report snapshotIndex in /status.';

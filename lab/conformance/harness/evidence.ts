@@ -12,8 +12,8 @@ export class HarnessEvidence {
   #responses = 0;
   #faults: Partial<Record<Fault, number>> = {};
   /**
-   * The number of inputs to the node so far: peer messages other than heartbeats, client requests, and
-   * faults.
+   * The number of inputs to the node so far. Inputs are client requests, faults, and all peer messages except
+   * heartbeats.
    */
   #inputs = 0;
   /** The value that `#inputs` had when a peer last sent the node an RPC other than a heartbeat. */
@@ -21,15 +21,17 @@ export class HarnessEvidence {
   /** The value of `#inputs` when the node last sent an RPC. */
   #calledAfter = -1;
   /**
-   * The value of `#inputs` when a request was sent to the node, for the latest request that got a response.
+   * The value that `#inputs` had when the node was sent a request. Of the requests that the node has
+   * responded to, the latest one counts.
    */
   #respondedAfter = -1;
   #gap: Skipped | undefined;
 
   /**
-   * Distinguishes a node that deliberately ignores a message from a node that hangs.
-   * @returns a function that reports whether the node has shown activity since its last input. Inputs that
-   * arrive after `watchForActivity` was called are ignored.
+   * Starts watching for signs that the node is active. This distinguishes a node that deliberately ignores a
+   * message from a node that hangs.
+   * @returns a function that reports whether the node has been active since the last input that preceded this
+   * call.
    */
   watchForActivity(): () => boolean {
     const [inputs, lastCall] = [this.#inputs, this.#lastCall];
@@ -86,14 +88,14 @@ export class HarnessEvidence {
    * case can still fail, but it is skipped instead of passing.
    */
   noteGap(gap: Skipped): void {
-    // Keep the first reason to skip, unless the new reason is a disk fault that this machine cannot inject.
-    // That reason takes priority, because it would remain after a retry or a fix to the node.
+    // Keep the first reason to skip. The exception is "this machine cannot inject disk faults", which
+    // replaces any earlier reason, because neither a retry nor a fix to the node would help.
     if (this.#gap === undefined || gap.skipCause === 'disk-faults') this.#gap = gap;
   }
 
   /**
-   * Returns the counts of observed messages and faults, which justify a pass, or else the reason to skip the
-   * test case. Injected faults without any message from the node do not justify a pass.
+   * Returns the counts of messages and faults if the test case can pass, and otherwise the reason to skip it.
+   * A pass requires at least one message from the node; injected faults alone are not enough.
    */
   summarize(): Examined | Skipped {
     if (this.#gap !== undefined) return this.#gap;

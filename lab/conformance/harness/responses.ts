@@ -1,6 +1,6 @@
 /**
- * Records the node's responses to clients and operators, and checks them against the messages of the test
- * case.
+ * Records the node's responses to clients and operators, and checks that they agree with the Raft messages
+ * that were exchanged.
  */
 import {
   checkResponses,
@@ -25,8 +25,8 @@ export class HarnessResponses {
   /** The writes that have no response yet. */
   readonly openWrites = new Set<WriteRequest>();
   /**
-   * The expected values of all compare-and-set requests. Writes of these values are not checked: a log entry
-   * that contains such a value could belong to either the write or the compare-and-set.
+   * The values that compare-and-set requests have compared against. A write of such a value is not checked,
+   * because a log entry with that value could come from either the write or the compare-and-set.
    */
   readonly comparedValues = new Set<string>();
   readonly #index: MessageIndex;
@@ -44,8 +44,8 @@ export class HarnessResponses {
   }
 
   /**
-   * Waits for the responses to open writes whose outcome the node must know by now. Throws `ViolationError`
-   * if a response is still missing after the liveness timeout.
+   * Waits for the responses to pending writes that the node knows to be committed. Throws `ViolationError` if
+   * a response is still missing after the liveness timeout.
    */
   async requireResponses(pauseMs: number): Promise<void> {
     const time = this.#time;

@@ -140,7 +140,8 @@ export function renderTranscript(transcript: readonly TranscriptEntry[]): readon
   const lines: Line[] = [];
   for (const entry of transcript) {
     const { from, to, kind, says: text, atMs } = entry;
-    // Never merge a response into a line that precedes its request.
+    // Merge only into lines after the receiver's last message, so that a response never appears before its
+    // request.
     const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
     const similar = lines.slice(since).findLast((line) => line.says === text && line.kind === kind);
     const isClose = similar !== undefined && atMs - similar.atMs < mergeWindowMs;

@@ -13,14 +13,15 @@ import type { TestResult } from './test-result.ts';
 
 export interface RepeatOptions {
   /**
-   * Whether a test case that did not pass is repeated to confirm the result. Defaults to true. This option
-   * does not affect the retries after a stall of the lab's process, which `isProvisional` turns off.
+   * Whether a test case that did not pass is repeated to confirm the result. Defaults to true. Even if this
+   * is false, an attempt is retried if the lab's own process stalled. To turn those retries off, set
+   * `isProvisional`.
    */
   readonly confirms?: boolean;
   /**
-   * True if other test cases run in parallel with this one. Their CPU load could make this test case
-   * inconclusive, so an inconclusive result is not final. The caller must either rerun the test case alone,
-   * or pass the result to `failIfRequired`.
+   * True if other test cases run in parallel with this one. An inconclusive result is then not final, because
+   * their CPU load may have caused it. The caller must either rerun the test case alone, or pass the result
+   * to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
 }
@@ -78,8 +79,9 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;
     if (result.outcome === 'failed') return result;
-    // `requiredBy` names a liveness rule, and will turn this inconclusive result into a failure. Keep it only
-    // if all inconclusive attempts named the same rule, and the machine was not overloaded in any of them.
+    // If `requiredBy` is set, `failIfRequired` later reports this result as a violation of that liveness
+    // rule. So keep it only if all inconclusive attempts named the same rule, and none ran on an overloaded
+    // machine.
     const isConsistent = agreeing.every(
       (other) =>
         other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,

@@ -57,8 +57,8 @@ async function outcomeOf<Rule extends CheckName>(
       harness.evidence.noteGap(error);
       ownResult = outcomeFromEvidence(harness);
     }
-    // The test case could not set up its precondition. First check whether a bug in the node is the reason,
-    // and if so, report the bug. For example, a node that lost acknowledged entries cannot be elected.
+    // If the test case could not set up its precondition, a bug in the node may be the reason. For example, a
+    // node that lost acknowledged entries cannot be elected. So look for such a bug first, and report it.
     const mayHaveCause = hasFinalChecks && (error instanceof Inconclusive || error instanceof Skipped);
     const explanation = mayHaveCause
       ? await harness.checkResponses().catch((found: unknown) => found)
@@ -106,8 +106,8 @@ function failure<Rule extends CheckName>(
     rule,
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
-    // Some failures, such as a crash, name no Raft rule and are reported under the test case's own rule. Such
-    // a failure may be unrelated to the test case, so it must be confirmed by a second run.
+    // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is
+    // reported under the rule that the test case targets, but may be unrelated to that rule.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
     stepsRun,
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),

@@ -32,9 +32,9 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
 }
 
 /**
- * Returns the failed test cases, omitting those that check only a recommendation. They are in suite order,
- * which puts causes before their consequences. However, a test case comes last if the violated rule is not
- * the rule that the test case targets. Such a failure locates the bug less precisely.
+ * Returns the failed test cases, except those that check only a recommendation. They are in suite order,
+ * which puts causes before their consequences. Test cases that failed on a rule other than their own come
+ * last, because they locate the bug less precisely.
  */
 export function failedCases(results: readonly TestResult[]): readonly FailedResult[] {
   const rank = ({ testCase, rule }: FailedResult): number =>

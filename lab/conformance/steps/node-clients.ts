@@ -79,8 +79,8 @@ export class NodeClients {
   }
 
   /**
-   * Sends a compare-and-set. Its expected value is the last value that a client tried to write to `key` at
-   * the node.
+   * Sends a compare-and-set. It compares against the value of the latest write to `key` that was sent to the
+   * node, even if that write failed.
    */
   async swap({ key, open }: StepOf<'swap'>): Promise<void> {
     const { history, harness } = this.#peers;

@@ -11,8 +11,8 @@ export type RunSetup = Extract<HistoryEvent, { f: 'setup' }>['value'];
 export function setupOf(history: readonly HistoryEvent[]): RunSetup {
   const recorded = history.find((event) => event.f === 'setup');
   if (recorded !== undefined) return recorded.value;
-  // Histories from earlier releases have no `setup` event. If a disk fault could not be injected, they still
-  // record its stage as `in-force` (active), and give the cause in `reason`.
+  // Histories from earlier releases have no `setup` event. They record a disk fault that could not be
+  // injected as if it were active (stage `in-force`), but with a `reason` that says why it was not injected.
   const cause = history
     .filter((event) => event.process === 'nemesis')
     .find(

@@ -23,8 +23,8 @@ const withPlan = rubricWith({ ...alone, otherwise: planned });
 const withoutPlan = rubricWith(alone);
 
 /**
- * Returns results for two test cases: `one-vote`, which the rubric item selects, and a failed one that it
- * does not select.
+ * Returns results for two test cases. `one-vote` belongs to the rubric item, and has the given outcome.
+ * `other` does not belong to the item, and fails.
  */
 const casesOutcome = (outcome: CheckResult['outcome']): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };

@@ -92,8 +92,8 @@ async function singleSubmissionMarker(
   const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) return manifestName;
-  // A path such as `src/raft/raft.go` suggests that the folder is one student's repository. The exception is
-  // a folder that contains nothing but `src` or `raft`. That subfolder is then treated as the submission.
+  // A path such as `src/raft/raft.go` suggests that the folder is one student's repository. Ignore this sign
+  // if `src` or `raft` is the folder's only entry, so that this subfolder becomes the submission.
   const inRepository =
     students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
@@ -103,8 +103,8 @@ async function singleSubmissionMarker(
   const otherStudents = (await studentsWithNodes(students)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
-  // If the folder has a student's raft.go, allow one more Raft implementation in it. The extra one is more
-  // likely the same student's earlier attempt than the work of a second student.
+  // If the folder has a student's raft.go, one other Raft implementation may be present too. That one is more
+  // likely the student's earlier attempt than the work of a second student.
   return otherStudents.length <= (marker === raftName || marker.startsWith('src/') ? 1 : 0)
     ? marker
     : undefined;
@@ -139,9 +139,9 @@ async function classInside(
   )
     return undefined;
   const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
-  // Several Raft implementations count as the work of different students in two cases. Either their names
-  // follow the pattern of a learning management system, or they are directly inside the outermost wrapper
-  // folder. Otherwise they count as one student's work.
+  // The folder holds a class in two cases. Either the file names identify several students, as in the export
+  // of a learning management system, or the outermost wrapper folder directly contains several Raft
+  // implementations.
   const isClass =
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);

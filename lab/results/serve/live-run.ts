@@ -62,9 +62,8 @@ export class LiveRun {
 
   /**
    * Returns the diagram data for the last `ns` nanoseconds of the run. The end time is rounded down to a
-   * whole second, so that the diagram changes only once per second. If the run is shorter than `ns`, the
-   * diagram is shorter too. Padding it would leave its right end empty, and a narrow screen shows only that
-   * end.
+   * whole second, so that the diagram changes only once per second. A run shorter than `ns` is not padded,
+   * because a narrow screen shows only the diagram's right end, which would then be empty.
    */
   recentWindow(ns: number): TimeWindow {
     const toNs = Math.max(Math.floor(this.nowNs / 1e9), 1) * 1e9;

@@ -79,8 +79,8 @@ export function watchedCluster(
 }
 
 /**
- * Selects the range of log indexes to display. The range ends just after the highest `marked` index that any
- * node has reached. If no node has reached one, the range ends with the longest log.
+ * Selects the range of log indexes to display. The range ends just after the highest index in `marked`,
+ * ignoring indexes that no log has reached yet. If none is left, the range ends where the longest log ends.
  */
 function partOf(nodes: readonly WatchedNode[], marked: readonly number[]): LogPart {
   const longest = Math.max(0, ...nodes.map(({ traced }) => traced.log.lastIndex));

@@ -79,8 +79,8 @@ export const membership: Nemesis<Change> = {
   async end({ step, fault, nodes }, { operator, view }) {
     if (fault.stays === true) return;
     const { leaving, joining } = splitTargets(fault, nodes);
-    // The removed leader may have been a spare node that had joined temporarily. Such a node must not be
-    // added back as a voter.
+    // If the step removed the leader, that leader may have been a spare node, which was a member only
+    // temporarily. Do not add such a node back as a voter.
     const { spares } = view();
     const away = leaving.filter((node) => spares.includes(node));
     const back = leaving.filter((node) => !spares.includes(node));
@@ -90,9 +90,9 @@ export const membership: Nemesis<Change> = {
 };
 
 /**
- * Hides voters that another plan step has added temporarily, so that this step does not target them.
- * Otherwise this step would add such a node back at its end, possibly after the other step had removed the
- * node for good.
+ * Returns the view without the voters that another plan step has added temporarily. This step must not remove
+ * such a voter, because it would add the voter back when it ends. By then, the other step may have removed
+ * that voter for good.
  */
 function withoutTemporaryMembers(view: View): View {
   return { ...view, voters: view.voters.filter((node) => !view.temporaryMembers.includes(node)) };

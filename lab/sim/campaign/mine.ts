@@ -30,11 +30,13 @@ export interface MinedPlan {
   readonly again: { readonly seeds: number; readonly shown: number };
 }
 
-/** The maximum number of invariant violations per seed that the search tries to expose with random faults. */
+/**
+ * For each seed, the search tries to make at most this many invariant violations visible to a black-box test.
+ */
 const momentsMax = 3;
 /** Number of random fault schedules that are tried after each violation. */
 const triesPerMoment = 40;
-/** The invariant violations that the search explores are at least this far apart in time. */
+/** The search skips an invariant violation that follows the previously chosen one by less than this time. */
 const apartMs = 500;
 /** The random faults start at most this long after the invariant violation that they are meant to expose. */
 const followsWithinMs = 400;
@@ -42,7 +44,7 @@ const followsWithinMs = 400;
 const afterwardsMs = 4_000;
 const rerunSeeds = 10;
 
-/** Returns the plans that were found, at most one per seed. */
+/** Searches for plans that expose the mutant's bug, and returns at most one plan per seed. */
 export async function minePlans(runs: CampaignOptions): Promise<readonly MinedPlan[]> {
   const { mutant, firstSeed, seeds, nodes, durationMs, rate, logLine } = runs;
   await using workers = new Workers(runs);

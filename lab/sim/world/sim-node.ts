@@ -103,7 +103,8 @@ export class SimNode implements Receiver {
 
   /**
    * Stops the node immediately.
-   * @param finalLine a last message for the node's output. A node that is killed has no time to print one.
+   * @param finalLine a last line for the node's output. Omitted if the node is killed, since it then has no
+   * time to print.
    * @param isPowerCut whether the machine loses power, so that unflushed data can be lost
    */
   end(finalLine?: string, isPowerCut = false): void {
@@ -247,8 +248,8 @@ export class SimNode implements Receiver {
     if (this.#starts !== start || this.#state !== 'up') return;
     this.#lastTickNs = this.#world.time.nowNs();
     this.#tickLater(start);
-    // `tick` returns true if a client request timed out. The clock must then wait until the client has
-    // handled the timeout.
+    // `tick` returns true if a client request timed out. Simulated time must not advance until the
+    // client has handled the timeout.
     if (this.#incarnation?.node.tick(missed) === true) this.#world.time.settled();
   }
 

@@ -29,8 +29,8 @@ export type WorldEvent =
       readonly message: Message;
     }
   /**
-   * A message is scheduled to arrive at `atNs`, unless a link fault intervenes. Not emitted while a link
-   * holds the message back.
+   * A message will arrive at `atNs`, unless a link fault is injected first. This event is not emitted while a
+   * link fault is holding the message back.
    */
   | { readonly kind: 'due'; readonly id: number; readonly atNs: number }
   | {

@@ -1,4 +1,4 @@
-/** The entries that captured messages show to be committed. */
+/** Derives the committed log entries from captured messages. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
@@ -22,8 +22,8 @@ export class Commits {
   }
 
   /**
-   * The highest index that any checked node may know to be committed. One value is kept for all nodes,
-   * because they may pass commit indexes to each other in custom message fields that the lab cannot read.
+   * An upper bound on the commit index of every checked node. All nodes share this bound, because they may
+   * exchange commit indexes in custom message fields that the lab cannot read.
    */
   get highestIndex(): number {
     return this.#highestIndex;
@@ -41,7 +41,9 @@ export class Commits {
     return this.#entries.get(index);
   }
 
-  /** Returns the first node that sent AppendEntries in this term, before or after a gap in the capture. */
+  /**
+   * Returns the first node that was seen to send AppendEntries in this term, even if the capture has a gap.
+   */
   firstLeaderOf(term: number): NodeId | undefined {
     return this.#logsByTerm.get(term)?.firstLeader;
   }

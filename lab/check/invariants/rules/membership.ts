@@ -4,7 +4,9 @@ import { quorumsIntersect, describeVoters, type VoterConfig } from '../quorums.t
 import type { Violation } from '../violation.ts';
 import { violated } from './violated.ts';
 
-/** Checks a leader that appends a configuration at `index`. */
+/**
+ * Checks that a leader has committed an entry of its own term before it appends a configuration at `index`.
+ */
 export function checkChangeAfterOwnCommit(
   node: NodeId,
   {
@@ -53,15 +55,21 @@ export function checkQuorumsIntersect(
   );
 }
 
-/** Checks a leader that has had ample time to leave a committed joint configuration. */
+/**
+ * Checks that a leader has left a committed joint configuration. Call it after the leader has had ample time
+ * to do so.
+ */
 export function checkJointConfigurationEnds(node: NodeId, hasLeft: boolean): Violation | undefined {
   return hasLeft ? undefined : violated('joint-ends', node, 'stayed in a joint configuration');
 }
 
-/** How many entries a learner may lag and still count as caught up. Under load, some entries are always in flight. */
+/**
+ * A learner counts as caught up if it lags by at most this many entries. Under load, some entries are always
+ * in flight.
+ */
 const caughtUpLagMax = 256;
 
-/** Checks a leader that promotes the node `voter` to a voter, in the configuration at `index`. */
+/** Checks that `voter` had caught up when the leader promoted it in the configuration at `index`. */
 export function checkNewVoterCaughtUp(
   node: NodeId,
   {
@@ -79,7 +87,10 @@ export function checkNewVoterCaughtUp(
   );
 }
 
-/** Checks that a node which is still the leader is a voter in the committed configuration at `index`. */
+/**
+ * Checks that a leader has not been removed. The configuration at `index` is committed, so the leader must
+ * step down unless it is a voter there.
+ */
 export function checkRemovedLeaderStepsDown(
   node: NodeId,
   { voters, outgoing }: VoterConfig,

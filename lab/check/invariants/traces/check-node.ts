@@ -30,8 +30,9 @@ const checks: { readonly [Kind in keyof Lines]?: LineCheck<Kind> } = {
   start(traced, line, report) {
     const { node, log, commit } = traced;
     checkTermAndVote(traced, line, report);
-    // A snapshot beyond the traced commit index means that the node installed the snapshot just before
-    // stopping. The snapshot replaced the log, so the logs before and after the restart cannot be compared.
+    // Skip the comparison of the logs before and after the restart if the snapshot is beyond the traced
+    // commit index. The node then installed that snapshot just before it stopped, and the snapshot replaced
+    // the log.
     if (line.snapshot > commit) return;
     report(
       checkLogSurvivesRestart(node, {

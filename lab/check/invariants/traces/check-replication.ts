@@ -42,9 +42,9 @@ export function checkReplication(cluster: TracedCluster, report: Report): void {
 }
 
 /**
- * The initial value of two maxima that are kept for each term. `inEarlierTerms` is the highest commit index
- * of any node in an earlier term. `byLeaders` is the highest commit index of any leader in this or an earlier
- * term.
+ * The highest commit indexes as seen from one term, or -1 if nothing is committed.
+ * - `inEarlierTerms`: the highest commit index of any node in an earlier term.
+ * - `byLeaders`: the highest commit index of any leader in this or an earlier term.
  */
 const nothingCommitted = { inEarlierTerms: -1, byLeaders: -1 };
 
@@ -86,7 +86,10 @@ function checkEntries(cluster: TracedCluster, report: Report): void {
   }
 }
 
-/** Runs `check` on a follower's entry and the leader's entry at the same index, if the traces show the terms of both. */
+/**
+ * Uses `check` to compare a follower's entry with the leader's entry at the same index. Does nothing unless
+ * the traces show the terms of both entries.
+ */
 function compareWithLeader(
   position: TracedPosition,
   cluster: TracedCluster,

@@ -32,7 +32,7 @@ export class LineInterceptor extends Interceptor {
     const begins = this.#isInsideLine ? bytes.indexOf(newline) + 1 || bytes.length : 0;
     this.forward(bytes.subarray(0, begins));
     for (const line of this.#lines.push(bytes.subarray(begins))) this.#pass(line);
-    // A line this long is invalid in docs/rpc.md, so stop buffering it.
+    // Stop buffering a line that exceeds the length limit of docs/rpc.md.
     if (this.#lines.partialBytes > lineBytesMax) this.forward(this.#lines.takePartial());
   }
 

@@ -54,8 +54,8 @@ export interface CapturedConnection {
   /** The active faults, by name. */
   readonly faults: ReadonlyMap<string, MessageFault>;
   /**
-   * The RPCs that have no response yet, by ID. This map gives the RPC type of each response. RPCs are added
-   * only while a fault is active.
+   * The RPCs that have no response yet, by ID. Used to look up which RPC a response belongs to. RPCs are
+   * added only while a fault is active.
    */
   readonly openCalls: Map<number, Call>;
   /** The interceptor for the responses, in protocols that match responses by order. */

@@ -27,8 +27,8 @@ export interface Arrival {
   /** The index and term of the last entry in the receiver's log. */
   readonly last: Position;
   /**
-   * The receiver's term for the log index that the message refers to, such as `prevLogIndex`. Undefined if
-   * the receiver has no entry there.
+   * The term of the receiver's log entry at the index that the message refers to, such as `prevLogIndex`.
+   * Undefined if the receiver has no entry there.
    */
   readonly localTerm: Term | undefined;
 }
@@ -71,7 +71,7 @@ export function termOf(message: Message): Term | undefined {
 
 /**
  * Returns whether a message carries the index and term of its sender's last committed entry. The receiver may
- * use this information whatever the term of the message.
+ * advance its commit index to that entry, even if the message is from another term.
  */
 export function carriesCommittedEntry({ kind }: Message): boolean {
   return kind === 'vote' || kind === 'vote-request';
