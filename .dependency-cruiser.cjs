@@ -16,7 +16,7 @@ const layers = [
   'cli',
 ];
 
-/** The same for the parts of a layer whose order matters. */
+/** The parts of some layers, lowest first. Each part may import only the ones before it. */
 const sublayers = {
   formats: ['plan', 'history'],
   conformance: ['api', 'harness', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink', 'fuzz'],

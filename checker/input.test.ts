@@ -58,7 +58,8 @@ test('a circular value is rejected', () => {
   circle.push(circle);
   const model: Model<number> = { name: 'counter', init: () => 0, step: count };
   const unknown = { ...one(circle, undefined), outcome: 'info' } as const;
-  // The operation needs an unknown outcome, because the search compares only the inputs of such operations.
+  // The search compares inputs only for operations with an unknown outcome, so the test uses such an
+  // operation.
   expectError(() => checkOperations(model, [unknown, one('get', 1, 1)]), 'bad-input');
 });
 
@@ -77,7 +78,10 @@ describe('with many keys', () => {
   const easy = [one({ f: 'dequeue', key: 'easy' }, { value: 'phantom' }, 1_000)];
 
   test('a hard key does not delay the others', () => {
-    /** The state is the sequence of all outputs, so no two orders share a state and all must be tried. */
+    /**
+     * The state records all outputs in order. Every order of the operations therefore gives a different
+     * state, and the search must try them all.
+     */
     const orders: Model<string, { readonly key: string }, string> = {
       name: 'orders',
       init: () => '',

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Creates the branch porcupine-ts in this repository (or GIT_DIR), containing only the packed checker. npm can
-# install a branch of a repository, but not a subfolder.
+# Creates the branch porcupine-ts, which contains only the checker's npm package. The branch is needed because
+# npm can install a branch of a repository, but not a subfolder. Set GIT_DIR to create it in another
+# repository.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 folder="$(mktemp -d)"

@@ -1,4 +1,7 @@
-/** Generates the benchmark histories: clients of a correct object, optionally with one incorrect response. */
+/**
+ * Generates the benchmark histories by simulating clients that use a correct object, such as a register or a
+ * queue. Optionally, one response is then made incorrect.
+ */
 import type {
   EtcdOutput,
   KvInput,
@@ -288,7 +291,7 @@ function lostReads(output: MultiRegisterOutput<number>): MultiRegisterOutput<num
   return { value: output.value.map(([f, register, value]) => [f, register, f === 'r' ? null : value]) };
 }
 
-/** Drops one key from a range that returned several. */
+/** Removes the first key from the response to an etcd range read, if the response has several keys. */
 function lostKey(output: EtcdOutput): EtcdOutput | undefined {
   const { kvs = [] } = output;
   return kvs.length > 1 ? { ...output, kvs: kvs.slice(1) } : undefined;

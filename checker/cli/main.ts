@@ -2,7 +2,7 @@
 /** Entry point of the `porcupine-ts` command. */
 import { exitFailed, failure, run } from './run.ts';
 
-// Node exits with code 1 on an uncaught exception, which would be read as the verdict "illegal".
+// By default, Node.js exits with code 1 on an uncaught exception. But code 1 means "not linearizable" here.
 process.on('uncaughtException', (error) => {
   process.stderr.write(failure(error));
   process.exit(exitFailed);

@@ -71,8 +71,8 @@ export class ColumnsBuilder {
   }
 
   /**
-   * Returns the `value` and `swappedTo` fields for an action. For a compare-and-set that did not swap,
-   * `swappedTo` is omitted, so that the row keeps the `swappedTo` that `begin` stored.
+   * Returns the `value` and `swappedTo` fields for an action. A compare-and-set that did not swap gets only
+   * `value`. Its row then keeps the `swappedTo` from the invocation.
    */
   #valuesOf(action: RegisterAction): Partial<Row> {
     const number = (value: RegisterValue) => numberOf(this.#values, value);

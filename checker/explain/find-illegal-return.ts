@@ -5,11 +5,11 @@ import type { Allowance } from '../search/budget.ts';
 import { hasOrder } from '../search/search.ts';
 
 /**
- * Returns the first operation whose return makes the history illegal. If the search budget runs out,
- * `isFirst` is false: the history is illegal at the returned operation, but may have become illegal earlier.
- * @param possible the operations of an illegal key, sorted by call time, without failed ones.
- * @param guess the id of an operation to try first. It must have returned no later than the first illegal
- * return.
+ * Returns the first operation whose return makes the history non-linearizable. If the search budget runs out,
+ * `isFirst` is false, and an earlier return may already have made the history non-linearizable.
+ * @param possible the operations on one key, sorted by call time, without failed ones. They must not be
+ * linearizable.
+ * @param guess the id of an operation to try first. It must not return later than the operation being sought.
  */
 export function findIllegalReturn(
   model: Model,
@@ -37,8 +37,8 @@ export function findIllegalReturn(
 }
 
 /**
- * Returns the history as it was at time `position`, which holds the operations invoked by then. An
- * operation's response is dropped if `isOver` is false for its return time.
+ * Returns the operations that were invoked up to time `position`. If `isOver` is false for an operation's
+ * return time, that operation's response is dropped.
  */
 export function prefix(
   possible: readonly Operation[],

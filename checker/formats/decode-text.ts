@@ -84,6 +84,6 @@ class FileDecoder {
 
 function encodingOf([first, second, third, fourth]: Uint8Array): string {
   if (first === 0xfe && second === 0xff) return 'utf-16be';
-  // FF FE followed by two zero bytes is the byte-order mark of UTF-32.
+  // FF FE marks UTF-16LE, unless two zero bytes follow. FF FE 00 00 is the byte-order mark of UTF-32.
   return first === 0xff && second === 0xfe && (third !== 0 || fourth !== 0) ? 'utf-16le' : 'utf-8';
 }

@@ -51,7 +51,8 @@ describe('merging the linearizations of components', () => {
 });
 
 /**
- * Generates a correct set history. Each operation takes effect at its call, except that pending ones may not.
+ * Generates a linearizable history of a set. Each operation takes effect at its call time. An operation with
+ * an unknown outcome sometimes has no effect.
  */
 function realSet(draw: Draw, operations: number): Operation<SetInput, SetOutput>[] {
   const held = new Set<number>();

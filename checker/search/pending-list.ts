@@ -20,8 +20,9 @@ export function pendingListOf(unknown: readonly Unknown[]): PendingList | undefi
 }
 
 /**
- * Returns the list without `taken`, which has just been linearized. If another operation has the same effect
- * as `taken`, the next such operation in call order joins the list.
+ * Returns the list without `taken`, which has just been linearized. Operations with the same effect are
+ * listed one at a time, in call order. So the next operation with the effect of `taken` is added, if there is
+ * one.
  */
 export function without(pendingList: PendingList | undefined, taken: PendingList): PendingList | undefined {
   const before: PendingList = { head: taken.head, later: undefined };

@@ -29,7 +29,8 @@ export function disagreement<State extends ModelState, Input, Output>(
   const engines = [
     { name: 'best', checked: model, engine: 'best' },
     { name: 'search', checked: model, engine: 'search' },
-    // Also remove the model's `register` field, which forces the search to use the model's own `step`.
+    // Also run the search without the model's `register` field. The search must then use the model's own
+    // `step`.
     ...(register === undefined
       ? []
       : [{ name: 'search of any model', checked: plain, engine: 'search' } as const]),
@@ -60,8 +61,9 @@ function wrongEvidence<State extends ModelState, Input, Output>(
 }
 
 /**
- * Verifies the operations that a violation names, and describes the first problem. `core` and `support`
- * together must be illegal. Ignoring the times of any one `bounding` operation must make them linearizable.
+ * Checks that a violation names the right operations, and describes the first problem. The operations in
+ * `core` and `support` together must not be linearizable. They must become linearizable if the call and
+ * return times of any one operation in `bounding` are ignored.
  */
 function wrongCore<State extends ModelState, Input, Output>(
   model: Model<State, Input, Output>,

@@ -15,7 +15,7 @@ export function goldenFile(directory: string, name: string) {
     writeFileSync(file, sections.join(''));
   });
 
-  /** Compares the message with the next section that is stored for the current test. */
+  /** Compares the message with the golden file. A test's nth message must equal that test's nth section. */
   function expectGolden(message: string | undefined): void {
     const heading = `## ${expect.getState().currentTestName?.replaceAll(/\s+/g, ' ').trim()}\n`;
     const isOfTest = (section: string) => section.startsWith(heading);

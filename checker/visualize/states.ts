@@ -20,8 +20,8 @@ export interface StateTexts {
 }
 
 /**
- * The maximum total length of all state descriptions; later states are omitted. It is about enough for a list
- * that grows to 3,000 elements.
+ * The maximum total length of all state descriptions. States beyond this limit are omitted. The limit is
+ * roughly enough for a list that grows to 3,000 elements.
  */
 const charactersMax = 20_000_000;
 

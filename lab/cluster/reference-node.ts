@@ -19,8 +19,8 @@ export async function referenceNodeDirectory(): Promise<string> {
 
 /**
  * Returns the command that starts the reference node or one of its mutants.
- * @param node the Node executable
- * @param directory the folder of the programs
+ * @param node the path of the Node.js executable
+ * @param directory the folder that contains the scripts of the reference node and its mutants
  * @throws LabError `usage` for an unknown mutant
  */
 export function referenceCommand(

@@ -45,8 +45,8 @@ const ada = submission();
 interface Machine {
   readonly hasDisks: boolean;
   /**
-   * Overrides the passing outcomes: `plans` by rubric item, `cases` by test case, and `prepare` for the
-   * build.
+   * By default, everything that the machine can run passes. These fields set other outcomes: `plans` for
+   * rubric items, `cases` for test cases, and `prepare` for the build.
    */
   readonly plans?: Readonly<Record<string, () => JobOutcome>>;
   readonly cases?: Readonly<Record<string, Partial<CheckResult>>>;

@@ -15,12 +15,16 @@ export interface NodeSettings {
    * directory.
    */
   readonly command?: string | readonly [string, ...string[]];
-  /** The folder of a `raft.go` that was written for MIT's course (6.5840, 6.824) or TinyKV's. It is built first, with Go. */
+  /**
+   * The folder of a `raft.go` that was written for the MIT course (6.5840, 6.824) or the TinyKV course. The
+   * lab builds it with Go before the test.
+   */
   readonly course?: string;
   /** With `course`: a file that maps the student's RPC fields to those in Figure 2 of the Raft paper. */
   readonly hint?: string;
   /**
-   * A container image whose entrypoint starts the node. With `command`, the image in which that command runs.
+   * A container image whose entrypoint starts the node. If `command` is set too, it runs in this image
+   * instead of the entrypoint.
    */
   readonly image?: string;
   /**

@@ -93,7 +93,7 @@ export class ManualDriver implements RunDriver {
     await this.#working.promise;
   }
 
-  /** Ends the workload. This method is also called if the run ends without the user requesting it. */
+  /** Ends the workload. Called when the user ends it, and also when the run ends for any other reason. */
   finish(): void {
     this.#ended ??= 'its workload has ended';
     this.#finished.resolve(undefined);

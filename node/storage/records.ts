@@ -59,8 +59,8 @@ export interface FileContent {
 /**
  * Reads the records of a log file.
  *
- * A torn write was never acknowledged, so all of its records are dropped, even the intact ones. This keeps
- * entries and the commit index that was written with them together.
+ * A torn write was never acknowledged, so all of its records are dropped, even the intact ones. If entries
+ * and a commit index were written together, either both survive or neither does.
  *
  * A fully written record with a bad checksum is not dropped, because it may have been acknowledged. It is
  * reported as corruption.

@@ -17,9 +17,10 @@ interface KeyFacts {
 }
 
 /**
- * Returns a predicate that tells the search whether to try requests with an unknown outcome in a state. The
- * predicate is false if a completed write is known to create the next revision. As an exception, the
- * predicate is always true if some compaction or lease grant has an unknown outcome, since those requests can
+ * Returns a predicate on states: should the search try requests with an unknown outcome in this state? It
+ * should not if a completed write is known to create the next revision.
+ *
+ * The predicate is always true if any compaction or lease grant has an unknown outcome. Those requests can
  * take effect at any revision.
  */
 export function admitUnknown(operations: readonly EtcdOperation[]): (state: EtcdState) => boolean {
@@ -56,9 +57,9 @@ export function foresee(
 }
 
 /**
- * For some revisions, no response shows which write created them. Returns what later responses reveal about
- * the keys at each such revision. Works backwards from the newest revision, lowering a key's version by one
- * at each put.
+ * Infers the state of the keys at each revision that was created by an unidentified write. The information
+ * comes from later responses. Works backwards from the newest revision, lowering a key's version by one at
+ * each put.
  */
 function factsWhereMissing(
   completed: readonly EtcdOperation[],

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// settings holds the variables that the lab passes to every node (docs/contract.md), and options that select
-// which bug appears.
+// settings holds the node's environment variables. The lab passes the exported fields to every node
+// (docs/contract.md). The other fields are options that determine which bug appears.
 type settings struct {
 	ID              string
 	Peers           map[string]string // the address at which this node dials each peer, by name

@@ -73,8 +73,8 @@ class ReplicatedRegisters(SyncObj):
 
 
 class Library:
-    """Stands in for the Python node's Driver behind the HTTP API. PySyncObj and the HTTP server
-    share one thread.
+    """Connects the HTTP API to PySyncObj, replacing the Driver class of examples/python. PySyncObj
+    and the HTTP server share one thread.
     """
 
     def __init__(self) -> None:

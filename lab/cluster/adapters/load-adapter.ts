@@ -28,8 +28,8 @@ export async function planOptionsForAdapter(
 }
 
 /**
- * Returns the kinds of fault that are not injected by default. The documentation of the system under test
- * does not guarantee that data survives these faults.
+ * Returns the kinds of fault that are off by default for this adapter. They are off because the system's
+ * documentation does not guarantee that data survives them.
  */
 export async function unsupportedFaultsOf(source: string | undefined): Promise<readonly FaultKind[]> {
   const { acknowledgesUnflushed } = source === undefined ? {} : await adapterFor(source);

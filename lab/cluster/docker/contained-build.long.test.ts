@@ -35,8 +35,8 @@ containerCases('a build in a container', (echoImage) => {
   });
 
   /**
-   * Prefixes the shell command with the test's directory name, so that the test can find the build's
-   * container.
+   * Prepends a no-op shell line that contains the test's directory name. The test finds the build's container
+   * by that name.
    */
   const marked = (line: string): string => `: ${directory}\n${line}`;
   const build = (line: string, limits: Partial<BuildLimits> = {}, signal = new AbortController().signal) =>

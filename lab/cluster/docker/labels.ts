@@ -61,8 +61,8 @@ async function reaperSession(engine: Docker): Promise<string> {
 }
 
 /**
- * Disabling works even after the reaper has failed to start, because Testcontainers reads the variable on
- * every `getReaper` call.
+ * Disables the reaper. This works even after the reaper has failed to start, because Testcontainers reads the
+ * variable on every `getReaper` call.
  */
 function disableReaper(): void {
   process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';

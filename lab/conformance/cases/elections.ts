@@ -27,8 +27,9 @@ async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): 
 }
 
 /**
- * If this many election timeouts are all equal, the node does not randomize its timeouts. Even for a node
- * that picks at random from only three values, the chance of that result is about one in a billion.
+ * The number of election timeouts to measure. If they are all equal, the node does not randomize its
+ * timeouts. Even if a node picks from only three values, they are all equal by chance only about once in a
+ * billion runs.
  */
 const timeoutsCompared = 20;
 /** Two timeouts count as different if they differ by more than this fraction of the configured range. */

@@ -28,8 +28,8 @@ import type { Harness } from '../harness/harness.ts';
 const awaitedTimeouts = 4;
 
 /**
- * Checks that the node retransmits. The first AppendEntries for a write is dropped or gets no response, at
- * every peer. The write must still be committed.
+ * Checks that the node retransmits. Each peer misses or does not respond to the first AppendEntries that
+ * carries a write. The node must still commit the write.
  */
 async function mustRetransmit(harness: Harness, delivery: Delivery, why: string): Promise<void> {
   await harness.electNodeAndCommit();

@@ -48,8 +48,8 @@ interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
 }
 
 /**
- * Upper bounds for one sequence of steps. `pairs` limits how many writes the fake leaders append per key, and
- * `requests` limits the client requests to the node. No generated sequence reaches these bounds.
+ * Upper bounds for one sequence of steps. The fake leaders can append at most `pairs` writes to each of the
+ * keys x and y. The node gets at most `requests` client requests. No generated sequence reaches these bounds.
  */
 const supply = { pairs: 25, requests: 40 };
 const snapshotEntries = 8;

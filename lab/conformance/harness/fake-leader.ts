@@ -187,7 +187,9 @@ export class FakeLeader {
     return response;
   }
 
-  /** Records that the node has received this log up to `index` in some other way, such as a snapshot. */
+  /**
+   * Sets `matchIndex`. Use this if the node received the entries without `replicate`, such as in a snapshot.
+   */
   markMatched(index: number): void {
     this.matchIndex = index;
   }

@@ -28,9 +28,9 @@ export interface HarnessOptions {
   readonly cluster: Cluster;
   readonly settings: HarnessSettings;
   readonly profile: NodeProfile;
-  /** See `SingleNode`. */
+  /** True if the lab flushes every write for the node, so that a kill can replace a power cut. */
   readonly labSyncsWrites?: boolean | undefined;
-  /** Measures for how long the machine has stalled. Absent in the simulator. */
+  /** Measures how long the machine has stalled. Absent in the simulator. */
   readonly stalls?: StallCounter | undefined;
   /** Stops the harness early. Pending waits then reject with `HarnessStopped`. */
   readonly signal?: AbortSignal | undefined;
@@ -67,8 +67,8 @@ export class Harness implements AsyncDisposable {
   stepNumber = 1;
   #leader: FakeLeader | undefined;
   /**
-   * Whether the node has been ready for clients since its last start. This matters only for a node that first
-   * commits entries of its own (`commands.hasOwnEntries`).
+   * Whether the node has become ready for clients since its last start. This matters only for a node that
+   * must commit its own startup entries before it serves clients (`commands.hasOwnEntries`).
    */
   #isServing = false;
   readonly #abortListener: Disposable | undefined;
@@ -225,8 +225,9 @@ export class Harness implements AsyncDisposable {
   }
 
   /**
-   * Returns the liveness rule that the node violates by still not being leader. Returns undefined if the node
-   * could not have won an election, for example because too many peers have a newer log.
+   * Explains why the node should be leader by now: returns the liveness rule that requires it. Returns
+   * undefined if the node could not have won an election, for example because too many peers have a newer
+   * log.
    * @param since RPCs before this index of `peers.received` are ignored
    */
   ruleRequiringElection(since: number): RaftRuleName | undefined {

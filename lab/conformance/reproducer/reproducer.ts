@@ -69,9 +69,9 @@ export async function readReproducer(path: string): Promise<Reproducer> {
   const read = document.parse(reproducerSchema);
   if ('problems' in read) throw new FileError(path, read.problems, advice);
   const { voters, steps, node } = read.data;
-  // Reject steps that name a peer outside the cluster. Files that the lab generated (they have a `node`
-  // field) are an exception, because shrinking can leave such names behind. Even in a generated file, reject
-  // the step if the missing peer makes the step do nothing.
+  // In a handwritten file, reject every step that names a peer outside the cluster. In a generated file (one
+  // with a `node` field), shrinking can leave such names behind. There, reject a step only if it does nothing
+  // without that peer.
   const problems = absentPeers(voters, steps)
     .filter(({ voidsStep }) => voidsStep || node === undefined)
     .map(({ at, message }) => ({ line: document.lineOf(['steps', at]), message }));

@@ -41,7 +41,7 @@ export class TestRunner implements AsyncDisposable {
 
   /**
    * Runs a test case on a node with an empty disk.
-   * @throws NodeNotTestable if the node cannot be probed
+   * @throws NodeNotTestable if the initial probe, which learns the node's features and log entries, fails
    */
   async run<Rule extends CheckName>(
     testCase: TestCase<Rule>,
@@ -66,7 +66,10 @@ export class TestRunner implements AsyncDisposable {
     });
   }
 
-  /** @throws NodeNotTestable if the node cannot be probed */
+  /**
+   * Probes the node to learn its features and the log entries that it creates. The result is cached.
+   * @throws NodeNotTestable if the probe fails
+   */
   profileFor(testCase: TestCase<CheckName>): Promise<ProbedProfile> {
     const { profile } = testCase;
     return profile === undefined

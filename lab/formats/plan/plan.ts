@@ -119,9 +119,9 @@ export const faultSchema = z.discriminatedUnion(
      */
     fault('fall-behind', { cut: cutKind }),
     /**
-     * Requests a membership change, and reverts it when the step ends unless `stays` is set.
+     * Requests a membership change. The change is reverted when the step ends, unless `stays` is set.
      * - `remove`: removes the target. Removing several nodes is a joint change.
-     * - `add`: makes the target, a spare, a voter.
+     * - `add`: adds the target as a voter. The target is a spare node.
      * - `replace`: replaces the target with a spare, in a joint change.
      * - `demote`: makes the target a learner.
      */

@@ -39,8 +39,9 @@ async function readAll(store: string): Promise<Readonly<Record<string, readonly 
 export const itemKey = (part: Part, item: Item): string => `${part.name}/${item.name}`;
 
 /**
- * Returns the key that marks a rubric item as skipped in `drill.json`. For example, a machine that cannot
- * inject disk faults runs the item with plain kills instead. Passing that weaker test is recorded as skipped.
+ * Returns the key that marks a rubric item as skipped in `drill.json`. An item also counts as skipped if the
+ * node passed only a weaker version of it. For example, a machine that cannot inject disk faults uses plain
+ * kills instead.
  */
 export const skippedKey = (part: Part, item: Item): string => `skipped:${itemKey(part, item)}`;
 

@@ -61,8 +61,8 @@ export function createBundleStore(redis: Redis, shutdown: AbortSignal, onRejecte
     },
 
     /**
-     * Extracts a built copy of a submission and moves it to `to` once complete. Returns false if the bundle
-     * no longer exists.
+     * Downloads a built submission into a temporary folder, then renames that folder to `to`. Returns false
+     * if the bundle no longer exists.
      */
     async downloadCopy(name: string, to: string): Promise<boolean> {
       if (!(await this.refresh(name))) return false;

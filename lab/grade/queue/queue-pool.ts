@@ -74,7 +74,7 @@ export async function createQueuePool(
     return sending;
   };
 
-  /** Returns the BullMQ job for the task, and first adds that job to the queue if it is not there yet. */
+  /** Adds a BullMQ job for the task to the queue, unless that job already exists. Returns the job. */
   const enqueue = async (
     task: Task,
     { source, copy }: TaskFolders,

@@ -97,8 +97,8 @@ async function whyIgnored(entry: ClassEntry, out: string): Promise<string | unde
 }
 
 /**
- * Returns whether a loose file could be a student's raft.go. An unreadable Go file counts as one, so that its
- * student is listed with the read error instead of being ignored.
+ * Returns whether a file outside the students' folders could be a student's raft.go. Also returns true for an
+ * unreadable Go file, so that the student is listed with the read error instead of being ignored.
  */
 async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
   if (!isGoFile(loose.name)) return false;

@@ -33,7 +33,8 @@ export async function removeLinks(directory: string): Promise<void> {
 }
 
 /**
- * Replaces the copy at `to`. `fill` creates a temporary folder, which is renamed to `to` once it is complete.
+ * Replaces the folder `to`. The callback `fill` creates the new contents in a temporary folder, which is then
+ * renamed to `to`.
  */
 export async function replaceCopy(to: string, fill: (temporary: string) => Promise<unknown>): Promise<void> {
   await makeFoldersWritable(to);

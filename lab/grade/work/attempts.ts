@@ -5,8 +5,8 @@ import type { CheckResult, JobOutcome, JobProgress } from './job.ts';
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 
 /**
- * The number of runs with too little progress after which a node loses the points. One is not enough, because
- * a correct node can have a slow run by chance.
+ * A node loses a job's points after this many runs in which it made too little progress. One run is not
+ * enough, because a correct node can be slow by chance.
  */
 const nodeInconclusiveMin = 2;
 

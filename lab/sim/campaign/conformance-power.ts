@@ -75,7 +75,10 @@ const livenessRules: readonly RaftRuleName[] = [
 
 type Row = Awaited<ReturnType<typeof testMutant>>;
 
-/** Returns the Markdown page, or undefined if the run was interrupted. */
+/**
+ * Runs the conformance suite against each mutant, and returns the results as a Markdown page. Returns
+ * undefined if the run was interrupted.
+ */
 export async function conformancePower(runs: CampaignOptions): Promise<string | undefined> {
   const rows: Row[] = [];
   for (const mutant of mutantsOf(runs)) {

@@ -12,15 +12,15 @@ import type { World } from './world.ts';
 /** Interval between attempts to restore the initial configuration. */
 const restoreEveryMs = 50;
 /**
- * The probabilities that a random request is a membership change, and that it is a leadership transfer. All
- * other requests ask for a snapshot.
+ * `changeChance` is the probability that a random request is a membership change, and `transferChance` that
+ * it is a leadership transfer. All other requests ask for a snapshot.
  */
 const changeChance = 0.6;
 const transferChance = 0.3;
 /**
- * A configuration may include the spare machine only if it has at least this many voters. The spare machine
- * is an extra node that can lose its disk at any time, so the other voters must be able to form a quorum on
- * their own.
+ * The minimum number of voters in a configuration that includes the spare machine. The spare machine is an
+ * extra node that can lose its disk at any time, so the other voters must be able to form a quorum on their
+ * own.
  */
 const votersMinWithSpare = 3;
 /**

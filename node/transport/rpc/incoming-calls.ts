@@ -100,8 +100,8 @@ export class IncomingCalls {
         const { pre, granted, committed, voterTerm } = message;
         const response = { voteGranted: granted, committed };
         // The core responds to every pre-vote request, so each pre-vote response completes exactly one
-        // request. Real vote requests differ: the core ignores them while it has a live leader. A real vote
-        // therefore also completes any earlier requests of that candidate that got no response.
+        // request. But the core ignores real vote requests while it has a live leader. So the response to a
+        // real vote request also completes that candidate's earlier, ignored requests.
         if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
         return this.#settle(term, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;

@@ -90,7 +90,7 @@ export function checkResponses(
   const check = (response: WriteResponse | OperatorResponse): Violation | undefined => {
     if ('successor' in response) return checkTransfer(capture, response);
     const voterSets = voterSetsBetween(response.sentNs, response.timeNs + errorNs);
-    // A membership change counts as committed by a majority of either the old or the new voters.
+    // For a membership change, accept a majority of either the old or the new voters as a commit.
     if ('voters' in response)
       return checkChange(capture, response, entriesOf(response), [...voterSets, response]);
     if (response.outcome === 'ok') return checkWrite(capture, response, entriesOf(response), voterSets);
@@ -115,8 +115,8 @@ export function checkResponses(
 }
 
 /**
- * Returns the writes in `pending` that the node could respond to, because it knows that their log indexes are
- * committed.
+ * Returns the writes in `pending` whose outcome the node already knows. The node knows a write's outcome once
+ * it has learned that the write's log index is committed.
  */
 export function writesWithKnownOutcome(
   { entries, timeline }: MessageIndex,
@@ -183,8 +183,9 @@ function checkChange(
 }
 
 /**
- * Checks that the target of a successful leadership transfer started an election. The lab captures the
- * target's vote request before the old leader can receive it.
+ * Checks that the target of a successful leadership transfer started an election. The target's vote request
+ * must already be among the captured messages, because the lab captures it before the old leader can receive
+ * it.
  */
 function checkTransfer(
   { timeline, errorNs }: Capture,

@@ -10,9 +10,9 @@ interface LoggedVoterConfig extends VoterConfig {
 interface SentConfiguration {
   readonly config: LoggedVoterConfig;
   /**
-   * The position in `MessageIndex.messages` from which a leader may be using this configuration. A leader can
-   * use a configuration before sending it. So this is the position at which the previous configuration was
-   * first sent.
+   * The earliest position in `MessageIndex.messages` at which a leader may be using this configuration. A
+   * leader can use a configuration before sending it, so the position is that of the first message with the
+   * previous configuration.
    */
   readonly usableFrom: number;
 }
@@ -59,7 +59,7 @@ export class UsableConfigurations {
     }
   }
 
-  /** Returns whether a usable configuration is at this log index. */
+  /** Returns whether this is the log index of a configuration that a node may be using. */
   hasIndex(index: number): boolean {
     return this.#indexes.has(index);
   }

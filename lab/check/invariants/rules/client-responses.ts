@@ -57,8 +57,8 @@ export function checkRejectedWriteNotCommitted(
 }
 
 /**
- * @param waitingClients the clients that have had no response to a write for `timeoutMs`, although the node
- * knows the write's outcome
+ * Checks that the node responds to a write once it knows the write's outcome.
+ * @param waitingClients the number of clients that have waited `timeoutMs` for such a response
  */
 export function checkClientsGetResponses(
   node: NodeId,
@@ -74,9 +74,10 @@ export function checkClientsGetResponses(
 }
 
 /**
- * Checks that a leader accepts commands. Call this only if no leadership transfer to a voter is in progress.
+ * Checks that a leader accepts commands. A leader may reject commands while it transfers its leadership to a
+ * voter, so do not call this during such a transfer.
  *
- * @param transferTarget the target of a leadership transfer in progress, if that target is not a voter
+ * @param transferTarget set if the leader is transferring its leadership to a node that is not a voter
  */
 export function checkLeaderAcceptsCommands(
   node: NodeId,
@@ -93,8 +94,8 @@ export function checkLeaderAcceptsCommands(
 
 type RetriedWrite =
   /**
-   * A retried write is in the log twice, at `firstIndex` and `lastIndex`. A response returned the value of
-   * that write, although a newer write at `missedIndex` had replaced the value.
+   * A retried write is in the log twice, at `firstIndex` and `lastIndex`. A newer write at `missedIndex`
+   * replaced its value, but a response still returned the retried write's value.
    */
   | {
       readonly kind: 'duplicate';
@@ -157,7 +158,10 @@ export function checkReadConfirmsLeadership(node: NodeId, facts: LeaderRead): Vi
   );
 }
 
-/** @param missedIndex the entry that the read missed, if the read is known to be stale */
+/**
+ * Checks that a leader serves a read only after it has committed an entry of its own term.
+ * @param missedIndex set if the read is known to be stale: the index of the entry that it missed
+ */
 export function checkReadAfterOwnCommit(
   node: NodeId,
   {

@@ -35,8 +35,8 @@ export function checkLeaderCompleteness(
 }
 
 /**
- * Checks an entry that the leader of `term` committed by counting replicas. If `entry.term` is omitted, the
- * entry is taken to be from an earlier term.
+ * Checks that a leader counts replicas only to commit entries of its own term, `term`. `entry` is the entry
+ * that it committed in this way. If `entry.term` is omitted, the entry is assumed to be from an earlier term.
  */
 export function checkCommitInOwnTerm(
   node: NodeId,
@@ -62,7 +62,7 @@ interface Replicas {
   /** The configurations that the leader may have used, the most likely one first. If empty, nothing is checked. */
   readonly voterConfigs: readonly VoterConfig[];
   readonly hasEntry: (voter: NodeId) => boolean;
-  /** What it means that `hasEntry` is true for a voter. This selects the wording of the violation. */
+  /** The evidence on which `hasEntry` is based. It selects the wording of the violation. */
   readonly observed: keyof typeof replicaStates;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Two observations that show that a node has lost a log entry. Which invariant the loss violates depends on
- * whether the node has restarted or was the leader.
+ * Two kinds of evidence that a node has lost a log entry: its vote request, or its rejection of an
+ * AppendEntries. The violated invariant depends on whether the node has restarted, and on whether it was the
+ * leader.
  */
 import { isUpToDate, type Position } from '../term-log.ts';
 import { describeEntry, describeLog } from './violated.ts';
@@ -21,8 +22,8 @@ export interface CandidateLog {
 }
 
 /**
- * A follower rejects an AppendEntries request that should have passed the consistency check. Either the
- * follower has acknowledged the entry at `prevLogIndex`, or `prevLogIndex` is 0.
+ * A follower rejects an AppendEntries request that should have passed the consistency check. It should have
+ * passed because the follower had acknowledged the entry at `prevLogIndex`, or because `prevLogIndex` is 0.
  */
 export interface RejectedAppend {
   readonly kind: 'rejected-append';

@@ -82,7 +82,8 @@ function checkUnappliedWrite(
 
 function mayHaveBeenCommitted(entry: Position, { commits, applied, leaderships }: TracedCluster): boolean {
   const { index, term } = entry;
-  // If the entry was committed and then lost, the response was correct, and a different rule was violated.
+  // An entry that was committed counts even if it was lost later. The response was correct at the time, and
+  // the loss violates a different rule.
   if (commits.some((commit) => commit.index >= index && (commit.term === term || commit.entryTerm === term)))
     return true;
   // A later leader may have committed the entry, unless the entry was missing from the logs of all later

@@ -26,8 +26,8 @@ export function forgottenConfigurations(facts: Facts): Check {
   let compared = 0;
   const findings = [...pollsByNode.values()].flatMap((nodePolls) => {
     for (const [before, after] of successivePolls(nodePolls)) {
-      // The fields of a status need not be updated atomically, so take the applied index from an earlier
-      // status than the configuration.
+      // Take the applied index from one status, and the configuration from a later one. The fields of a
+      // single status can be inconsistent, because a node need not update them atomically.
       const { appliedIndex = -1 } = before.status;
       const { voters = [], configIndex = Infinity } = after.status;
       if (voters.length === 0 || after.askedNs < before.answeredNs) continue;

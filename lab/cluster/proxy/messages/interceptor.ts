@@ -19,8 +19,8 @@ export interface InterceptorOptions {
 }
 
 /**
- * The base class for capturing one direction of a connection. It can drop or hold a message together with
- * everything after it.
+ * The base class for capturing the messages in one direction of a connection. It can also drop or hold a
+ * message. All later bytes in that direction are then dropped or held too.
  */
 export abstract class Interceptor implements Outlet {
   protected readonly options: InterceptorOptions;

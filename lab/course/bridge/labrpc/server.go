@@ -219,8 +219,8 @@ type chunks struct {
 	data strings.Builder
 }
 
-// add stores a chunk. It returns a request with the whole snapshot if that is complete, or else the next
-// expected offset.
+// add stores a chunk. After the last chunk, it returns a request that contains the whole snapshot. Until
+// then, it returns nil and the offset of the next expected chunk.
 func (p *chunks) add(request map[string]json.RawMessage) (map[string]json.RawMessage, int) {
 	p.Lock()
 	defer p.Unlock()

@@ -123,8 +123,9 @@ func (s *service) requestSnapshot(*http.Request) (int, error) {
 	return 202, nil
 }
 
-// pollState calls GetState. If this node has lost its leadership since accepting a client request, the
-// request's entry might never be applied. Such a request ends with an unknown outcome.
+// pollState calls GetState and records the result. If this node has lost its leadership, it also ends the
+// client requests that it had accepted as leader. Their outcome is unknown, because their entries might never
+// be applied.
 func (s *service) pollState() (int, bool) {
 	term, leads := s.student.state()
 	s.lock.Lock()
@@ -235,8 +236,8 @@ func (s *service) restore(data []byte) {
 	s.order.snapshot(next.Applied)
 }
 
-// Status serves GET /status. The course's Raft API does not expose the commit index, so commitIndex is
-// reported as the applied index.
+// Status serves GET /status. The field commitIndex holds the applied index, because the course's Raft API
+// does not expose the commit index.
 func (s *service) Status() interface{} {
 	snapshotIndex := 0 // read from disk, because some solutions persist a snapshot only with their next save
 	if s.isMade() {

@@ -86,8 +86,9 @@ export const laggingNodeBugs: Mutations = {
    */
   'stays-candidate-in-a-snapshot': { parts: withCore(StaysCandidateInSnapshot) },
   /**
-   * A node does not adopt the higher term of a pre-vote rejection (databendlabs/openraft#1796). The bug shows
-   * when there is no leader from which the node could learn that term.
+   * A pre-vote rejection carries a higher term, but the node does not adopt that term
+   * (databendlabs/openraft#1796). The bug shows when there is no leader from which the node could learn the
+   * term.
    */
   'learns-no-term-from-refused-pre-votes': {
     parts: rewriteIncoming((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
