@@ -18,7 +18,7 @@ export type Finding =
    */
   | { readonly kind: 'inside'; readonly earlier: number; readonly later: number }
   /**
-   * Two blocks must each precede the other, which is impossible. A block is a write, the compare-and-sets
-   * that build on it, and the reads of their values. It is identified by the value of its write.
+   * A block is a write, the compare-and-sets that build on that write, and the reads of their values. Here
+   * each of two blocks would have to precede the other. `blocks` holds the value of each block's write.
    */
   | { readonly kind: 'between'; readonly blocks: readonly [number, number] };

@@ -7,7 +7,10 @@ import { checkOperations } from '../check.ts';
 import { casRegister, type CasRegisterInput, type RegisterOutput } from '../models/register.ts';
 import type { Operation } from '../operation.ts';
 
-/** A literal is a variable number starting at 1, negative if the variable is negated. */
+/**
+ * A clause is a list of literals. Literal `n` stands for variable n, and `-n` for its negation. Variables are
+ * numbered from 1.
+ */
 type Clause = readonly number[];
 /** The first and last point of the interval. */
 type Interval = readonly [number, number];

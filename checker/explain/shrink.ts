@@ -29,8 +29,9 @@ export class Shrinker {
   kept: ReadonlySet<Operation>;
 
   /**
-   * @param operations sorted by call time, without failed ones.
-   * @param kept operations whose responses make the history illegal, even if all other responses are ignored.
+   * @param operations the history, sorted by call time and without its failed operations.
+   * @param kept the operations whose responses count at first. These responses alone must make the history
+   * illegal.
    */
   constructor(model: Model, operations: readonly Operation[], kept: Iterable<Operation>) {
     this.#model = model;
@@ -39,9 +40,9 @@ export class Shrinker {
   }
 
   /**
-   * Discards the responses of as many `candidates` as possible while the history stays illegal. Tries batches
-   * of `atOnce` first, then ever smaller batches. Returns true once no single further response can be
-   * discarded, and false if the budget runs out first.
+   * Discards as many responses of `candidates` as it can, while keeping the history illegal. It first
+   * discards `atOnce` responses at a time, then ever fewer. Returns true when no further response can be
+   * discarded, or false if the budget runs out first.
    */
   shrink(candidates: Iterable<Operation>, atOnce: number): boolean {
     let left = [...candidates].filter((operation) => this.kept.has(operation));
@@ -57,7 +58,7 @@ export class Shrinker {
         shrunk = true;
       }
       left = left.filter((operation) => this.kept.has(operation));
-      // Stop when a pass that tries the operations one by one discards no response.
+      // Stop if the responses were tried one by one and none could be discarded.
       if (size === 1 && !shrunk) break;
       size = Math.min(left.length, Math.max(1, size >> 1));
     }

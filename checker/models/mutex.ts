@@ -8,7 +8,10 @@ export interface MutexInput {
   readonly owner?: string;
 }
 
-/** The output of an acquire or release, always `{}`. Record an unsuccessful one with the outcome `fail`. */
+/**
+ * The output of an acquire or release, which is always `{}`. If the operation did not succeed, record it with
+ * the outcome `fail`.
+ */
 export type MutexOutput = object;
 
 /** The owner's name, `true` for an anonymous owner, or `false` if the lock is free. */

@@ -13,7 +13,10 @@ export class RegisterMachine implements Machine<number> {
   readonly #misses: Int32Array | undefined;
   readonly #values: number;
 
-  /** @param actions the encoded history, whose `contradiction` must be `none`. */
+  /**
+   * @param actions the encoded history. It must have no compare-and-set that contradicts itself (see
+   * `Actions.contradiction`).
+   */
   constructor({ sees, leaves, misses, valueCount }: Actions) {
     this.#sees = sees;
     this.#leaves = leaves;

@@ -34,9 +34,9 @@ export const anyPrefix: NonNullable<UserConfig['vite']> = {
 };
 
 /**
- * Makes the URLs in a page relative, and adds an inline script that makes its links absolute again on load.
- * Relative links would break, because they stay in the DOM when client-side navigation changes the current
- * URL.
+ * Replaces the placeholder base path in a page with a relative path. Also adds an inline script that turns
+ * the relative links into absolute ones when the page loads. Otherwise client-side navigation would break
+ * them, because it changes the current URL but leaves the links in the DOM.
  */
 export function withRuntimeBase(html: string, file: string, { outDir }: SiteConfig): string {
   const up = `${relative(dirname(file), outDir) || '.'}/`;

@@ -155,8 +155,8 @@ const internalTargets =
   /^(bench|fuzz)-|^(golden|power|mine|sim-mutants|toxiproxy|slurm|pack|build|offered|test-long)$/;
 
 /**
- * Returns the public make targets and their variables. A deprecated alias of a target always counts as
- * public. It is recognized by its help text, which starts with `# `.
+ * Returns the public make targets and their variables. Deprecated aliases of targets always count as public.
+ * A target is such an alias if its help text starts with `# `.
  */
 function makeTargets(): string[] {
   const described = read('Makefile').matchAll(/^([a-z-]+):.*?## (.*)$/gm);

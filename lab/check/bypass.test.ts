@@ -24,8 +24,8 @@ const readAt = (run: RunBuilder, node: string, from: number) =>
 const elected = (run: RunBuilder) =>
   run.status(500, 'n1', { role: 'leader', leader: 'n1' }).status(510, 'n2', { leader: 'n1' });
 /**
- * During the partition, the leader n1 advances its commit index from 5 to 9, and its follower n2 reports
- * `commitIndex`.
+ * During the partition, the leader n1 advances its commit index from 5 to 9.
+ * @param commitIndex the commit index that the follower n2 reports during the partition
  */
 const followed = (run: RunBuilder, commitIndex: number) =>
   run

@@ -72,8 +72,8 @@ async function createProject(language: string, folder: string): Promise<string> 
 }
 
 /**
- * Returns the build command and the node's flags for this machine. On systems other than Linux, both use a
- * container.
+ * Returns the build command, and the `raft-lab` flags that select the node. Unless this machine runs Linux,
+ * the build and the node both run in a container.
  */
 function commandsOf({ build, buildImage, command }: Manifest) {
   if (process.platform === 'linux') return { build, node: nodeFlags({ cmd: command }).join(' ') };

@@ -9,17 +9,17 @@ const promptMs = 300;
 const delayShareMax = 0.5;
 
 /**
- * The clock that determines when plan steps start. This clock pauses while injecting or healing a fault takes
- * too long, as can happen on a busy machine. The following steps then start later, instead of all becoming
- * due at once.
+ * The clock that determines when plan steps start. On a busy machine, it can take too long to inject or heal
+ * a fault. This clock then pauses, so that the following steps start later instead of all becoming due at
+ * once.
  */
 export class ScheduleTime {
   readonly #clock: Clock;
   readonly #beganNs: number;
   readonly #delayMaxNs: number;
   /**
-   * One entry for each change to the network links that is in progress. The entry is the time from which that
-   * change counts as slow.
+   * One entry for each fault that is being injected or healed right now. `ns` is the time at which this clock
+   * pauses if that work is still unfinished.
    */
   readonly #slowFromNs = new Set<{ readonly ns: number }>();
   #delayNs = 0;

@@ -103,7 +103,7 @@ class Listener {
 
 test('every message arrives or is lost, and the logs rebuilt from events match the statuses', async () => {
   const listener = new Listener();
-  // This seed has dropped messages, cut links and killed nodes.
+  // With this seed, the run drops messages, cuts links and kills nodes.
   const options = { seed: 7, nodes: 5, durationMs: 20_000, rate: 40 };
   const { counts, verdict } = await simulate(options, undefined, (cluster) =>
     cluster.onEvent((event, atNs) => listener.take(event, atNs)),

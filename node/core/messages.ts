@@ -72,8 +72,8 @@ export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly term: Term;
   /**
-   * Numbers the leader's heartbeat broadcasts within a term, so that an old acknowledgement cannot confirm
-   * leadership for a newer read.
+   * The sequence number of this heartbeat broadcast within the term. It keeps the leader from using an old
+   * acknowledgement to confirm its leadership for a newer read.
    */
   readonly round: number;
   readonly commit: LogIndex;
@@ -93,7 +93,7 @@ export interface HeartbeatAck {
    * index, but that message can be lost.
    */
   readonly matched: LogIndex;
-  /** Whether entries that the leader has sent did not arrive. */
+  /** True if the follower did not receive some entries that the leader has already sent. */
   readonly missing: boolean;
 }
 

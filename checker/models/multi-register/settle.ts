@@ -48,9 +48,9 @@ interface Register {
 }
 
 /**
- * Returns the same transactions with narrower intervals, or `undefined` if an interval becomes empty, which
- * makes the history illegal.
- * @param atFirst the initial values other than null.
+ * Returns the same transactions with narrower intervals. Returns `undefined` if an interval becomes empty,
+ * because the history is then illegal.
+ * @param atFirst the initial value of each register, by key. Any other register starts as null.
  */
 export function settle<Value extends RegisterValue>(
   operations: readonly Operation<MultiRegisterInput<Value>, MultiRegisterOutput<Value>>[],
@@ -100,8 +100,8 @@ function read<Value extends RegisterValue>(
       if (output === undefined || touch.leaves !== undefined) continue;
       touch.sees ??= lifetimeOf(register, output.value[place]?.[2]);
     } else if (value !== null) {
-      // The transaction overwrites a value that it wrote itself, so the register never holds that value. Mark
-      // the value as written many times, which excludes it from the analysis.
+      // If the transaction overwrites its own write, no other transaction can see the first value. The
+      // analysis uses only values with `times` equal to 1, so `Infinity` excludes that value.
       if (touch.leaves !== undefined) touch.leaves.times = Infinity;
       touch.leaves = lifetimeOf(register, value);
       touch.leaves.times++;
@@ -134,8 +134,8 @@ function measureLifetimes(transactions: readonly Transaction[], registers: Itera
 }
 
 /**
- * Extends the period during which the register certainly held a value, given that a transaction read or wrote
- * the value at some time in `[from, until]`.
+ * Extends a value's lifetime to account for one transaction. That transaction read or wrote the value at some
+ * time between `from` and `until`.
  */
 function lengthen(lifetime: Lifetime, from: number, until: number): void {
   if (until < lifetime.from) lifetime.from = until;
@@ -143,16 +143,15 @@ function lengthen(lifetime: Lifetime, from: number, until: number): void {
 }
 
 /**
- * Narrows a transaction's interval to the time in which its response was possible. The transactions must be
- * passed in order of call time.
+ * Narrows a transaction's interval to the times at which the transaction can have taken effect, given the
+ * values that it read and wrote. Call this for the transactions in order of call time.
  */
 function narrow(transaction: Transaction): void {
   const call = transaction.from;
   for (const { register, sees, leaves } of transaction.touches) {
     while (isBefore(register, register.begun, call)) register.begun++;
-    // A transaction that writes a value took effect no later than the first time at which the register
-    // certainly held that value. Likewise, it took effect no earlier than the last time at which the register
-    // certainly held the value that it replaced.
+    // A write took effect no later than the start of the new value's known lifetime. It took effect no
+    // earlier than the end of the replaced value's known lifetime.
     if (leaves?.times === 1) transaction.until = Math.min(transaction.until, leaves.from);
     if (sees?.times === 1) {
       const since = leaves === undefined ? (sees.writer?.from ?? -Infinity) : sees.until;

@@ -6,7 +6,10 @@ import { formatCause, formatTracedCause } from '../violation-formats.ts';
 import { findRelatedViolation } from './related-violation.ts';
 import { violationsInTraces } from './trace-violations.ts';
 
-/** Returns undefined if the cause is uncertain, because a wrong hint is worse than none. */
+/**
+ * Returns the cause of a run's failure. Returns undefined if the cause is uncertain, because a wrong hint is
+ * worse than none.
+ */
 export function causeOf(
   facts: Facts,
   properties: readonly PropertyResult[],
@@ -19,21 +22,21 @@ export function causeOf(
     return formatTracedCause(findRelatedViolation(ofSameRule, evidence?.events ?? [], facts) ?? first);
   }
   const hint = hintFrom(properties);
-  // If the traces show no violation, all nodes have the same entries. Different hashes must then come from
-  // the state machines, not from the logs.
+  // The traces show no violation, so all nodes have the same entries. If the nodes' state hashes differ
+  // anyway, the bug is in the state machines, not in the logs.
   return violations !== undefined && hint?.rule === 'committed-never-changes'
     ? formatCause('equal-applied-hash')
     : hint;
 }
 
-/** Returns the cause that the evidence of the failed properties suggests, without using traces. */
+/** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */
 export function hintFrom(properties: readonly PropertyResult[]): ReturnType<typeof formatCause> | undefined {
   const hints = properties
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
-  // The violations in captured messages are sorted by time. Only the earliest is kept as a possible cause,
-  // because the later ones may be its consequences.
+  // A hint with a `deed` is a violation found in captured messages. These hints are sorted by time. Keep only
+  // the earliest, because the later ones may be its consequences.
   const firstCaptured = hints.find((hint) => hint.deed !== undefined);
   const candidates = hints.filter((hint) => hint === firstCaptured || hint.deed === undefined);
   // The catalogue of rules lists causes before their consequences, so the first matching rule is chosen.

@@ -27,7 +27,10 @@ export function withoutStatusFields(fields: string): Skip {
   };
 }
 
-/** Returns why the run requested no membership change, or undefined if it requested one. */
+/**
+ * Returns the reason to skip a membership check if the run requested no membership change. Otherwise returns
+ * undefined.
+ */
 export function withoutChanges({ goals, polls, features }: Facts): Skip | undefined {
   if (goals.length > 0) return undefined;
   if (polls.length > 0 && !features.has('membership')) return withoutFeature('membership');

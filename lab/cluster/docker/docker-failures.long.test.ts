@@ -108,7 +108,7 @@ describeContainers('failures', (echoImage) => {
 
   test('reports the memory limit if a node exceeds it', async () => {
     const hoard = 'const all = []; for (;;) all.push(Buffer.alloc(16 * 1024 * 1024, 1))';
-    // Filling the memory is slow on a busy machine.
+    // Allow a whole minute, because the node fills its memory slowly on a busy machine.
     const error = await startError(optionsFor(running(hoard), 60_000));
     expect(error).toMatchObject({ name: 'NodeStartError', reason: 'exited' });
     expect(error).toMatchObject({ message: expect.stringContaining('512 MiB') });

@@ -1,4 +1,6 @@
-/** Mounts disks that support power cuts over the directories of the nodes' volumes. */
+/**
+ * Gives each node's volume a disk that supports power cuts. The disk is mounted over the volume's directory.
+ */
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../support/lab-error.ts';
@@ -10,7 +12,10 @@ import { makeDirectoryScript } from './node-volume.ts';
 /** Volumes with this label have to be unmounted before they can be removed. */
 const diskLabel = 'raft-lab.disk';
 
-/** @param volumes the name of each node's volume, which this function creates */
+/**
+ * Creates a volume for each node, and mounts a loop disk over each volume.
+ * @param volumes the name to give each node's volume
+ */
 export async function volumeDisks(
   engine: Docker,
   labels: Record<string, string>,

@@ -10,7 +10,7 @@ const bandwidthChunkMs = 100;
 const longestTimerMs = 2 ** 31 - 1;
 
 interface Chunk {
-  /** Undefined marks the end of the stream, which is queued behind the bytes. */
+  /** The data, or undefined for the end of the stream. The end waits in the queue behind the data. */
   readonly bytes: Buffer | undefined;
   readonly arrivedMs: number;
 }
@@ -70,7 +70,8 @@ export class DelayingStage implements ToxicStage {
     const [first] = this.#waiting;
     if (first === undefined || this.#cancel !== undefined) return;
     const { bytes, arrivedMs } = first;
-    // Like Toxiproxy, close as soon as the preceding bytes are delivered, without a further delay.
+    // The end of the stream is not delayed. As in Toxiproxy, the connection closes as soon as the preceding
+    // bytes are delivered.
     const dueMs = bytes === undefined ? 0 : dueOf(bytes, arrivedMs, this.#previousDueMs, this.#toxic);
     const pass = (): void => {
       this.#cancel = undefined;
@@ -79,8 +80,8 @@ export class DelayingStage implements ToxicStage {
       this.#forward(bytes);
       this.#schedule();
     };
-    // Forward each chunk in a separate event loop iteration, so that each chunk is a separate write to the
-    // kernel. Timers cannot wait less than 1 ms. So a chunk that is due sooner is forwarded without a timer.
+    // Forward each chunk in its own event loop iteration, so that it becomes a separate write to the kernel.
+    // A timer waits at least 1 ms, so use `setImmediate` if the chunk is due sooner.
     const waitMs = dueMs - performance.now();
     if (waitMs < 1) {
       const turn = setImmediate(pass);

@@ -20,15 +20,15 @@ export interface Incarnation {
    */
   readonly ended: Promise<NodeEnd>;
   /**
-   * Called when the node has become ready. Rejects with a `LabError` if the lab is unable to pause or kill
-   * the node.
+   * Called when the node has become ready. Rejects with a `LabError` if the lab would not be able to pause or
+   * kill the node later.
    */
   onReady?(): Promise<void>;
   /** Sends SIGKILL. */
   kill(): Promise<void>;
   /** Sends SIGTERM, then SIGKILL if the node has not exited after 5 s. */
   stop(): Promise<void>;
-  /** Sends SIGQUIT, on which Go and Java print all stack traces, and SIGKILL soon after. */
+  /** Sends SIGQUIT, and SIGKILL soon after. SIGQUIT makes Go and Java programs print all stack traces. */
   quit?(): Promise<void>;
   pause(): Promise<void>;
   resume(): Promise<void>;

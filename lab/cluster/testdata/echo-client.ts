@@ -66,7 +66,10 @@ export class EchoClient {
     });
   }
 
-  /** Waits until the node `at` has received no message of either kind from `from` for `silenceMs`. */
+  /**
+   * Waits until the node `at` has received nothing from the node `from` for `silenceMs`, neither a `hello` nor a
+   * `response`.
+   */
   async isCutOffFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {
       const { hello, response } = await this.inbound(at, from);

@@ -14,8 +14,8 @@ const startTimeoutMs = 120_000;
 export type Release = () => void;
 
 /**
- * A child process that cleans up after the lab has exited. The watchdog waits for its pipe from the lab to
- * close, which happens even on `kill -9`. It then cleans up every resource that is still registered, and
+ * A child process that cleans up after the lab exits. It is connected to the lab by a pipe, which closes when
+ * the lab exits, even on `kill -9`. The watchdog then cleans up every resource that is still registered, and
  * exits. Disposing of this object also closes the pipe.
  */
 export class Watchdog implements AsyncDisposable {
@@ -31,9 +31,9 @@ export class Watchdog implements AsyncDisposable {
   }
 
   /**
-   * Starts the watchdog, and resolves once it is ready and ignores signals. Rejects with
-   * `LabError('environment')`.
+   * Starts the watchdog. Resolves once the watchdog is ready, which includes that it ignores signals.
    * @param environment additional environment variables, which mark the process as belonging to a test run
+   * @throws LabError `environment` if the watchdog cannot be started
    */
   static async start(environment: Readonly<Record<string, string>> = {}): Promise<Watchdog> {
     // Do not pass on NODE_OPTIONS, which may contain a test runner's or debugger's options for the lab's own

@@ -46,8 +46,8 @@ export type Probe = readonly [request: ApiRequest, expected: Expectation];
 /**
  * Builds a check that sends requests to the leader one after another. If a response is wrong, the report also
  * shows the previous request and its response.
- * @param probes is given an unused register key, and returns the requests. Keys that start with the given key
- * are unused too.
+ * @param probes returns the requests. Its argument is an unused register key. For more unused keys, add a
+ * suffix to that key.
  */
 export const sequence =
   (probes: (key: string) => readonly Probe[]): Check['run'] =>

@@ -7,16 +7,19 @@ import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
-/** How long a leader without a quorum has to step down, in maximum election timeouts. */
+/**
+ * The time limit for a leader to step down after losing its quorum, as a multiple of the maximum election
+ * timeout.
+ */
 const stepDownTimeouts = 4;
 const attemptsMax = 3;
-/** A delay that exceeds the time after which most nodes give up on a client request. */
+/** A delay so long that most nodes give up on a pending client request. */
 const beyondClientTimeoutMs = 2_500;
 const sequentialWrites = 10;
 const entriesBehind = 70;
 /**
- * How often `deposed-leader-appends-nothing` tries to hit its race condition: a write must arrive while a
- * deposed leader is in the middle of stepping down.
+ * The number of attempts that the test case `deposed-leader-appends-nothing` makes. It needs several because
+ * it depends on a race: a write must arrive just as a deposed leader is stepping down.
  */
 const lateWritesMax = 8;
 
@@ -152,8 +155,8 @@ export const leaders: CaseDefinitions = {
         const startMs = harness.time.nowMs;
         await harness.commit('x', 'one');
         const heartbeats = (harness.time.nowMs - startMs) / harness.heartbeatMs;
-        // Count a write as having waited for a heartbeat only if the write took about one heartbeat interval.
-        // Delays from a slow disk or an overloaded machine vary more than that.
+        // A write that took about one heartbeat interval probably waited for a heartbeat. Other durations are
+        // not counted, because a slow disk or an overloaded machine causes delays of any length.
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
@@ -231,7 +234,8 @@ export const leaders: CaseDefinitions = {
     async run(harness) {
       for (let tries = 0; tries < lateWritesMax; tries += 1) {
         const term = await harness.electNodeAndCommit('x', 'one');
-        // Wait until the peers have the write. Other test cases cover nodes that acknowledge it too early.
+        // Wait until the peers have the write, in case the node acknowledged it too early. Other test cases
+        // check for that bug.
         await waitForHeartbeats(harness, term);
         const { deliveryFilter } = harness.peers;
         // Drop all RPCs from n1, so that it learns of the new term from the heartbeats of n2 and not from a

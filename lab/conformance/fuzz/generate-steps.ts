@@ -81,7 +81,7 @@ const asLeader: readonly Move[] = [
   ],
   () => [{ do: 'snapshot' }],
   (random) => [members(random)],
-  // A membership change while the node reaches a majority, or is one voter short of a majority.
+  // A membership change while the node is connected to a majority, or to one voter fewer than a majority.
   (random) => [{ do: 'connect', to: some(random, [1, 2, 2, 3]) }, members(random), ...write(random)],
 ];
 

@@ -18,8 +18,8 @@ export function voteRequest(term: number, last: Position): RequestVote {
 }
 
 /**
- * Returns a vote request that bypasses leader stickiness with the `transfer` flag, if the node supports that
- * flag. Without the flag, a node that has a leader may ignore the request.
+ * Returns a vote request with the `transfer` flag, if the node supports that flag. The flag makes the node
+ * handle the request even if it has a leader. Without the flag, such a node may ignore the request.
  */
 export function urgentVoteRequest({ features }: Harness, term: number, last: Position): RequestVote {
   return { ...voteRequest(term, last), ...(features.includes('transfer') && { transfer: true }) };
@@ -55,7 +55,10 @@ export async function prematureResponse<T>(
   return Promise.race([response, other.then(() => undefined)]);
 }
 
-/** Waits until the node has sent n2 several heartbeats in `term`, which reveal the node's commit index. */
+/**
+ * Waits until the node has sent several heartbeats to n2 in `term`. The heartbeats reveal the node's commit
+ * index.
+ */
 export async function waitForHeartbeats(harness: Harness, term: number): Promise<void> {
   const since = harness.peers.received.length;
   const count = (): number => {
@@ -73,13 +76,16 @@ export async function waitForHeartbeats(harness: Harness, term: number): Promise
 
 const heartbeatsAwaited = 4;
 
-/** Makes n2 the leader, and replicates one uncommitted write to x for each value. */
+/**
+ * Makes the fake peer n2 the leader. For each of `values`, n2 replicates a write of that value to key x,
+ * without committing it.
+ */
 export function followLeader(harness: Harness, ...values: readonly string[]): Promise<FakeLeader> {
   const leader = harness.lead('n2').write('x', ...values);
   return leader.replicate();
 }
 
-/** Waits until the node requests votes for a term after `earlier`. */
+/** Waits until the node requests votes in a term greater than the term `earlier`. */
 export function waitForElection(harness: Harness, earlier = 0): Promise<RequestVote> {
   const since = harness.peers.received.length;
   const requests = (): RequestVote[] => harness.peers.rpcsSince(since).filter(isVoteRequest);
@@ -145,7 +151,8 @@ export async function getVote(
 ): Promise<number> {
   harness.stopLeader();
   const endMs = harness.time.nowMs + harness.time.livenessTimeoutMs;
-  // A leader may ignore vote requests, so the node must not be elected in the meantime.
+  // Isolate the node so that it cannot be elected in the meantime. As leader, it could ignore the vote
+  // requests.
   return harness.peers.whileIsolated(async () => {
     let response: RpcResponse | undefined;
     let term = 0;
@@ -170,10 +177,10 @@ export async function getVote(
 }
 
 /**
- * Requests the node's vote for each candidate in turn, in the term that `prepare` returns. Rejections prove
- * nothing if the node is already in a later term. In that case, `prepare` and the requests are repeated. The
- * votes are checked by the harness, not by this function.
- * @returns the node's last response in the prepared term, or undefined if the node ignored the request
+ * Calls `prepare` to get a term. Each candidate in turn then requests the node's vote in that term. If the
+ * node is already in a later term, its rejections prove nothing, so the function starts over. The harness
+ * checks the votes; this function does not.
+ * @returns the node's last response in that term, or undefined if the node ignored the request
  */
 export async function requestVoteIn(
   harness: Harness,
@@ -227,8 +234,8 @@ export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Pr
 }
 
 /**
- * Asks the node to transfer leadership to `successor`. Returns whether the node has sent TimeoutNow to the
- * peer `to`.
+ * Asks the node to transfer leadership, and returns whether the node has sent TimeoutNow to the peer `to`.
+ * @param successor the target that the transfer request names; `to` by default
  * @param since RPCs before this index of `peers.received` are ignored
  */
 export async function tryTransfer(

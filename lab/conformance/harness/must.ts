@@ -73,17 +73,20 @@ export async function notAcknowledgeYet(
   const waiting = sent
     .then(({ term }) => waitForHeartbeats(harness, term))
     .then(() => prematureResponse(harness, write, 0));
-  // If the write completes first, nothing awaits this promise.
+  // If the write completes first, nothing awaits `waiting`. So prevent an unhandled rejection.
   waiting.catch(() => undefined);
   const outcome = await Promise.race([write, waiting]);
   notAcknowledge(outcome, why);
   if (outcome?.type === 'fail')
     throw new Inconclusive('n1 accepts a write as leader', `it responded ${describeOutcome(outcome)}`);
-  // A write can time out without ever being replicated, which would prove nothing.
+  // Make sure that the node did send the entry. Otherwise the missing acknowledgement would prove nothing.
   await sent;
 }
 
-/** Elects the node, and asserts that it does not acknowledge a write whose entry reaches only `holders`. */
+/**
+ * Makes the node leader, and lets its next entry reach only the peers in `holders`. Asserts that the node
+ * does not acknowledge that write.
+ */
 export async function waitForMajority(
   harness: Harness,
   holders: readonly NodeId[],
@@ -126,8 +129,8 @@ export async function retainEntry(leader: FakeLeader, when: string, index = lead
 }
 
 /**
- * Asserts that `wait` does not time out. Use it only for liveness rules, since silence violates no safety
- * rule.
+ * Asserts that the promise `wait` does not time out. Use this only for liveness rules, because a node that
+ * does nothing violates no safety rule.
  */
 export async function eventually(wait: Promise<unknown>, expected: string, seen: string): Promise<void> {
   if (!(await completes(wait))) throw violation(expected, seen);
@@ -182,8 +185,9 @@ export async function bringUpToDate(
 }
 
 /**
- * Asserts that the node acknowledges a write within the liveness timeout.
- * @param request an `Idempotency-Key` for all attempts, so that the node treats them as retries of one write
+ * Retries a write, and asserts that the node acknowledges it within the liveness timeout.
+ * @param request the `Idempotency-Key` to send with every attempt, so that the node treats all attempts as
+ * one write
  */
 export async function acknowledgeWrite(harness: Harness, why: string, request?: string): Promise<void> {
   const outcome = await harness.time.retryUntil(
@@ -213,7 +217,7 @@ export async function notLead(
   throw violation(`no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', rule);
 }
 
-/** If the node sends no heartbeat for this many heartbeat intervals, it is taken to have stepped down. */
+/** The node counts as having stepped down once it misses this many heartbeats in a row. */
 const missedHeartbeats = 4;
 /** On an overloaded machine, heartbeats that the node sent before it stepped down can arrive this late. */
 const lateDeliveryMs = 2_000;

@@ -35,8 +35,8 @@ interface Failed<Rule> {
    */
   readonly stepsRun: number;
   /**
-   * Set if the test case itself finished, but the runner's final checks found that the node violated a
-   * different rule. Holds the result for the test case's own rule: passed or skipped.
+   * The result for the rule that the test case itself tests: passed or skipped. Set only if the test case
+   * finished, and the runner's final checks then found a violation of a different rule.
    */
   readonly ownResult?: PassedOrSkipped | undefined;
 }

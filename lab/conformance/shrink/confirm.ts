@@ -4,9 +4,9 @@ import { race } from './race.ts';
 import { reproduces, type SearchOptions } from './search.ts';
 
 /**
- * How many replays in a row a scenario must fail. The goal is a reproducer that fails 10 of 10 later replays,
- * so twice as many are required here. For example, a flaky scenario that fails in 80 % of its replays has
- * only a 1 % chance of being accepted.
+ * How many replays in a row must fail before a scenario is accepted as a reproducer. A reproducer should
+ * later fail in 10 of 10 replays, and this is twice that number. A flaky scenario that fails in 80 % of its
+ * replays then has only a 1 % chance of being accepted.
  */
 export const confirmingReplays = 20;
 

@@ -47,8 +47,8 @@ export const stepSchema = z.discriminatedUnion('do', [
    */
   z.strictObject({ do: z.literal('repeat'), back: few, count: few }),
   /**
-   * From now on, fake leaders resend entries that the node already has, and deliver a duplicate of each
-   * AppendEntries after the next one.
+   * From now on, fake leaders resend entries that the node already has. Also, after each AppendEntries, they
+   * deliver the previous one a second time.
    */
   z.strictObject({ do: z.literal('echo') }),
   /** The node receives a delayed AppendEntries from the previous fake leader. */
@@ -134,7 +134,7 @@ export const stepSchema = z.discriminatedUnion('do', [
 
 export type Step = z.infer<typeof stepSchema>;
 export type StepOf<Name extends Step['do']> = Extract<Step, { do: Name }>;
-/** How many of the other peers receive the entries of a fake leader. */
+/** How many of the other fake peers receive a fake leader's entries. */
 export type Receivers = z.infer<typeof holders>;
 
 /** A sequence of steps, and the cluster in which it runs. */

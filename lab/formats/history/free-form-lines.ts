@@ -49,8 +49,8 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
 }
 
 /**
- * Returns the end offset of the last line stamped at or before `byNs`. Uses binary search, as logs can be
- * huge.
+ * Finds the last line whose timestamp is at most `byNs`, and returns the offset at which that line ends. Uses
+ * binary search, because logs can be huge.
  */
 function endOf(log: string, byNs: number): number {
   let [low, high] = [0, log.length];

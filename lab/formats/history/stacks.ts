@@ -39,7 +39,8 @@ const languages: readonly Language[] = [
 ];
 
 /**
- * Captures the folder of Go's standard library. There is no match if the program was built with -trimpath.
+ * A pattern that extracts the folder of Go's standard library from a stack dump. It does not match if the
+ * program was built with -trimpath.
  */
 const goFolder = /^\t(\S+\/)runtime\/proc\.go:/m;
 const goPackages =
@@ -67,7 +68,7 @@ export function waitsIn(log: string): readonly string[] {
   if (at < 0) return [];
   const stacks = log
     .slice(at)
-    // Split at every character that `^` treats as a line break.
+    // Split at every character that multiline regular expressions treat as a line break.
     .split(/\r?\n|[\r\u2028\u2029]/)
     .map((line) => line.slice(0, lineLengthMax).replace(/^ *\d+\.\d{3} s {2}/, ''))
     .join('\n');
@@ -109,8 +110,8 @@ function minutesOf(wait: Wait | undefined): number {
 }
 
 /**
- * Sorts threads that wait for a lock last. In a deadlock, the more informative thread is the one that waits
- * for something else, because it may be holding the lock.
+ * Returns a sort key that puts a thread last if it is waiting for a lock. In a deadlock, a thread that is
+ * waiting for something else is more informative, because it may be holding that lock.
  */
 function rankOf(wait: Wait | undefined): number {
   return /Mutex|semacquire|BLOCKED/.test(wait?.state ?? '') ? 1 : 0;

@@ -28,7 +28,8 @@ export async function readWorkerStatuses(redis: Redis): Promise<WorkerStatus[]> 
 export interface QueuedTask {
   readonly task: Task;
   /**
-   * The name of the bundle with the submission's source (for `prepare`) or its built copy (for other tasks).
+   * The name of the bundle (a tar archive in Redis) that holds the task's files. For a `prepare` task, these
+   * are the submission's sources. For other tasks, they are the built copy of the submission.
    */
   readonly parcel: string;
 }
@@ -36,10 +37,10 @@ export interface QueuedTask {
 export interface QueuedResult extends Pick<TaskResult, 'ms' | 'by'> {
   readonly answer:
     | Exclude<WorkerResponse, { kind: 'calibration' | 'stopped' }>
-    /** The worker could not run the task, because the bundle with its files was no longer in Redis. */
+    /** The worker could not run the task, because the task's bundle of files was no longer in Redis. */
     | { readonly kind: 'lacks-parcel' };
-  /** The name of the bundle with files for the output folder. */
+  /** The name of the bundle that holds the task's files for the output folder. */
   readonly outputs?: string | undefined;
-  /** The name of the bundle with the built copy. */
+  /** The name of the bundle that holds the built copy of the submission. */
   readonly copy?: string | undefined;
 }

@@ -27,7 +27,7 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     id: submission.id,
     name: nameOf(submission),
     digest: submission.digest,
-    /** Notes on which node was graded, if the submission contained several candidates. */
+    /** If the submission contained several Raft implementations, these notes say which one was graded. */
     selection: submission.selection ?? [],
     earned: sum(({ earned }) => earned),
     /** The maximum score, excluding the rubric items that could not be graded. */

@@ -52,8 +52,9 @@ export function itemStatus(part: string, item: Item, progress: SubmissionProgres
 }
 
 /**
- * Returns the test that grades a rubric item. Conformance tests need the `rpc` feature, so a node without
- * that feature gets the item's fallback plan, or undefined if there is none.
+ * Returns the test that grades a rubric item. This is normally the item itself. But conformance tests need
+ * the `rpc` feature. For a node without that feature, the result is the item's fallback plan, or undefined if
+ * the item has none.
  */
 export function testFor<I extends Item>(item: I, features: readonly string[]): I | PlanItem | undefined {
   return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
@@ -116,7 +117,7 @@ function checksStatus(
       shown: [],
     };
   if (skipped !== undefined) return skippedStatus(skipped);
-  // At this point, any check that was not run does not apply to this node, so it can be ignored.
+  // The remaining checks that did not run do not apply to this node, so ignore them.
   const passed = itemChecks.filter(({ outcome }) => outcome === 'pass');
   if (passed.length === 0)
     return {

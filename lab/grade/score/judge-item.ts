@@ -45,9 +45,9 @@ export function judgeItem(
     );
     return { verdict: 'fail', findings: explained(findings, judgement), ...about };
   }
-  // The run fails if the nodes bypassed the lab's proxies. The contract allows only the addresses in
-  // RAFT_PEERS. The lab is not at fault, because an earlier run with the reference node showed that those
-  // addresses work.
+  // The run fails if the nodes bypassed the lab's proxies, because the contract allows them to use only the
+  // addresses in RAFT_PEERS. The lab cannot be the cause: an earlier run with the reference node showed that
+  // those addresses work.
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
     return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
@@ -155,7 +155,8 @@ function isViolated(result: PropertyResult | UnjudgedProperty): result is Proper
 }
 
 /**
- * The hint for a failed rubric item about reads, when the history is not linearizable even without the reads.
+ * A hint for a student who failed a rubric item about reads. It is shown if the history is not linearizable
+ * even without the reads.
  */
 export const notCausedByReads =
   'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the rubric parts that test writes first.';

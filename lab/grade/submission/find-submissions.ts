@@ -25,7 +25,8 @@ export interface FoundClass {
   /** Every file or folder that does not belong to any submission. */
   readonly ignored: readonly IgnoredEntry[];
   /**
-   * Groups of entry names so similar that they may belong to one student. Each is still graded separately.
+   * Groups of files or folders whose names are so similar that they may belong to one student. Each file or
+   * folder is still graded separately.
    */
   readonly lookalikes: readonly (readonly string[])[];
   /**
@@ -36,7 +37,8 @@ export interface FoundClass {
 
 const whole: Share = { number: 1, of: 1 };
 /**
- * Limits the submissions read concurrently, because a process may be limited to about a thousand open files.
+ * The maximum number of submissions that are read at once. A process may be limited to about a thousand open
+ * files.
  */
 const readAtOnceMax = 32;
 

@@ -16,10 +16,11 @@ const run = promisify(execFile);
 const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "$folder"; done';
 
 /**
- * Returns the folder for the copies of submissions. It is inside `out`, or in the temporary folder if other
- * users cannot enter `out` (for example under /root).
- * @param logLine receives warnings about the fallback folder and about inaccessible programs
- * @throws LabError `usage` if a submission could not access its own copy
+ * Returns the folder that holds the copies of submissions. It is normally inside `out`. If other users cannot
+ * enter `out` (for example under /root), it is in the temporary folder instead.
+ * @param logLine receives a warning if the temporary folder is used, or if submissions cannot access programs
+ * in PATH
+ * @throws LabError `usage` if submissions cannot access the temporary folder
  */
 export async function accessibleWorkFolder(out: string, logLine: (line: string) => void): Promise<string> {
   const inOutput = resolve(out, 'work');

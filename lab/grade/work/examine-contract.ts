@@ -88,9 +88,9 @@ async function examineOnce(
 const serverError = 500;
 
 /**
- * Returns whether a slow machine could explain why a check did not pass. It could if the check hit a time
- * limit, or if the node's last response was "no leader" or "outcome unknown". A prompt but wrong response
- * would be wrong on any machine.
+ * Returns whether a slow machine could explain why a check did not pass. That is the case if the check hit a
+ * time limit, or if the node's last response was "no leader" or "outcome unknown". Any other wrong response
+ * that came in time would be wrong on a fast machine too.
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'pass') return false;

@@ -68,7 +68,7 @@ export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissi
 
 /**
  * Creates and locks the output folder, opens its journal, and records what is being graded.
- * @param cleanup closes the journal and releases the lock
+ * @param cleanup receives the journal and the lock. Dispose of it to close the journal and release the lock.
  * @throws LabError `store` if another grader holds the lock
  */
 export async function beginGrading(

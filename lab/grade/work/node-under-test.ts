@@ -26,8 +26,8 @@ export const goImage = 'golang:1.26';
 export const imageOf = (digest: string): string => `raft-lab/submission:${digest}`;
 
 /**
- * Returns a submission's node, with a cluster that can run it.
- * @param directory the built copy of the submission
+ * Returns the options for running a submission's node, including the kind of cluster to run it in.
+ * @param directory the folder of the built copy of the submission
  */
 export async function nodeUnderTest(
   { manifest, digest }: SubmissionRecord,
@@ -78,7 +78,7 @@ export function clusterOf(manifest: Manifest, preferred: GradingCluster): Gradin
   return command === undefined ? 'docker' : 'process';
 }
 
-/** Like `clusterOf`, but returns the preferred cluster for a submission that cannot run. */
+/** Like `clusterOf`, but returns `preferred` if the submission cannot run. */
 export function clusterFor({ manifest }: SubmissionRecord, preferred: GradingCluster): GradingCluster {
   return 'problem' in manifest ? preferred : (clusterOf(manifest, preferred) ?? preferred);
 }

@@ -79,8 +79,8 @@ function wholeLines(content: Buffer): Buffer {
 }
 
 /**
- * Returns the valid `lines` without their signatures, the number of invalid (`foreign`) lines, and the `last`
- * valid signature.
+ * Checks the signatures. In the result, `lines` holds the valid lines without their signatures, `foreign` is
+ * the number of invalid lines, and `last` is the last valid signature.
  */
 function verified(content: Buffer, key: Buffer) {
   const lines: string[] = [];

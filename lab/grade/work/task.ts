@@ -11,7 +11,10 @@ export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 interface TaskBase {
   readonly submission: SubmissionRecord;
   readonly cluster: GradingCluster;
-  /** The build's time limit. Every task has it, because another machine may have to rebuild the image. */
+  /**
+   * The time limit for building the submission. Every kind of task needs it, because a worker on another
+   * machine may have to rebuild the submission's image.
+   */
   readonly buildSeconds: number;
 }
 

@@ -33,8 +33,8 @@ export function followHistory(file: string, see: (event: HistoryEvent) => void):
         const { bytesRead } = await handle.read(buffer, 0, buffer.length, readBytes);
         const end = buffer.subarray(0, bytesRead).lastIndexOf(lineFeed);
         if (end === -1 && bytesRead < buffer.length) return;
-        // A full buffer without a line break needs to grow. This can happen if a line contains a node's
-        // output.
+        // If the buffer is full but has no line break, the line is too long for it, so double the buffer. A
+        // line can be that long if it contains a node's output.
         if (end === -1) buffer = Buffer.allocUnsafe(2 * buffer.length);
         else for (const line of buffer.toString('utf8', 0, end).split('\n')) see(parsed(line));
         readBytes += end + 1;

@@ -13,8 +13,8 @@ import { startServer } from './server.ts';
 const lowPriority = 10;
 const idleCheckEveryMs = 1_000;
 /**
- * How long the server stays up without an open connection. The user may be reading the report, and may
- * navigate back afterwards.
+ * How long the server stays up while no browser is connected. The user may have left the live page to read
+ * the report, and may come back.
  */
 const quietMsMax = 300_000;
 

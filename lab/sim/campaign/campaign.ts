@@ -67,7 +67,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
     undecided: undecided.length,
     wallSeconds: Math.round(wallSeconds * 10) / 10,
     virtualSeconds: Math.round(summaries.reduce((sum, { virtualSeconds }) => sum + virtualSeconds, 0)),
-    /** The fewest operations that any one run invoked, and the fewest that succeeded in any one run. */
+    /** The lowest count of invoked operations in any run, and the lowest count of successful operations. */
     fewestOperations: fewest('operationsBegun'),
     fewestAnswered: fewest('operationsAnswered'),
     /**
@@ -76,7 +76,7 @@ export async function runCampaign(runs: CampaignOptions, replay: (seed: number) 
      */
     idleRuns,
     counters,
-    /** The kinds of event that occurred in no run. If there are any, the campaign is inconclusive. */
+    /** The kinds of event that never occurred in any run. If there are any, the campaign is inconclusive. */
     neverSeen,
     failures: summarize(failed),
     undecidedRuns: summarize(undecided),

@@ -54,7 +54,7 @@ export class Workers implements AsyncDisposable {
   readonly #runs: CampaignOptions;
   readonly #workers: readonly Worker[];
 
-  /** @param tasksMax the number of tasks, so that no more threads than tasks are started */
+  /** @param tasksMax the number of tasks to run. The pool starts at most this many threads. */
   constructor(runs: CampaignOptions, tasksMax = Infinity) {
     this.#runs = runs;
     const file = siblingModule(import.meta.url, 'main');

@@ -94,8 +94,8 @@ export const realConditions: Conditions = {
 };
 
 /**
- * Sets a lower bound on the size of appends: the entries after the last snapshot must fit into this many
- * AppendEntries requests, so that a new node catches up quickly.
+ * A new node should need at most this many AppendEntries requests to get all entries after the last snapshot,
+ * so that it catches up quickly. `appendEntriesMax` is raised if it is too small for that.
  */
 const appendsToLearnLog = 150;
 

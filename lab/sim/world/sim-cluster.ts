@@ -38,8 +38,8 @@ export interface SimOptions extends Pick<
   readonly seed: number;
   readonly conditions: Conditions;
   /**
-   * The mutant to run instead of the correct node. For a built-in mutant, the name is enough. A mutant that a
-   * test defines also provides the rules and components that it replaces.
+   * The mutant to run instead of the correct node. A built-in mutant needs only its name. A test that defines
+   * its own mutant must also supply the replacement rules and components.
    */
   readonly mutant?: Mutant | undefined;
   /**
@@ -65,8 +65,8 @@ const catchUpMs = 5_000;
 /** A kill that is meant to interrupt a disk write waits at most this long for the node to start one. */
 const killWithinMs = 300;
 /**
- * The timeout and the polling interval for waiting until the initial voters are restored, which the simulator
- * does after the faults stop.
+ * After the faults stop, the simulator restores the initial voters. These are the timeout and the polling
+ * interval of the wait for that change.
  */
 const restoreTimeoutMs = 2 * catchUpMs;
 const restorePollMs = 20;

@@ -3,7 +3,10 @@ import { expect, test } from '@jest/globals';
 import { raftRuleNames } from '../catalogue.ts';
 import { deciders, sourcesOf } from '../testdata/deciders.ts';
 
-/** Matches source code that builds a violation, or sets its `rule`, from the literal name of a rule. */
+/**
+ * Matches source code that names a rule in a string literal, either to build a violation or to set a `rule`
+ * field.
+ */
 const construction = new RegExp(
   `(?:\\b(?:violated|\\w*[vV]iolation(?:Error)?)\\(|\\brule(?::| =) )[^;{}]*?(?:\\{[^;]*?)?'(${raftRuleNames.join('|')})'`,
   'g',

@@ -52,8 +52,8 @@ type SentState =
       readonly onDisk: { readonly term: number; readonly votedFor: NodeId | null };
     }
   /**
-   * The node needed a vote from one of `restartedVoters` to win its election. After restarting, none of those
-   * voters had that vote on disk.
+   * The node could only have won its election with a vote from one of `restartedVoters`. But after their
+   * restarts, none of these voters had such a vote on disk.
    */
   | { readonly kind: 'lost-vote'; readonly term: number; readonly restartedVoters: readonly NodeId[] }
   /** The node sent a message that requires a completed disk write, although its disk was stalled. */

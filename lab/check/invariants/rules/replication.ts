@@ -54,8 +54,8 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
       return fail(`${action} in ${describeEntry(entry)}`);
     }
     case 'candidate-log': {
-      // If the candidate's log reaches the index of the lost entry, that entry was replaced rather than cut
-      // off.
+      // The node has lost an entry. If its vote request still reports a log that reaches that index, the
+      // entry was overwritten, not just truncated.
       const isReplaced = facts.claimedLast.index >= facts.storedEntry.index && hasLostEntry(facts);
       return isReplaced && !facts.hasRestarted ? fail(describeLoss(facts)) : undefined;
     }

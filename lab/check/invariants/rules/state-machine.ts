@@ -25,8 +25,8 @@ type AppliedState =
       /** The last index that the node had applied before this one. Undefined if unknown. */
       readonly lastApplied: number | undefined;
       /**
-       * Whether a snapshot that the checker did not see may cover the entries between `lastApplied` and
-       * `index`.
+       * Whether the node may skip the entries between `lastApplied` and `index`. True if the node may have
+       * restored a snapshot that the checker did not see.
        */
       readonly allowsGap: boolean;
     }
@@ -75,7 +75,10 @@ export function checkEqualState(
   );
 }
 
-/** Checks a node that restored a snapshot and then returned a value of `key` that is older than entry `missedIndex`. */
+/**
+ * Checks a stale read that followed a snapshot restore. The value returned for `key` did not reflect the
+ * entry at `missedIndex`. If the snapshot covers that entry, the snapshot was incomplete.
+ */
 export function checkSnapshotComplete(
   node: NodeId,
   {

@@ -20,9 +20,9 @@ export function votersNeverReached(facts: Facts): Check {
   const findings = committed.flatMap(({ come: newVoters, toNs }) =>
     newVoters.flatMap((node) => {
       const request = history.find((event) => requestsNode(event, node));
-      // A partition cuts only the links to nodes that were running when the partition was injected. A node
-      // that started later could still reach the new voter. So a partition counts only if all other nodes had
-      // been started before it.
+      // Only a partition that was injected after all other nodes had started counts as isolating the new
+      // voter. A partition does not cut the links of a node that starts later, so that node could still reach
+      // the new voter.
       const othersByNs = Math.max(
         ...[...lives].flatMap(([other, [life]]) =>
           other === node || life === undefined || life.fromNs > toNs ? [] : [life.fromNs],

@@ -23,7 +23,8 @@ export function behindCommit(facts: Facts): Check {
   const unreported = withoutStatusFields('commitIndex with appliedIndex');
   if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
   const { commitIndex } = highest.status;
-  // The time limit starts no earlier than the last membership change, which may have added the voter.
+  // A voter may have been added by the last membership change. So its time to catch up does not start before
+  // that change.
   const changedNs = Math.max(0, ...tries.map(({ invoke, completion }) => (completion ?? invoke).time));
   const fromNs = Math.max(recover.fromNs, highest.answeredNs, changedNs);
   const reached = new Set<string>();

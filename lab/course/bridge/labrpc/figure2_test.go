@@ -39,7 +39,7 @@ func (student) RequestVote(*struct {
 
 func (student) AppendEntries(args AppendEntriesArgs, _ *AppendEntriesReply) {}
 
-// fieldsIn returns the struct fields that the problems name, separated by spaces.
+// fieldsIn extracts the names of struct fields from the problem messages, and joins them with spaces.
 func fieldsIn(problems []string) string {
 	return strings.Join(regexp.MustCompile(`\w+\.\w+`).FindAllString(strings.Join(problems, "\n"), -1), " ")
 }

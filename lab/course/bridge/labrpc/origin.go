@@ -28,9 +28,10 @@ type Traits struct {
 
 const traitsFile = "learned.json"
 
-// Learn finds out how a student's Raft numbers its log. It starts an instance with an empty log, which wins
-// an election and sends its first entry. The log index and term in that RequestVote and that AppendEntries
-// are saved as Traits. Learn must run in a separate process, because many students' Rafts cannot be stopped.
+// Learn finds out how a student's Raft numbers its log. It starts an instance with an empty log, and lets
+// that instance win an election and send its first entry. It then saves, as Traits, the log index and term
+// from the RequestVote and from the AppendEntries. Learn must run in a separate process, because many
+// students' Rafts cannot be stopped.
 func Learn(data string, makeRaft func(FakeHandler) reflect.Value) error {
 	s, isRead := NewServer("", nil), make(chan bool)
 	votes, appends := make(chan position, 1), make(chan position, 1)
@@ -83,8 +84,8 @@ func offer(positions chan position, value position) {
 	}
 }
 
-// originOf returns the student's index and term for an empty log, as used in the RPC that has the given
-// field.
+// originOf returns the index and term that the student uses for an empty log. They can differ between
+// RequestVote and AppendEntries, so the field name jsonName selects the RPC.
 func originOf(jsonName string) position {
 	if jsonName == "lastLogIndex" || jsonName == "lastLogTerm" {
 		return origin.Vote

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A line is one JSON message in the format of docs/rpc.md. For an RPC that Figure 2 does not define, the
-// content is only in the field "gob", so only other student nodes understand it.
+// A line is one JSON message in the format of docs/rpc.md. If Figure 2 does not define the RPC, its whole
+// content is in the field "gob", which only other student nodes can decode.
 type line map[string]interface{}
 
 // isIndex reports whether a message field holds a log index.

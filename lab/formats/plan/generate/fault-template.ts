@@ -46,8 +46,8 @@ export const atOnce: Range = [100, 300];
 export type Change = Extract<Fault, { kind: 'membership' }>['change'];
 
 /**
- * The maximum number of voters. As a count of followers it selects all of them, since no cluster has that
- * many.
+ * The maximum number of voters. No cluster has this many followers, so a fault that targets this many
+ * followers hits all of them.
  */
 export const votersMax = 15;
 export const everyFollower = `followers:${votersMax}`;

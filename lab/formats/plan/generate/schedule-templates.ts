@@ -7,7 +7,7 @@ import { stallMsMax, type FaultKind } from '../plan.ts';
 /** Clients run for this long before the first fault. */
 const quietMs = 1_000;
 /**
- * The gap between two faults that take down nodes, in which the cluster can elect a leader and serve
+ * The gap between two faults that take down nodes. It gives the cluster time to elect a leader and serve
  * requests.
  */
 const hardGapMs = [200, 600] as const;
@@ -18,8 +18,8 @@ const lastChangeMs = 4_500;
 /** Runs of at least this length end with a long isolation of the leader, which no other fault overlaps. */
 const longFromMs = 40_000;
 /**
- * Fault durations are multiplied by `slowdown` if the election timeout is long. Up to this factor, a
- * one-minute run still has time for combined faults and for the final long isolation of the leader.
+ * The largest `slowdown` at which a one-minute run still has time for combined faults and for the final long
+ * isolation of the leader. `slowdown` is the factor that stretches faults when the election timeout is long.
  */
 const moderateSlowdown = 2;
 
@@ -40,8 +40,8 @@ export function scheduleTemplates(options: ScheduleOptions): ScheduledTemplate[]
   const isLong = durationMs >= longFromMs * Math.max(1, slowdown / moderateSlowdown);
   const usual = scheduleLanes(applicable, isLong, options);
   if (slowdown <= moderateSlowdown) return usual;
-  // On a slow system, a few combinations of faults would fill the whole run. So also try a schedule of single
-  // faults, and keep the one that covers more fault kinds.
+  // On a slow system, just a few combined faults would fill the whole run. So also build a schedule with
+  // single faults only, and return whichever schedule covers more fault kinds.
   const singles = applicable.filter((template) => template.combination === undefined);
   const first = oneOfEachKind(singles, seed);
   const compact = scheduleLanes(
@@ -141,11 +141,10 @@ export function shiftedBy(atMs: number, steps: readonly TemplateStep[]): Templat
 }
 
 /**
- * Schedules the fault templates of one lane, in which templates run one after another. It works in rounds,
- * until no time is left. Each round picks, in order of priority, every template for which there is still
- * time. The template with the highest priority runs first, and the others follow in random order.
- *
- * @param reserved the combinations of faults that are already scheduled, which no other template may overlap
+ * Fills one lane of the schedule with fault templates, which run one after another. The lane is filled in
+ * rounds until no time is left. Each round goes through the templates in order of priority, and picks every
+ * one that still fits. The first pick runs first, and the others follow in random order.
+ * @param reserved combined faults that are already scheduled. No other template may overlap them.
  */
 function fillLane(
   applicable: readonly FaultTemplate[],
@@ -189,7 +188,8 @@ function reservedBetween(fromMs: number, untilMs: number, reserved: readonly Sch
 }
 
 /**
- * Returns the earliest time at or after `atMs` at which a template of `lengthMs` overlaps none of `reserved`.
+ * Returns the earliest start time, at or after `atMs`, for a template that lasts `lengthMs`. The template
+ * must not overlap any of the `reserved` templates.
  */
 function freeFrom(atMs: number, lengthMs: number, reserved: readonly ScheduledTemplate[]): number {
   return reserved.reduce(

@@ -23,7 +23,11 @@ export function createTable(table, onSort) {
       });
       body.append(...(headers[column] === undefined ? rows : sorted(rows, column, order)));
     },
-    /** Returns the number of visible rows. */
+    /**
+     * Hides the rows that do not match the filters, and returns the number of visible rows.
+     * @param name text that the student's name must contain
+     * @param lost a rubric part or item in which the student must have lost points, or '' for no such filter
+     */
     filter(name, lost) {
       const wanted = normalize(name);
       for (const row of rows) {

@@ -17,7 +17,7 @@ export function numberTracks({ painter, data, layout, index, view, isFaint }) {
   const { operations } = data;
   const shares = Float32Array.from(operations.length, latencyShare);
 
-  /** Draws stacked bars of the ok, refused and unknown operations per second, by completion time. */
+  /** Draws the operations completed per second as bars, stacked by outcome: ok, refused or unknown. */
   function drawRate(colours) {
     const { top, height, bottom } = layout.rate;
     const buckets = Math.max(1, Math.ceil(painter.plotWidth() / bucketPx));

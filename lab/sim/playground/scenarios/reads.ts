@@ -56,8 +56,9 @@ export const reads: readonly PlaygroundScenario[] = [
     },
     section: 'Raft §8',
     lab: 4,
-    // Slow disks delay the followers' acknowledgements of the new leader's first entry, but not of its
-    // heartbeats. The leader can thus confirm its leadership for a read before it has committed anything.
+    // With slow disks, the followers acknowledge the new leader's first entry late, but still respond to
+    // heartbeats at once. So the leader can confirm its leadership for a read before it has committed
+    // anything.
     setup: { flushMs: 40 },
     script: async (driver) => {
       driver.do({ do: 'break', rule: 'reads-too-early' });

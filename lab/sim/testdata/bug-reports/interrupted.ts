@@ -37,7 +37,7 @@ class ForgetsVoteOnceLed extends Raft {
         ...options.rules,
         mayVote: (votedFor, candidate) => {
           const may = mayVote(terms.requested === terms.cleared ? null : votedFor, candidate);
-          // Remember the new vote until the next message from a leader clears it again.
+          // Keep a newly granted vote. It is cleared again when the next message from a leader arrives.
           if (may) terms.cleared = 0;
           return may;
         },
@@ -233,8 +233,8 @@ class WaitsForSnapshotForEver extends Raft {
 }
 
 /**
- * A faulty follower that, once it has received part of a snapshot, ignores chunks of any other snapshot or
- * from any other leader.
+ * A faulty follower that sticks to the first snapshot that it starts to receive. It ignores chunks of any
+ * other snapshot, and chunks from any other leader.
  */
 class SticksToFirstSnapshot extends Raft {
   #begun: { readonly leader: NodeId; readonly index: LogIndex } | null = null;
