@@ -6,8 +6,8 @@ export type RegisterRequest =
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
 /**
- * How a client picks its node: the client is pinned to one node, or follows the leader. With `isLoyal`, the
- * client stays with the node that last responded, until that node rejects a request.
+ * How a client picks its node: it is pinned to one node, or it follows the leader. With `isLoyal`, it keeps
+ * using the node that served its last request, until that node rejects one.
  */
 export type Route =
   { readonly kind: 'pinned'; readonly node: string } | { readonly kind: 'leader'; readonly isLoyal: boolean };

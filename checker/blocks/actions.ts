@@ -8,7 +8,7 @@ import { ValueNumbers } from './value-numbers.ts';
 
 /** Sentinel for a missing operation or value. */
 export const none = -1;
-/** The value number of the register's initial value, which is always 0. */
+/** Register values are encoded as numbers. This is the number of the initial value. */
 export const initialValue = 0;
 
 /** The encoding of outcomes in `Actions.outcome`. */
@@ -24,7 +24,7 @@ export interface Actions {
   /** The value that the operation writes; `none` for a read. */
   readonly leaves: Int32Array;
   /**
-   * For each compare-and-set that returned only "not swapped", the value that it expected and did not find.
+   * The expected value of each compare-and-set that returned "not swapped" without the value that it found.
    * All other operations have `none`. The array is `undefined` if the history has no such compare-and-set.
    */
   readonly misses: Int32Array | undefined;

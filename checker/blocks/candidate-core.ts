@@ -72,14 +72,15 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
   const block = history.blockOf(history.chainValueOf(later));
   const operations = history.operationsOf(block);
   const isLate = (operation: number) => history.call(operation) > history.end(later);
-  // Besides `broken`, other operations may have to take effect before `later` although they were invoked
-  // after `later` returned. Pick the one that is closest to `later` in the chain of values. Prefer a value's
-  // writer to its readers, so that the explanation has no redundant operation.
+  // Like `broken`, other operations may be late: they must take effect before `later`, yet were invoked after
+  // `later` returned. Pick the late operation that is closest to `later` in the chain of values. Prefer a
+  // value's writer to its readers, so that the explanation has no redundant operation.
   let earlier = broken;
   for (const operation of operations) {
     const isReadOf = (other: number) =>
       history.isRead(operation) && history.chainValueOf(operation) === history.chainValueOf(other);
-    // Stop at `later`, or at another read of the same value, since such reads may come in any order.
+    // Stop at `later`. If `later` is a read, stop at any read of the same value, because those reads may come
+    // in any order.
     if (operation === later || isReadOf(later)) break;
     if (isLate(operation) && !isReadOf(earlier)) earlier = operation;
   }
@@ -95,12 +96,12 @@ export function chooseInside(history: LinkedHistory, broken: number, later: numb
 }
 
 /**
- * Selects the two operations that demonstrate a stale read: `stale`, and an operation that proves that the
- * value had been replaced before `stale` was invoked. Of several such operations, the most recent is chosen,
- * because that best narrows down when the bug occurred.
+ * Selects the operations that demonstrate a stale read. One is `stale`. Another proves that the old value was
+ * replaced before `stale` was invoked. If several operations prove this, the most recent is chosen, because
+ * it best narrows down when the bug occurred.
  * @param stale the operation that observed the old value.
- * @param renewal an operation that wrote or read a newer value, and was invoked after the old value was
- * written. It is used only if no single operation proves that the old value had been replaced.
+ * @param renewal a fallback, for when no single operation is such a proof. It wrote or read a newer value,
+ * and was invoked after the old value was written.
  */
 function chooseStale(history: LinkedHistory, stale: number, renewal: number = none): CandidateCore {
   const { nextValue, writer } = history.chains;
@@ -144,12 +145,12 @@ function chooseStale(history: LinkedHistory, stale: number, renewal: number = no
 }
 
 /**
- * Finds an operation that alone proves that `stale` observed an outdated value. Such an operation wrote or
- * read a newer value, and returned before `stale` was invoked. Prefers writes and compare-and-sets to reads,
- * and then the latest return.
+ * Finds a single operation that proves that `stale` observed an old value. Such an operation wrote or read a
+ * newer value, and returned before `stale` was invoked. If there are several, writes and compare-and-sets are
+ * preferred to reads. Among those, the one that returned last is chosen.
  * @param oldBlock the first value of the chain of compare-and-sets that led to the old value.
- * @param later the values derived from the old value by compare-and-sets.
- * @param old the operations that wrote or read the old value, or a value from which it was derived.
+ * @param later the values that compare-and-sets derived from the old value.
+ * @param old the operations that wrote or read the old value, or an earlier value of its chain.
  */
 function newestProof(
   history: LinkedHistory,
@@ -197,9 +198,9 @@ function newestProof(
 }
 
 /**
- * Looks for evidence that the write `proof` was lost. `isUnseen` is true if the written value was never
- * observed. `missedBy` is a second operation, besides `stale`, that should have observed the value. Two
- * operations are needed, because a single response cannot distinguish a stale read from a lost update.
+ * Looks for evidence that the write `proof` was lost. In the result, `isUnseen` is true if no operation
+ * observed the written value. `stale` should have observed it, and `missedBy` is a second operation that
+ * should have. One such operation is not enough, because it could be just a stale read.
  */
 function signsOfLoss(history: LinkedHistory, proof: number, stale: number) {
   const { actions, chains } = history;

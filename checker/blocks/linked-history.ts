@@ -44,7 +44,7 @@ export class LinkedHistory {
   }
 
   /**
-   * Returns the operations on the chain of values that starts at `block`: each value's writer, then its
+   * Returns the operations of a block, in the order of its values. Each value's writer comes before its
    * reads.
    */
   operationsOf(block: number): number[] {

@@ -2,8 +2,8 @@
 import type { RegisterValue } from './register-view.ts';
 
 /**
- * Integer values below `mostSpread` times the history length are looked up in an array, for speed. All other
- * values are looked up in a `Map`.
+ * For speed, small integer values are looked up in an array, and all other values in a `Map`. An integer is
+ * small if it is below `mostSpread` times the number of operations.
  */
 const mostSpread = 4;
 /** Histories shorter than this use only the `Map`, since allocating the array would not pay off. */

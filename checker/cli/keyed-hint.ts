@@ -21,9 +21,9 @@ export function withKeyedHint(
   };
   const hinted = (hint: string) => new HistoryError(error.code, `${error.message} ${hint}`);
   if (isKeyed) {
-    // `--keyed` split the event's value into `key` and `value`. Test whether the unsplit pair would be valid.
-    // Splitting turned the first element into a string, although it may have been a list. So also try the
-    // pair with `value` standing in for the first element.
+    // `--keyed` split the event's value, a pair, into `key` and `value`. Test whether the original pair would
+    // be valid. Its first element may have been a list, but `key` is always a string. So also try `[value,
+    // value]` as a stand-in.
     const isWhole = fits([key, value]) || fits([value, value]);
     return isWhole
       ? hinted('Its first element was treated as a key. If the values have no keys, leave out --keyed.')

@@ -21,9 +21,8 @@ export const priorityQueueRules: Rules = {
       if (at >= elements) continue;
       ranks[at] = rank;
       begins[at] = Math.min(into, slot);
-      // Record that the queue is not empty between this element's insertion (`into`) and its extraction
-      // (`slot`). The time from `out` to `slot` is already recorded, because smaller elements are queued
-      // then.
+      // This element is in the queue from `into` to `slot`, so mark that time as occupied. The last part,
+      // from `out` to `slot`, is already marked, because smaller elements are in the queue then.
       free.take(into, out);
     }
     return { begins, ends, ranks };

@@ -20,7 +20,7 @@ export const stackRules: Rules = {
  */
 function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetimes): Placement | undefined {
   const [begins, ends, ranks] = [outAfter.slice(), outAfter.slice(), new Int32Array(outAfter.length)];
-  // An element that may have been popped right after its push constrains no other element.
+  // Ignore an element if its pop can directly follow its push. Such an element constrains no other element.
   const byIn = bySlot(inBefore, never).filter((at) => (inBefore[at] ?? 0) < (outAfter[at] ?? 0));
   /**
    * Both arrays are indexed by time. `inside` counts the elements that were certainly on the stack at that
@@ -45,9 +45,9 @@ function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetime
   const byCall = bySlot(called, never);
   const peekSlots = new Map<number, readonly number[]>();
   /**
-   * Elements that cannot be placed at the bottom of the stack yet. A peek saw each of them on top while some
-   * other remaining element was on the stack too, so that other element must lie lower. These elements are
-   * tried again once another element has been placed at the bottom.
+   * Elements that cannot be placed at the bottom of the stack yet. A peek saw such an element on top while
+   * another unplaced element was on the stack, so the other element must lie below it. They are tried again
+   * after the next element is placed.
    */
   const hidden: number[] = [];
   for (let [from, next, rank] = [0, 0, 0]; rank < byIn.length;) {

@@ -9,8 +9,9 @@ import { buildTimeline, type Timeline } from '../search/timeline.ts';
 import type { ContainerOperation } from './container.ts';
 
 /**
- * The set of operations that are linearized so far. It contains the first `front` operations in order of
- * return time. Any other linearized operations are in `taken`, a set encoded by `SlotSets`.
+ * The set of operations that are linearized so far. With the operations sorted by return time, the first
+ * `front` of them are all linearized. `taken` holds the remaining linearized operations, encoded by
+ * `SlotSets`.
  */
 interface Front {
   readonly front: number;
@@ -34,8 +35,8 @@ const start: Front = { front: 0, taken: 0 };
 /**
  * Decides whether the history of a queue is linearizable.
  * @param operations enqueues, dequeues and peeks, sorted by call time.
- * @returns `undefined` if an outcome is unknown, the history has `size` operations, or there are too many
- * states.
+ * @returns `undefined` if it cannot decide: an outcome is unknown, an operation asks for the queue's size, or
+ * the search has too many states.
  */
 export function pairUp(operations: readonly ContainerOperation[]): Decision {
   const needsSearch = ({ outcome, input: { f } }: ContainerOperation) =>
@@ -71,10 +72,10 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
       },
       ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
     });
-    // Look for an operation that changes nothing and fits the current queue: a peek that saw the front
-    // element, or an operation that found the queue empty. Linearize it at once, without trying alternatives.
-    // This shortcut is unsafe for a peek that was invoked after the calls of all linearized dequeues and
-    // peeks, because that peek may have seen another element with the same value.
+    // Shortcut: if an operation fits the current queue and changes nothing, linearize it without trying
+    // alternatives. It is either a peek that saw the front element, or an operation that found the queue
+    // empty. The peek qualifies only if it was invoked by `latestResponseCall`, the latest call of any
+    // linearized dequeue or peek. A later peek may have seen another element with the same value.
     const peek = open.find(({ input, output, call }) =>
       held === undefined
         ? output?.value === null && puts.firstEnd(enqueued) >= Math.max(latestResponseCall, call)

@@ -78,7 +78,8 @@ describe('a violation that the search found', () => {
 
     test('is shrunk within the budget even if a full search would not finish', () => {
       const model = casRegister<number>({ initial: initialNumber });
-      // Values repeat, so a write whose response the shrinker ignores could explain a later read.
+      // Use only four values, so that they repeat. If the shrinker ignores a write's response, that write
+      // could then explain a later read.
       const history = simulate(seededDraw(5), { operations: 3_000, clients: 5, values: 4 });
       const reads = history.filter(({ input, outcome }) => input.f === 'read' && outcome === 'ok');
       const wrong = reads[800];

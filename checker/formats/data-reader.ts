@@ -112,7 +112,8 @@ export class DataReader implements Records {
   }
 
   /**
-   * Advances to the next value, entering or leaving an outermost list. Returns false at the end of the input.
+   * Advances to the next value, and returns false at the end of the input. Skips the brackets of an outermost
+   * list.
    */
   #next(): boolean {
     for (;;) {

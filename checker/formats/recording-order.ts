@@ -76,9 +76,9 @@ export class RecordingOrder {
   }
 
   /**
-   * Whether the timestamps contradict the order of the lines. They do if an operation's call is logged below
-   * some line, yet the operation's return has an earlier timestamp than that line. A small delay in logging a
-   * call cannot cause this, but clients that buffer their output to a shared file can.
+   * Whether the timestamps contradict the order of the lines. That is the case if, by the timestamps, an
+   * operation returned before an event that is logged above the operation's call. A small delay in logging a
+   * call cannot cause this. Clients that buffer their output to a shared file can.
    */
   isContradictedBy(history: readonly Operation[]): boolean {
     if (this.#isIndexed || !this.#isTimed) return false;

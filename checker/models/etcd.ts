@@ -42,9 +42,8 @@ function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined
   const { state: next, output: given } = respond(state, input);
   if (output !== undefined) return given !== undefined && isGiven(output, given) ? next : undefined;
   if (next.revision > state.revision) return { ...next, isAnswered: false };
-  // This request got no response, and did not change any key. If it revoked a lease, keep the lease anyway.
-  // That is safe: a successful response never depends on a lease being absent, whereas a later put may need
-  // the lease.
+  // This request got no response and changed no key. If it was a lease revocation, treat it as having had no
+  // effect. A later put may need the lease, and no successful response requires the lease to be gone.
   return input.f === 'leaseRevoke' ? state : next;
 }
 

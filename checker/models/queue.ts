@@ -13,8 +13,8 @@ export type QueueInput =
   | { readonly f: 'dequeue' | 'peek' | 'size'; readonly key: string };
 
 /**
- * A dequeue or peek returns `{value}` with the front element, or null if the queue is empty. `size` returns
- * the number of elements as `value`, and an enqueue returns `{}`.
+ * For a dequeue or peek, `value` is the front element, or null if the queue is empty. For `size`, it is the
+ * number of elements. An enqueue returns `{}`.
  */
 export interface QueueOutput {
   readonly value?: ListValue | null;
@@ -63,8 +63,8 @@ const counted: Model<readonly ListValue[], QueueInput, QueueOutput> = {
 
 /**
  * Returns a predicate that rejects impossible queue states. If the last element in the queue was the nth to
- * be enqueued, then the nth dequeue must return that element. The predicate rejects the state if call and
- * return times show that no dequeue that returned the element can have been the nth.
+ * be enqueued, the nth dequeue must return it. The predicate looks at the dequeues that returned this
+ * element. It rejects the state if their call and return times show that none of them can be the nth.
  */
 function turnsOf(
   operations: readonly Operation<QueueInput, QueueOutput>[],

@@ -100,8 +100,8 @@ export function takeEffect(
 }
 
 /**
- * Throws if the model's `step` returned a boolean, or a boolean and a state, as Porcupine's `Step` does.
- * Without this check, such a result would silently be used as the next state.
+ * Throws if the model's `step` returned a boolean or a `[boolean, state]` pair, which is the convention of
+ * Porcupine's `Step`. Without this check, such a result would silently be used as the next state.
  */
 function validateConvention(
   { name, init }: { readonly name: string; readonly init: () => unknown },

@@ -1,4 +1,7 @@
-/** The worker thread's entry point: searches each key that it receives. */
+/**
+ * The worker thread's entry point. It receives the operations of one key at a time, and searches for a
+ * linearization.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Allowance } from '../search/budget.ts';
 import { search } from '../search/search.ts';

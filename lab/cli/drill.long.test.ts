@@ -47,8 +47,8 @@ let directory: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'raft-lab-drill-'));
   await writeFile(join(directory, 'rubric.yaml'), rubric);
-  // This plan uses only one node. Several of these nodes would communicate through their shared file, and the
-  // lab fails any run whose nodes bypass its proxies.
+  // This plan has only one node. The test's nodes share their state through a file, and the lab fails a run
+  // if nodes communicate outside its proxies.
   await writeFile(join(directory, 'quiet.yaml'), `nodes: [n1]\n${quiet}`);
   await writeFile(join(directory, 'alone.yaml'), alone);
 });

@@ -60,7 +60,8 @@ export function addAdapterOption(command: Command): Command {
 }
 
 /**
- * Returns the shell-quoted flags that select the same node again. The values of secrets are replaced by "…".
+ * Returns the command-line flags that select this node, quoted for the shell. Secret values are replaced by
+ * "…".
  */
 export function sameNode(choice: Omit<NodeChoice, 'cluster'>, env: NodeOptions['env']): string[] {
   return [

@@ -8,16 +8,19 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { importPath, sourcesIn, type CourseFolder } from './course-folder.ts';
 import { constantsOf, importsOf, withImports, withoutPersister } from './go-source.ts';
 
-/** Maps a path to the contents that Go reads instead, or to null to hide the file. */
+/** Maps a file's path to the contents that Go compiles in its place. Null hides the file. */
 export type Overlay = Map<string, string | null>;
 
-/** Maps a student's message fields to Figure 2, as in `AppendEntriesArgs.Foo: prevLogTerm`. */
+/**
+ * Maps the student's names for RPC fields to the names in Figure 2 of the Raft paper, as in
+ * `AppendEntriesArgs.Foo: prevLogTerm`.
+ */
 export type Hints = Readonly<Record<string, string>>;
 
 const bridge = join(import.meta.dirname, 'bridge');
 /**
- * Returns the `go.mod` for a folder that has none. Code for the course since 2025 (`isNew`) gets Go 1.22, and
- * older code gets 1.20. The version matters, because Go 1.22 changed the scope of loop variables.
+ * Returns the `go.mod` for a folder that has none. `isNew` means that the code is for the course of 2025 or
+ * later. The Go version matters, because Go 1.22 changed the scope of loop variables.
  */
 const goMod = (module: string, isNew: boolean): string =>
   `module ${module}\n\ngo ${isNew ? '1.22' : '1.20'}\n`;
@@ -141,8 +144,9 @@ async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Pro
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {
-        // Also look for a relative import such as "../labrpc" in `source`. If the student submitted only the
-        // Raft folder, labrpc is added inside that folder, so the relative path does not lead to it.
+        // A relative import such as "../labrpc" may lead nowhere, so also look for the package in `source`.
+        // If the student submitted only the Raft folder, the lab adds labrpc inside that folder, not next to
+        // it.
         const named = name.startsWith('.') ? [resolve(folder, name), join(source, basename(name))] : [];
         const target = [...named, join(source, name)].find(
           (candidate) => folders.includes(candidate) || places.has(candidate),

@@ -1,5 +1,6 @@
 /**
- * A class of students keeps being graded with the same test cases when a later release of the lab adds more.
+ * Tests that a class of students keeps its original test cases, even if a later release of the lab adds new
+ * ones.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

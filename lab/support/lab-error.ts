@@ -39,7 +39,10 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Returns the original error. If cleanup fails after an error, `using` wraps both in a `SuppressedError`. */
+/**
+ * Returns the original error inside a `SuppressedError`. A `using` declaration throws such a wrapper if an
+ * error occurs and the cleanup then fails too.
+ */
 export function firstCause(error: unknown): unknown {
   return error instanceof SuppressedError ? firstCause(error.suppressed) : error;
 }

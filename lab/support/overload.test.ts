@@ -43,9 +43,9 @@ test('the calibrated factor is a multiple of 0.5 from 1 to 4', () => {
 
 describe('confirm', () => {
   /**
-   * Runs `confirm` on a fake test. `loads` has one entry for each attempt that times out: the machine's load
-   * during that attempt. The attempt after the last entry passes. Returns the outcome, and the factor by
-   * which each attempt multiplied its time limits.
+   * Runs `confirm` on a fake test that times out `loads.length` times and then passes. `loads` gives the
+   * machine's load during each attempt that times out. Returns the outcome, and each attempt's factor for the
+   * time limits.
    */
   async function timeOutUnder(loads: readonly Load[], repeat?: Parameters<typeof confirm>[1]) {
     const factors: number[] = [];

@@ -18,7 +18,7 @@ const (
 	snapshotInterval = 100 * time.Millisecond
 )
 
-// openDisk opens the log store, which also holds the term and vote, and the snapshot store.
+// openDisk opens the log store and the snapshot store. The log store also holds the term and vote.
 func openDisk(folder string) (*boltdb.BoltStore, raft.SnapshotStore, error) {
 	log, err := boltdb.NewBoltStore(filepath.Join(folder, "log"))
 	if err != nil {

@@ -94,7 +94,7 @@ func (r *Raft) becomeLeader() {
 	r.propose(&pb.Entry{}) // a no-op: committing an entry of its own term also commits all earlier ones (§5.4.2)
 }
 
-// Step handles a message from a peer, or a local message, which has no term.
+// Step handles a local message or a message from a peer. Local messages have no term.
 func (r *Raft) Step(m pb.Message) error {
 	if m.Term > r.Term {
 		r.becomeFollower(m.Term, None)

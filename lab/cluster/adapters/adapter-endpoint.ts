@@ -127,8 +127,8 @@ export class AdapterEndpoint implements Endpoint {
     const diskTerm = this.#durableTerm.after(own);
     this.#term = Math.max(diskTerm, this.#termAtLeast);
     if (own.term !== undefined && diskTerm >= this.#termAtLeast) this.#termAtLeast = 0;
-    // `own.leader` is the leader of the node's in-memory term. If a different term is reported, omit the
-    // leader, so that it is not attributed to the wrong term.
+    // `own.leader` belongs to the node's in-memory term, `own.term`. If this status reports another term,
+    // omit the leader, so that it is not attributed to the wrong term.
     const leader = own.term === undefined || own.term === this.#term ? own.leader : null;
     // In a cluster of real nodes, list the snapshot feature only if the status has a snapshot index. Without
     // that index, the lab cannot check that a snapshot was taken.

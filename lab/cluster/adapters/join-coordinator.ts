@@ -40,9 +40,9 @@ export class JoinCoordinator {
   /** The highest configuration index that each node has reached. */
   readonly #configIndexes = new Map<NodeId, number>();
   /**
-   * Maps each configuration index to the lowest applied index at which any node was seen with that
-   * configuration. For example, if one node had configuration 2 at applied index 10, every node that has
-   * applied 10 entries has reached configuration 2.
+   * For each configuration index, the lowest applied index that is known to imply that configuration. For
+   * example, suppose that one node had configuration 2 at applied index 10. Then every node that has applied
+   * 10 entries has reached configuration 2.
    */
   readonly #appliedAt: number[] = [];
   /**
@@ -161,7 +161,8 @@ export class JoinCoordinator {
     // A system may allow only one learner at a time, so promote each new node before adding the next.
     for (const id of [...to.voters, ...to.learners].toSorted((a, b) => +isNew(a) - +isNew(b))) {
       if (isNew(id)) await this.#add(node, id);
-      // An earlier request may have added the node, even though the lab never received the response.
+      // Start the node if it is waiting to start. It was added either just now, or by an earlier request whose
+      // response was lost.
       if (this.#unstarted.has(id) && this.#wanted.has(id)) await this.#startNewNode(id);
       if (to.voters.includes(id) && !now.voters.includes(id)) await this.#promote(node, id);
     }
@@ -241,10 +242,10 @@ export class JoinCoordinator {
   }
 
   /**
-   * Returns the configuration index that a node must at least have reached, given its `appliedIndex`.
+   * Returns a lower bound on the node's configuration index, derived from its `appliedIndex`.
    *
-   * Also updates `#appliedAt`. The node already had its last polled configuration before this poll, so
-   * `appliedIndex` entries are enough to reach that configuration.
+   * Also updates `#appliedAt`. The node reported some configuration in its previous poll, and has applied
+   * `appliedIndex` entries by now. That number of entries is therefore enough to reach the configuration.
    */
   #reachedWith(node: NodeId, appliedIndex: number): number {
     const before = this.#lastPolledIndexes.get(node);
@@ -256,7 +257,8 @@ export class JoinCoordinator {
   /**
    * Returns the index of the configuration that has these `members`. Several configurations can match, for
    * example if a node was added and then removed again. Nodes pass through the configurations in order, so
-   * the first match at or after index `least` is preferred.
+   * the earliest match is chosen, preferably one at or after `least`.
+   * @param least a lower bound on the node's configuration index, from `#reachedWith`
    */
   #configIndexOf(node: NodeId, members: Membership, least: number): number {
     const from = this.#configIndexes.get(node) ?? 0;

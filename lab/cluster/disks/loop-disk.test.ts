@@ -10,9 +10,9 @@ import { LoopDisk, localShell } from './loop-disk.ts';
 import { hasLoopDevices } from '../testdata/loop-devices.ts';
 
 /**
- * How many disk failures the test injects. Some failures must coincide with an `fsync` in flight. Without the
- * freeze in `loop-disk.ts`, about one failure in seven loses flushed data, so this many failures expose that
- * bug.
+ * How many disk failures the test injects. It takes many, because flushed data is at risk only if a failure
+ * hits during an `fsync`. `loop-disk.ts` freezes the file system to protect that data. Without the freeze,
+ * about one failure in seven loses some of it.
  */
 const failures = 25;
 

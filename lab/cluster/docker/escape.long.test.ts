@@ -89,7 +89,8 @@ describeContainers('from inside a node', (echoImage) => {
       { name: "the other node's peer port", host: other.node, port: peerPort },
       { name: "the other node's client port", host: other.node, port: clientPort },
       { name: "the other node's links", host: other.toxiproxy, port: 7001 },
-      // An address reserved for documentation. Docker's default route for a node leads to an unused address.
+      // This address is reserved for documentation. A node does have a default route, but its gateway is an
+      // unused address.
       { name: 'the internet', host: '203.0.113.1', port: 80 },
     ];
     const link: Target = { name: 'its link to n2', host: own.toxiproxy, port: 7002 };

@@ -8,7 +8,10 @@ import type { DirectedProxy } from '../network/toxics-of.ts';
 import type { AccessPath } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
-/** The port of Toxiproxy's API. The API listens only on the front network, to which nodes have no access. */
+/**
+ * The port of Toxiproxy's API. The API listens only on the network between the lab and Toxiproxy (the front
+ * network), which nodes cannot reach.
+ */
 export const adminPort = 8474;
 /** The ports in every node's `RAFT_LISTEN_PEER` and `RAFT_LISTEN_CLIENT`. */
 export const peerPort = 7001;
@@ -107,7 +110,10 @@ export function returnProxies(networks: LabNetworks): DirectedProxy[] {
   }));
 }
 
-/** Returns the `clients` and `observer` proxies to each real node's HTTP API. */
+/**
+ * Returns two proxies to each real node's HTTP API. Injected faults affect the `clients` proxy, but never the
+ * `observer` proxy.
+ */
 export function clientProxies(networks: LabNetworks): DirectedProxy[] {
   return [...networks.ofNode].flatMap(([to, { subnet }]) =>
     (['clients', 'observer'] as const).map((from) => {
@@ -125,7 +131,7 @@ export function peerPortProxies(networks: LabNetworks): DirectedProxy[] {
   });
 }
 
-/** Returns the address on the front network at which Toxiproxy listens for the lab's requests to `node`. */
+/** Returns the address at which Toxiproxy listens for the lab's requests to `node`. */
 function frontAddressOf(networks: LabNetworks, node: NodeId, via: AccessPath | 'peers'): string {
   return `${networks.front.subnet.proxy}:${portOf(networks, node, via)}`;
 }

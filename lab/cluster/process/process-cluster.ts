@@ -23,8 +23,9 @@ import { createTopology, peersOf, portsNeeded, type Topology } from './topology.
 
 /**
  * Creates a cluster of child processes on loopback addresses. Each node runs in its own Unix session, and its
- * links go through a proxy in a separate process. Rejects with a `LabError`: `port`, `links`, `environment`,
- * or `usage` if the source is not a command.
+ * links go through a proxy in a separate process.
+ * @throws LabError `usage` if `options.source` is not a command, and `port`, `links` or `environment` if the
+ * cluster cannot be set up
  */
 export const createProcessCluster = async (options: ClusterOptions): Promise<SupervisedCluster> => {
   if (options.source.kind !== 'command') {
@@ -128,8 +129,8 @@ async function disksFor(options: ClusterOptions, runDirectory: string): Promise<
 }
 
 /**
- * Returns the bytes that each node has sent. This adds the upstream bytes of the connections that the node
- * opened and the downstream bytes of the connections that it accepted.
+ * Returns the bytes that each node has sent to its peers. A node sends upstream on the connections that it
+ * opened, and downstream on those that it accepted.
  */
 function sentBytes(
   nodes: readonly NodeId[],

@@ -17,7 +17,10 @@ import { ProcessSearch } from './process-search.ts';
 
 const pollIntervalMs = 1;
 
-/** The command's own process, which starts a new Unix session. `tag` is its random RLIMIT_LOCKS value. */
+/**
+ * The root process of the tree, which runs the command in a new Unix session. `tag` is the random
+ * RLIMIT_LOCKS value that marks the root and its descendants.
+ */
 export interface TreeRoot extends ProcessGroup {
   readonly tag: number;
 }
@@ -71,7 +74,8 @@ export class ProcessTree {
   }
 
   /**
-   * Sends SIGKILL before its first `await`, and resolves when all processes have exited.
+   * Kills all processes, and resolves when they have exited. SIGKILL is sent synchronously, before this
+   * method returns its promise.
    * @throws LabError `environment` if a process survives
    */
   async kill(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * The interface for encoding and decoding the peer messages of a Raft library. `known-protocols.ts` lists the
- * implementations, which do not depend on any test case.
+ * The interface for encoding and decoding the peer messages of a Raft library. Its implementations are
+ * independent of the test cases, and are listed in `known-protocols.ts`.
  */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../formats/history/history.ts';

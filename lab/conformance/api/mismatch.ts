@@ -8,7 +8,10 @@ export class Mismatch extends Error {
   readonly expected: string;
   readonly seen: string;
   readonly exchanges: readonly Exchange[];
-  /** The output of a node that crashed or hung, and a hint that overrides the check's default hint. */
+  /**
+   * Optional details for the report. `hint` replaces the check's default hint. `output` is the output of a
+   * node that crashed or hung.
+   */
   readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output'>>;
 
   constructor(

@@ -288,9 +288,9 @@ const [missedEntries, largeEntries] = [200, 24];
 const concurrentWrites = 8;
 
 /**
- * Returns whether the node, as leader, ever sends an AppendEntries whose leaderCommit is beyond the last
- * entry in that request. Only such a request makes a follower commit a stale entry by blindly adopting
- * leaderCommit. If the leader never sends one, that follower bug is harmless.
+ * Returns whether the node, as leader, ever sends an AppendEntries whose leaderCommit is beyond the request's
+ * last entry. A faulty follower adopts leaderCommit blindly, but only such a request makes it commit a stale
+ * entry. So if this implementation never sends one, the follower's bug is harmless.
  */
 async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
   await harness.electNodeAndCommit();

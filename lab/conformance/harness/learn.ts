@@ -10,8 +10,8 @@ import { Inconclusive } from './outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from './profile.ts';
 
 /**
- * To trigger a snapshot, the harness sends this many times `snapshotEntries` writes. A factor of 1 may be too
- * low, because some nodes retain their latest entries when they compact the log.
+ * To trigger a snapshot, the harness sends `snapshotsWritten * snapshotEntries` writes. A factor of 1 may be
+ * too low, because some nodes retain their latest entries when they compact the log.
  */
 const snapshotsWritten = 3;
 /**
@@ -24,12 +24,13 @@ const compactionMs = 500;
 const firstWrite = { key: 'y', value: 'first' };
 
 /**
- * The number of writes to the key z that are recorded for the final liveness check. That check may have to
- * elect a fake leader twice, and each leader appends one write.
+ * How many writes to the key z are recorded for the final liveness check. The check may have to elect two
+ * fake leaders, and each of them appends one of these writes.
  */
 const finalWrites = 2;
 /**
- * How many filler writes are sent concurrently. Their only purpose is to advance the node's command counter.
+ * How many filler writes are sent concurrently. Some nodes number their commands, and filler writes only
+ * serve to raise that number.
  */
 const fillerBatch = 10;
 
@@ -67,7 +68,8 @@ export async function learnCommands(
 ): Promise<Commands> {
   const first = await learnInitialEntries(harness);
   const writes: LearnedWrite[] = [];
-  // Only one client write has been sent so far, so the node must have appended any other command by itself.
+  // The harness has sent only one write so far. If the log has more commands, the node appended them by
+  // itself.
   const commands = { first, writes, hasOwnEntries: replicatedCommands(harness).length > 1 };
   try {
     for (const write of wantsWrites ? standardWrites : []) {
@@ -75,7 +77,7 @@ export async function learnCommands(
       writes.push(await learnWrite(harness, write));
     }
   } catch (error) {
-    // Return the writes recorded so far, so that test cases that need no others can still run.
+    // Return the writes recorded so far. A test case can still run if it needs only those writes.
     if (error instanceof Inconclusive) return { ...commands, obstacle: error };
     throw error;
   }
@@ -116,7 +118,10 @@ function replicatedCommands(harness: Harness, index = 1): readonly LogEntry[] {
   return entries.filter(({ command }) => command !== null && command !== undefined);
 }
 
-/** Makes the node compact its log, then reconnects n5. Returns undefined if n5 is never sent a snapshot. */
+/**
+ * Records a snapshot. It makes the node compact its log, then reconnects the lagging fake follower n5.
+ * Returns undefined if the node never sends n5 a snapshot.
+ */
 async function learnSnapshot(
   harness: Harness,
   earlierWrites: readonly LearnedWrite[],
@@ -151,9 +156,9 @@ async function learnSnapshot(
 }
 
 /**
- * Records the node's entries for writes with unique values. The writes alternate between the keys x and y.
- * The last writes go to z, which no scenario step reads. Some nodes put sequence numbers into their commands,
- * so fake leaders must use each entry at most once, and in this order.
+ * Sends writes with unique values, and records the node's log entry for each. The writes alternate between
+ * the keys x and y, except that the last `finalWrites` go to z. No scenario step reads z. Fake leaders must
+ * use each entry at most once and in this order, because some nodes number their commands.
  */
 async function learnUniqueWrites(
   harness: Harness,

@@ -15,7 +15,7 @@ interface Situation {
 export function describeSteps(steps: readonly Step[]): readonly string[] {
   const situation: Situation = { leader: undefined, connected: undefined, candidate: undefined };
   return steps.map((step) => {
-    // An `append` step elects n2 first if there is no leader.
+    // If there is no leader, an `append` step first makes n2 the leader.
     const elected = step.do === 'append' && situation.leader === undefined ? 'The peers elect n2. ' : '';
     if (step.do === 'append') situation.leader ??= 'n2';
     const description = `${elected}${describeStep(step, situation)}`;

@@ -121,7 +121,7 @@ export function toStoredReplayResult(result: TestResult<CheckName>): StoredRepla
   }
 }
 
-/** Returns the value of the field `conversations` in `rules.json`. */
+/** Converts the fuzzing summary to the form in which `rules.json` stores it, in the field `conversations`. */
 export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: FuzzSummary): object {
   const { transcript, ...details } = failure ?? {};
   return {

@@ -198,10 +198,9 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
     const end = lastIndexIn(exchange.request);
     if (reachesNode && entries.length > 0 && end <= received) {
       const back = Math.min(repeatedMax, received - prevLogIndex);
-      // A `repeat` step holds only a few entries. If the duplicate AppendEntries has more, drop its first
-      // entries and keep its last. The duplicate then ends at the same distance from the end of the node's
-      // log as in the run. That distance matters, because a faulty node truncates its log after the
-      // duplicate.
+      // A `repeat` step can resend only a few entries. If the duplicate AppendEntries has more, keep only its
+      // last entries. The step must end as far before the end of the node's log as the duplicate did, because
+      // a faulty node truncates its log at that point.
       const count = Math.min(entries.length, Math.max(1, back - (received - end)));
       yield { atNs, steps: [{ do: 'repeat', back, count }] };
     }
@@ -214,11 +213,15 @@ function* peerRequests(exchanges: Exchanges, mapping: NodeMapping): Iterable<Ste
   }
 }
 
-/** Computes how many followers, apart from the node, eventually stored the entries of an AppendEntries. */
+/**
+ * Computes how many followers eventually stored the entries of an AppendEntries. The node under test is not
+ * counted.
+ */
 class Replication {
   readonly #peers: number;
   /**
-   * The highest log index that each follower acknowledged, by leader and term. The node itself is left out.
+   * The highest log index that each follower acknowledged, keyed by leader and term. The node under test is
+   * left out.
    */
   readonly #matchIndexes = new Map<string, Map<NodeId, number>>();
   readonly #commitIndexes = new Map<string, number>();
@@ -242,7 +245,7 @@ class Replication {
       (index) => index >= end,
     ).length;
     if (followers >= this.#peers - 1) return 'all';
-    // These followers and the leader form a majority without the node.
+    // Do these followers and the leader form a majority, even without the node under test?
     if ((followers + 1) * 2 > this.#peers + 1) return 'most';
     return followers > 0 || end <= (this.#commitIndexes.get(key) ?? 0) ? 'one' : 'none';
   }

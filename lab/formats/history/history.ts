@@ -18,7 +18,10 @@ const value = z.string();
 const attempt = z.strictObject({
   node,
   time,
-  /** An HTTP status with its problem type, such as `503 not-leader`, or `timeout`, `closed`, `not-sent`. */
+  /**
+   * Either an HTTP status with its problem type, such as `503 not-leader`, or the reason why there was no
+   * response: `timeout`, `closed` or `not-sent`.
+   */
   result: z.string(),
 });
 export type Attempt = z.infer<typeof attempt>;
@@ -110,10 +113,10 @@ export const membershipResponseSchema = z.object({
 export type MembershipResponse = z.infer<typeof membershipResponseSchema>;
 
 /**
- * The common fields of an administrative request by the lab, such as a membership change. An `invoke` event
- * is followed by `ok`, `fail` (rejected, so it will never take effect) or `info` (unknown outcome). Both
- * events have the same `request` number. Requests with the same `goal` are retries of one action of the plan
- * step `step`.
+ * The fields that all of the lab's administrative requests share, such as membership changes. An `invoke`
+ * event is followed by `ok`, `fail` (rejected, so it will never take effect) or `info` (unknown outcome).
+ * Both events have the same `request` number. `step` is the plan step that made the request. Retries of one
+ * action of that step have the same `goal`.
  */
 const operator = {
   index,
@@ -182,8 +185,8 @@ const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: V
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
   /**
-   * Describes the cluster's setup: its proxy, and the reasons if message capture or disk faults are
-   * unavailable. Written at most once.
+   * Records which proxy the cluster uses. If messages cannot be captured or disk faults cannot be injected,
+   * also records why. Written at most once.
    */
   aboutRun('setup', {
     proxy: z
@@ -210,8 +213,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   /** A 2xx response to a read, write or compare-and-set, with a body that violates the contract. */
   aboutNode('bad-answer', { request: z.string(), problem: z.string(), body: z.string() }),
   /**
-   * The lab started or killed a node. `up` is recorded after its first response to `GET /status`, and `down`
-   * before the signal is sent.
+   * The lab started or killed a node. `up` is recorded after the node first responds to `GET /status`. `down`
+   * is recorded before the kill signal is sent.
    */
   aboutNode('life', { life: z.int(), state: z.enum(['up', 'down']) }),
   /**

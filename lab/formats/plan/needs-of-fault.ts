@@ -1,6 +1,6 @@
 /**
- * Maps a fault to the coverage requirements that it satisfies. `lab/check/properties/coverage.ts` counts
- * them.
+ * A run can be required to cover certain faults, such as `fault:partition`. This module lists the
+ * requirements that a given fault satisfies, and `lab/check/properties/coverage.ts` counts them.
  */
 import type { Fault } from './plan.ts';
 

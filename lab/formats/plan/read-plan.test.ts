@@ -21,8 +21,8 @@ const step = (fault: string, rest = 'afterMs: 0, forMs: 500') =>
 const mebibyte = 2 ** 20;
 
 /**
- * Each row has a name, a plan file with one problem, and a pattern for the line, field and values in its
- * error.
+ * Each row has a name, an invalid plan file, and a pattern for the expected error. The pattern matches the
+ * line, field and values that the error names.
  */
 const invalidPlans: readonly [string, string, RegExp][] = [
   ['an unknown field', 'sede: 3\n', /^1: sede: /],

@@ -9,8 +9,8 @@ import { intendedName } from './file-names.ts';
 
 export const raftName = 'raft.go';
 /**
- * Maximum size of a Go file that is read, and roughly of all files read from one package. Together with
- * `packageFilesMax`, this bounds the time spent comparing files.
+ * A Go file larger than this is not read. Reading a package also stops once its files exceed this total. This
+ * limit and `packageFilesMax` bound the time spent comparing files.
  */
 const sourceBytesMax = 2 ** 20;
 const packageFilesMax = 100;
@@ -54,8 +54,8 @@ export function skeletonOf({ text }: GoFile): 'mit' | 'tinykv' | undefined {
 }
 
 /**
- * Returns whether a file could be a renamed `raft.go`. The course's test files also import `labrpc`, so they
- * are excluded by name.
+ * Returns whether a file could be a renamed `raft.go`. Such a file is recognized by its imports. The course's
+ * test files have the same `labrpc` import, so they are excluded by name.
  */
 export function isRaftFile(file: GoFile): boolean {
   const name = intendedName(basename(file.path));
@@ -73,7 +73,7 @@ export function isSkeleton({ text }: GoFile): boolean {
   return /\) RequestVote\([^)\n]{0,100}\) \{\s{0,20}\/\/ Your code here[^\n]{0,40}\s{0,20}\}/.test(text);
 }
 
-/** Whether two files of a package are versions of one file, so that Go would refuse to compile both. */
+/** Whether two files in a package are versions of the same file. Go would refuse to compile them together. */
 export function areVersions(first: GoFile, second: GoFile): boolean {
   if ([first, second].some(({ text }) => /^\/\/(?:go:build| \+build) /m.test(text))) return false;
   if (declaresRaft(first) && declaresRaft(second)) return true;

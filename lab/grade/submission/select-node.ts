@@ -19,7 +19,8 @@ export interface Selection {
   readonly directory: string;
   readonly digest: string;
   /**
-   * The manifest, or the problem with it. A student's raft.go has no manifest, so only its folder is given.
+   * The parsed manifest, or the reason why there is no usable one. A student's raft.go needs no manifest, and
+   * `course` is then its folder.
    */
   readonly node: Manifest | { readonly course: string } | ManifestProblem;
   /**
@@ -28,7 +29,7 @@ export interface Selection {
   readonly selectedFile: string | undefined;
   /** The candidates that were not selected, each with the reason if known. */
   readonly others: readonly string[];
-  /** True if the folder was read successfully and contains no candidate. */
+  /** True if the folder was read successfully and contains no implementation to grade. */
   readonly isEmpty: boolean;
 }
 
@@ -106,7 +107,8 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
         problem: `there are several nodes, ${someNames(paths)}. Submit only one`,
         cause: 'lab',
       });
-    // Do not fall back to a lower-ranked candidate, such as a backup, if an archive could not be read.
+    // If an archive could not be read, stop here. Otherwise a less likely file, such as a backup, would be
+    // graded in its place.
     if (found.size === 0 && group.some((other) => failed.get(other)?.isEmpty === false)) break;
     for (const [chosen, inner] of found) {
       const rest = candidates.filter((other) => other !== chosen && failed.get(other)?.isEmpty !== true);

@@ -73,7 +73,7 @@ export async function keyForJournal(
       (await readSignedLines(path, key)).lines.length;
     return (await signedWith(invokers)) > (await signedWith(own)) ? invokers : own;
   } catch {
-    // There is no journal yet, or that user has never graded.
+    // There is no journal yet, or the user who ran `sudo` has no key.
     return own;
   }
 }

@@ -39,7 +39,8 @@ export function timelineData(facts: Facts, properties: readonly PropertyResult[]
     lanes: Math.max(0, ...lanes.values().map((lane) => lane + 1)),
     operations: columnsOf(facts, lanes),
     /**
-     * The line number and time of each history event that the evidence cites, except for client operations.
+     * The history events that the evidence cites, each as a line number and a time. Client operations are
+     * left out.
      */
     marks: marksOf(facts, properties),
     /** Each node's responses to `GET /status`. */

@@ -7,7 +7,7 @@ import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 
-/** The labels of run states that the page does not show under their internal name. */
+/** Display names for run states. A state that is not listed is shown under its internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
 export function badge(state: RunState): string {

@@ -33,8 +33,8 @@ const operationsMax = 4;
 const linesMax = 2;
 const stallsMax = 2;
 /**
- * A violation "became leader without a quorum" and an election of the same node are shown as one step if they
- * are less than this far apart.
+ * A node's election and its violation of the rule `elected-by-quorum` are shown as one step if they are less
+ * than this far apart.
  */
 const sameMomentNs = 5e7;
 
@@ -228,8 +228,8 @@ function withContext(
   // instead.
   const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
   const isRestart = violation?.deed?.line?.raft === 'start';
-  // Each event is normally preceded by the election of the leader at that time. A violation that is detected
-  // when a node restarts needs no such step, because the leader is irrelevant to it.
+  // Before each event, the explanation shows how the leader of that time was elected. The exception is a
+  // violation that is detected at a node's restart, because the leader is irrelevant to it.
   const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
   const before = [...led, ...(own ? [own] : [])].toSorted((a, b) => b.atNs - a.atNs);
   const leaders = new Set<Election>();

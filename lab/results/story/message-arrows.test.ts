@@ -21,7 +21,7 @@ test('a vote points to the leader of its term, and never backwards in time', () 
 
 test('entries point to each follower, and acknowledgements point to the leader’s commit', () => {
   const others = transmissions.filter(({ topic }) => topic !== 'election');
-  // The only number in a label is the last log index.
+  // Each label is reduced to its digits, which are the last log index in the message.
   expect(
     others.map((transmission) => `${transmission.says.replaceAll(/\D/g, '')}: ${formatArrow(transmission)}`),
   ).toEqual([

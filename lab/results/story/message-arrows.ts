@@ -1,6 +1,6 @@
 /**
- * Reconstructs from the nodes' traces which messages were sent before each step in the explanation of a
- * failure.
+ * Computes the message arrows for the explanation of a failure. The messages before each step are
+ * reconstructed from the nodes' traces.
  */
 import type { Transmission, TimeWindow } from '../diagram/moment.ts';
 import { RoleSpans } from '../diagram/role-spans.ts';

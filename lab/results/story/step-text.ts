@@ -73,8 +73,8 @@ function stillLeading(others: readonly NodeId[]): Text {
 
 /**
  * Describes a network partition, or the healing of the network if `cuts` is empty.
- * @param groups the sides of the partition. There are fewer than two if the cut links leave the nodes
- * connected
+ * @param groups the sides of the partition. If all nodes are still connected despite the cuts, there is at
+ * most one group
  */
 export function linkChange(
   groups: readonly (readonly NodeId[])[],
@@ -240,8 +240,8 @@ export function traceEventTitle(node: NodeId, line: TraceLine): Text {
 }
 
 /**
- * Describes a violation that involves no client. If `title` is given, the step shows only that title, because
- * the detailed `sentence` appears below the list of steps.
+ * Describes a violation that involves no client. With a `title`, the step omits the detailed `sentence`,
+ * which the report already shows below the steps.
  */
 export function violation(title: Text | undefined, sentence: Text): StepText {
   return title === undefined

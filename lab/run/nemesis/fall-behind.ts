@@ -7,8 +7,8 @@ import { missingFeature, resolveTarget } from './targets.ts';
 type FallBehind = Extract<Fault, { kind: 'fall-behind' }>;
 
 /**
- * A node is allowed to keep some log entries after compaction, for slow followers. The allowance is this
- * factor times the snapshot threshold (`snapshotEntries`).
+ * After compaction, a node may keep up to `thresholdsKept * snapshotEntries` log entries for slow followers.
+ * `snapshotEntries` is the snapshot threshold.
  */
 const thresholdsKept = 1;
 

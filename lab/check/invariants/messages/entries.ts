@@ -68,7 +68,7 @@ export class Entries {
     return log.toReversed();
   }
 
-  /** Returns, for each of the values, the entries whose command contains it as a word. Scans all entries. */
+  /** Maps each of `values` to the entries whose command contains that value as a word. Scans all entries. */
   byValue(values: ReadonlySet<string>): ReadonlyMap<string, readonly SentEntry[]> {
     return this.#groupBy((entry) =>
       entry.configuration === undefined ? wordsIn(entry).filter((word) => values.has(word)) : [],
@@ -132,6 +132,7 @@ function canonicalJson(value: unknown): string {
 function wordsIn({ command }: LogEntry): readonly string[] {
   const text = typeof command === 'string' ? command : JSON.stringify(command ?? null);
   const words = text.split(/[^\w-]+/);
-  // The capture truncates long commands, so the last word of a command that is not valid JSON may be incomplete.
+  // Long commands are truncated when messages are captured. So if a command is not valid JSON, drop its last
+  // word, which may be incomplete.
   return parseJson(text) === undefined ? words.slice(0, -1) : words;
 }

@@ -1,4 +1,6 @@
-/** What a single request or response states about the logs. */
+/**
+ * Extracts facts about the Raft logs, such as commit and match indexes, from a single request or response.
+ */
 import type { RpcResponse, AppendEntries, Call } from '../../../formats/history/rpc.ts';
 import type { Position } from '../term-log.ts';
 

@@ -47,13 +47,13 @@ interface VoteDecision {
   readonly candidate: NodeId;
   readonly candidateLast: Position;
   /**
-   * The last entry of the voter's log. For a granted vote, the caller may pass an earlier entry instead.
-   * Undefined stands for a log that is no more up to date than the candidate's.
+   * The last entry of the voter's log. If the vote was granted, an earlier entry of that log will also do.
+   * Undefined means that the candidate's log is at least as up to date as the voter's.
    */
   readonly voterLast: Position | undefined;
   /**
-   * Whether the vote was granted. Pass false only if the voter had no other reason to refuse than the
-   * candidate's log.
+   * Whether the vote was granted. Pass false only if the candidate's log was the only possible reason to
+   * refuse.
    */
   readonly isGranted: boolean;
 }
@@ -151,8 +151,9 @@ export function checkRemovedCandidateIgnored(
 }
 
 /**
- * Checks how a voter reacts to a vote request for a later term while the current leader is alive. When the
- * request arrived, the voter was in contact with `leader`, or was itself the leader.
+ * Checks that a voter ignores a vote request for a later term while the current leader is alive.
+ * @param leader the leader that the voter was in contact with when the request arrived, or the voter itself
+ * if it was the leader
  */
 export function checkLeaderStickiness(
   node: NodeId,
@@ -184,7 +185,7 @@ export function checkVoteRequestGetsResponse(
   );
 }
 
-/** @param idleTicks the ticks since the last event that resets the election timer of this voter */
+/** @param idleTicks the ticks since this voter's election timer should last have been reset */
 export function checkElectionStarts(
   node: NodeId,
   idleTicks: number,
@@ -198,7 +199,10 @@ export function checkElectionStarts(
   );
 }
 
-/** Checks a node that sends a vote request. */
+/**
+ * Checks that a node does not request votes while installing a snapshot. Call it when the node sends a vote
+ * request.
+ */
 export function checkNoElectionDuringInstall(
   node: NodeId,
   isInstallingSnapshot: boolean,

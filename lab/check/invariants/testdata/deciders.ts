@@ -11,7 +11,10 @@ export function sourcesOf(pattern: string): readonly { readonly file: string; re
     .map((file) => ({ file, text: readFileSync(new URL(file, lab), 'utf8') }));
 }
 
-/** Returns one pair for each top-level declaration in `rules/` and each rule that it names. */
+/**
+ * Lists which top-level declarations in `rules/` mention which Raft rules, with one pair per declaration and
+ * rule.
+ */
 export function deciders(): readonly { readonly name: string; readonly rule: RaftRuleName }[] {
   return sourcesOf('check/invariants/rules/*.ts').flatMap(({ text }) =>
     text.split(/^(?:export )?(?:function|const|class) /m).flatMap((source) => {

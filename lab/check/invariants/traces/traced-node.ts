@@ -18,12 +18,12 @@ export class TracedNode {
   /** The commit index. */
   commit = 0;
   /**
-   * The term of the entry at the commit index. If the node's log has another term at that index, the node has
-   * not stored the committed entry yet.
+   * The term of the committed entry at index `commit`. The node's log may have another term at that index, if
+   * the node has not stored the committed entry yet.
    */
   commitTerm = 0;
   /**
-   * The last index that this incarnation applied. Undefined until it applies an entry, because a restarted
+   * The last index that the node has applied since it started. It is undefined at first, because a restarted
    * node may either continue where it stopped or apply its log again. Installing a snapshot does not change
    * this index, because the node may still be applying the entries that the snapshot replaces.
    */

@@ -31,7 +31,10 @@ export function wrongConfigurations(facts: Facts): Check {
   return { findings, ...conclude({ grants }, withoutChange(facts, 'no membership change succeeded')) };
 }
 
-/** Finds configurations that a node reports as committed although every request for them was rejected. */
+/**
+ * Finds rejected membership changes that took effect: a node reports a configuration as committed, although
+ * every request for that configuration was rejected.
+ */
 export function committedDespiteRejection(facts: Facts): Check {
   const { plan, tries, polls } = facts;
   const found = new Map<NodeId, Finding>();

@@ -28,7 +28,7 @@ export const membership = property('membership', 'liveness', (facts) => {
   };
 });
 
-/** Returns the summary of a pass, which shows how much was checked. */
+/** Returns the summary that is shown if the check passes. It says how much was checked. */
 function summaryOf(facts: Facts): string {
   const { committed, tries } = facts;
   const count = (type: 'fail' | 'info'): number =>

@@ -71,7 +71,10 @@ function describeConfiguration({ node, answeredNs, status }: Poll): string {
   return `${node} reported at ${seconds(answeredNs)}: voters ${listed(voters)}, learners ${listed(learners)}, at index ${configIndex ?? 'unknown'}`;
 }
 
-/** Returns the statuses after the heal during which no operation was open and no node was isolated. */
+/**
+ * Returns the status polls of the idle cluster: all faults were healed, no client operation was open, and no
+ * node was isolated.
+ */
 function idlePolls({ polls, phases, operations, periods }: Facts): Poll[] {
   const healedNs = phases.get('recover')?.fromNs;
   if (healedNs === undefined) return [];

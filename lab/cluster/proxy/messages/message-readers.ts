@@ -17,8 +17,8 @@ export function requestResponseReaders(
   return (link) => {
     const exchange = new CallRecorder(record);
     const reader = protocol.open(link);
-    // A fault can send a duplicate of a request. This second parser reads the responses to such duplicates.
-    // They can be matched to their requests only by ID, so they are ignored if the protocol has no IDs.
+    // A fault can duplicate a request, and this second parser reads the responses to the duplicates. Matching
+    // such a response to its request needs an ID. So if the protocol has no IDs, these responses are ignored.
     const repeatsReader = protocol.respondsInOrder ? undefined : protocol.open(link);
     return (chunk) => {
       const { side, bytes } = chunk;

@@ -73,8 +73,8 @@ export const idempotencyChecks = inSection({ section: 'exactly-once', feature: '
       const key = nodes.freshKey();
       const mine = client(`${key}-mine`);
       const ten = await nodes.expect(write(key, 'ten', mine(10)), written);
-      // Send the request directly, because `sendToLeader` would retry after `maybe`, which is a valid
-      // response here.
+      // Do not use `sendToLeader`. It retries if the node reports an unknown outcome (`maybe`), but that is a
+      // valid response here.
       const nine = await nodes.send(await nodes.leader(), write(key, 'nine', mine(9)));
       await nodes.expect(read(key), holds('ten'), [ten, nine]);
       if (!isOk(nine)) return;

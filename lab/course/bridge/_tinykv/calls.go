@@ -8,8 +8,8 @@ import (
 )
 
 // Message carries the original TinyKV message inside an RPC between two student nodes. This preserves any
-// fields that the student added. Some values appear twice: in this message, and in the RPC's Figure 2 fields.
-// The receiver then uses the Figure 2 value, as the lab does.
+// fields that the student added. The RPC also has the fields of Figure 2, so some values appear twice. For
+// those values, both the receiver and the lab use the Figure 2 field.
 type Message struct{ eraftpb.Message }
 
 func (m Message) GobEncode() ([]byte, error) { return json.Marshal(m.Message) }
@@ -67,8 +67,8 @@ type Other struct {
 	Message Message
 }
 
-// Deliver handles messages that Figure 2 does not define, which only student nodes exchange. labrpc tries to
-// map every handler without a return value to an RPC of Figure 2. Deliver returns a value to avoid that.
+// Deliver handles messages that Figure 2 does not define. Only student nodes exchange them. Deliver needs a
+// return value, because labrpc tries to map any handler without one to an RPC of Figure 2.
 func (rf *Raft) Deliver(args, reply *Other) bool {
 	response := rf.step(uint64(args.From)+1, args.Message.Message)
 	if response != nil {

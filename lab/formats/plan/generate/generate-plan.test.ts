@@ -148,7 +148,8 @@ describe('a generated plan', () => {
   test('lets no other fault overlap a combination', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const { schedule } = generatePlan({ ...base, seed, durationMs: 300_000 });
-      // Finds the two steps of `changeWithoutNewMajority`. The second one refers to the first.
+      // Find the pairs of steps that the fault combination `changeWithoutNewMajority` generates. The target
+      // of the second step refers to the first.
       const pairs = schedule.flatMap((second) => {
         const first = schedule.find(({ id }) => second.fault.target === `unlike:${id}`);
         return first !== undefined && second.fault.kind === 'membership' ? [[first, second] as const] : [];

@@ -41,8 +41,8 @@ export function nodePanel({ player, chosen, translate, act, choose, nodes }) {
 }
 
 /**
- * Renders the buttons that cut, slow down or heal one network link. A link that is cut only because a node is
- * isolated gets no buttons. To heal such a link, the user reconnects the node.
+ * Renders the buttons that cut, slow down or heal one network link. There are no buttons if the link is cut
+ * only because one of its nodes is isolated. The user heals such a link by reconnecting the node.
  */
 function linkButtons({ player, translate, act, link, isCut }) {
   const name = link.toSorted().join('~');

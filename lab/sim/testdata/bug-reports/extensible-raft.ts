@@ -13,8 +13,8 @@ export class ExtensibleRaft extends Raft {
     const { random } = options;
     super({
       ...options,
-      // The core's state is private. However, the core calls `random` as a method of the state object, for
-      // the first time in its constructor, so the state can be captured from `this`.
+      // The core's state is private, so capture it through `random`. The core calls `random` with the state
+      // as `this`, and makes the first such call in its constructor.
       random: function (this: State): number {
         seen.state ??= this;
         return random();
