@@ -7,7 +7,7 @@ import { availableParallelism, getPriority, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import TestRunner, { EmittingTestRunner } from 'jest-runner';
 
-/** Concurrent test files with clusters, per core. More would make the clusters compete for the CPU. */
+/** How many test files with real clusters run at once on each core. More would compete for the CPU. */
 const waitingFilesPerCore = 1.5;
 /** Lowers the priority of CPU-bound tests, so that each gets a third of the CPU share of a cluster test. */
 const nicer = 5;

@@ -2,7 +2,7 @@
 import type { RegisterView } from './blocks/register-view.ts';
 import type { Operation } from './operation.ts';
 
-/** Any value except `undefined`, which `step` returns to reject an operation. */
+/** A state can be any value except `undefined`, because `step` returns `undefined` to reject an operation. */
 export type ModelState = string | number | bigint | boolean | symbol | object | null;
 
 /**
@@ -25,7 +25,7 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
   readonly knows?: readonly string[];
   /** Whether an output has the right shape for this input. A history with a malformed output is rejected. */
   readonly isValidOutput?: (input: Input, output: Output) => boolean;
-  /** @deprecated Use `isValidOutput`. If both are set, this one is used. */
+  /** @deprecated Use `isValidOutput`. If both are set, `isAnswer` is used. */
   readonly isAnswer?: (input: Input, output: Output) => boolean;
   /** Returns the initial state. */
   readonly init: () => State;
@@ -61,12 +61,13 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
    */
   readonly component?: (input: Input) => string | number | undefined;
   /**
-   * Simplifies a key's history before the search. Return the same operations with less uncertainty, for
-   * example with unknown outcomes resolved, intervals narrowed, or indistinguishable operations given equal
-   * inputs. The result must have the same linearizations as the original. Return `undefined` if there is no
-   * linearization.
+   * Simplifies a key's history before the search. Return the same operations with less uncertainty, or
+   * `undefined` if there is no linearization. For example, resolve unknown outcomes, narrow intervals, or
+   * give indistinguishable operations equal inputs. The result must have the same linearizations as the
+   * original.
    *
-   * The return type is a plain `Operation`, so that a model with more inputs is assignable to one with fewer.
+   * The return type omits `Input` and `Output`, so that a model that accepts more inputs is assignable to one
+   * that accepts fewer.
    */
   readonly settle?: (operations: readonly Operation<Input, Output>[]) => readonly Operation[] | undefined;
   /**
@@ -77,17 +78,16 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
    */
   readonly foresee?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /**
-   * Analyzes a key's history before the search, and returns a predicate on states. Where the predicate is
-   * false, the search skips the operations with an unknown outcome. So the predicate must be true wherever
-   * such an operation could come next in a linearization.
+   * Analyzes a key's history before the search, and returns a predicate on states. The predicate says whether
+   * the search should try operations with an unknown outcome in that state. It must return true if such an
+   * operation could come next in a linearization.
    */
   readonly admitUnknown?: (operations: readonly Operation<Input, Output>[]) => (state: State) => boolean;
   /** Checks the history of one key with a specialized algorithm that is faster than the search. */
   readonly decide?: (operations: readonly Operation<Input, Output>[]) => Decision;
   /**
-   * Like `decide`, but for a whole history that has not been validated, so that a single pass both validates
-   * and checks it. Must return `undefined` if an operation is invalid, is out of order, or has a different
-   * key than the others.
+   * Like `decide`, but validates and checks a whole history in a single pass. Must return `undefined` if an
+   * operation is invalid, is out of order, or has a different key than the others.
    */
   readonly decideAtOnce?: (
     operations: readonly Operation<Input, Output>[],

@@ -1,6 +1,4 @@
-/**
- * The operations of a history, each with an interval and an outcome, and the error for an invalid history.
- */
+/** Defines the operations of a history, and the error that an invalid history causes. */
 
 /**
  * The outcome of an operation, as in Jepsen. `ok`: it took effect and returned a response. `info`: unknown;

@@ -55,8 +55,8 @@ interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
   /**
-   * `late` is the last-invoked of the operations whose timing causes the violation (`violation.bounding`).
-   * `before` holds those of them that returned before `late` was invoked.
+   * Both fields come from `violation.bounding`, the operations whose timing causes the violation. `late` is
+   * the one that was invoked last. `before` holds those that returned before `late` was invoked.
    */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];
@@ -79,7 +79,7 @@ function isLost(given: Case): boolean {
     )
   );
 }
-/** Whether the explanation blames `late`, the operation invoked last, and `late` satisfies `isOfKind`. */
+/** Whether the explanation blames the operation `late`, and that operation satisfies `isOfKind`. */
 const isBlamed = ({ late, blamedId }: Case, isOfKind: (operation: RegisterOperation) => boolean) =>
   late !== undefined && isOfKind(late) && blamedId === late.id;
 

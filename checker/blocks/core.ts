@@ -14,9 +14,10 @@ import { LinkedHistory } from './linked-history.ts';
 import { leftBy, sameValue } from './register-view.ts';
 
 /**
- * The operations that demonstrate a violation, as indices into `Actions`. `core` holds the operations that
- * contradict each other, and `bounding` those of them whose timing matters. `support` holds further
- * operations that the contradiction relies on, such as the writers of earlier values.
+ * The operations that demonstrate a violation, as indices into `Actions`.
+ * - `core`: the operations that contradict each other.
+ * - `bounding`: the operations in `core` whose call and return times matter.
+ * - `support`: other operations that the contradiction relies on, such as the writers of earlier values.
  */
 export interface Core {
   readonly core: readonly number[];
@@ -68,20 +69,19 @@ function deniedWriter({ operations, values, leaves, intent }: RecordedActions, v
 }
 
 /**
- * Limits the work that `bound` spends on a long chain of compare-and-sets. Up to this many, `bound` tests
- * each of them for inclusion in the explanation. In a longer chain it tests only the first, and reports the
- * others as background (`support`).
+ * The longest chain of compare-and-sets in which `bound` tests whether each one belongs in the explanation.
+ * To save time on a longer chain, it tests only the first and puts the others in `support`.
  */
 const mostTriedLinks = 32;
 
 /**
- * Finds the operations whose call and return times make the history illegal. An operation is "timed" if its
- * times are enforced. All other operations are allowed to run at any time.
- * 1. Start with only `choice.candidates` timed.
- * 2. Make each candidate untimed if the history stays illegal that way. The candidates that remain timed are
- * the result's `bounding` operations.
- * 3. Also enforce the times of the writes and compare-and-sets that connect the candidates, except where that
- *    would make a `bounding` operation redundant.
+ * Finds the operations whose call and return times make the history non-linearizable. A "timed" operation
+ * must take effect between its call and its return. Any other may take effect at any time.
+ * 1. Make only the operations in `choice.candidates` timed.
+ * 2. Make them untimed one by one, as long as the history stays non-linearizable. Those that remain timed
+ * become the result's `bounding`.
+ * 3. Also make the writes and compare-and-sets that connect them timed, unless that makes a `bounding`
+ * operation redundant.
  */
 function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core {
   const named = inOrder([...choice.core, ...choice.candidates]);
@@ -110,13 +110,13 @@ function bound({ actions, chains }: LinkedHistory, choice: CandidateCore): Core 
 }
 
 /**
- * A call time earlier than all real calls. The initial value counts as written at -Infinity and must come
- * first, so this time has to be finite.
+ * A call time before all real calls. It is not -Infinity, because that is the time at which the initial value
+ * is written, and that write must come first.
  */
 const beforeAll = -Number.MAX_VALUE;
 
 /**
- * Builds a history from a subset of the operations, so that `bound` can test whether the subset is illegal.
+ * Builds a history from a subset of the operations, so that `bound` can test whether it is linearizable.
  * @param indices the operations to include, in ascending order. None of them may have failed.
  * @param timed the operations that keep their call and return times. The others may run at any time.
  */

@@ -11,8 +11,8 @@ const mostShrunkWhole = 40;
 /** In a longer history, shrinking starts with this many of the most recently completed operations. */
 const windowLength = 32;
 /**
- * An explanation shortens a long response to the part that differs from other responses. This is the number
- * of preceding operations whose responses are compared.
+ * An explanation shortens a long response to the part that differs from other responses. To find that part,
+ * it compares the response with those of up to this many earlier operations.
  */
 const comparedOperationsMax = 20;
 
@@ -34,7 +34,7 @@ export function explainStuck(
   const shrinker = new Shrinker(model, alongside(possible, before), before);
   const isWhole = before.length <= mostShrunkWhole;
   const window = new Set(isWhole ? before : latest(before));
-  /** Whether the history would become linearizable if any one of the remaining responses were ignored. */
+  /** Whether every remaining response is needed to make the history non-linearizable. */
   let isMinimal = shrinker.shrink(window, Math.max(1, window.size >> 1));
   const others = before.filter((operation) => !window.has(operation));
   const isDone = isWhole || shrinker.shrink(others, others.length);
@@ -43,8 +43,8 @@ export function explainStuck(
   const kept = operations.filter((each) => shrinker.kept.has(each));
   const coreOperations = kept.filter((each) => isDone || window.has(each));
   const core = coreOperations.map(({ id }) => id);
-  // If shrinking ran out of budget, these older responses were never shown to be irrelevant. The explanation
-  // only counts them, and does not list them.
+  // The older responses that shrinking could not rule out before its budget ran out. The explanation gives
+  // only their number.
   const support = kept.filter((each) => !isDone && !window.has(each)).map(({ id }) => id);
   const violation: Violation = {
     anomaly: 'no order',
@@ -77,8 +77,8 @@ export function explainStuck(
 }
 
 /**
- * Returns the operations that were invoked before all successful operations in `before` had returned. An
- * operation in `before` may have observed their effects, so shrinking must take them into account.
+ * Returns the operations that were invoked before the last successful operation in `before` returned.
+ * Shrinking must take them into account, because an operation in `before` may have observed their effects.
  */
 function alongside(operations: readonly Operation[], before: readonly Operation[]): readonly Operation[] {
   let lastEnd = -Infinity;

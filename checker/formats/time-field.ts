@@ -61,7 +61,10 @@ export function unitOf(name: string): number {
   );
 }
 
-/** Returns the names of the start and end fields, if the line is a whole operation. */
+/**
+ * Returns the names of the fields that hold a start time and an end time, if the line has both. Such a line
+ * describes a whole operation.
+ */
 export function startAndEndIn(event: Fields): readonly [start: string, end: string] | undefined {
   const plain = plainNames.find((pair) => pair.every((name) => name in event));
   if (plain !== undefined) return plain;
@@ -100,7 +103,7 @@ export class TimeField {
     this.#unit = unitOf(name);
   }
 
-  /** A warning that the field was used as the timestamp, or why it was not. */
+  /** A warning for the user. It says either that the field was used as the timestamp, or why it was not. */
   get warning(): string {
     const field = excerpt(formatValue(this.name));
     return this.#problem === undefined

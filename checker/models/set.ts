@@ -1,4 +1,6 @@
-/** Sets, one per key, with add, remove, a membership test, and a read of all elements. */
+/**
+ * One set per key. The operations are `add`, `remove`, `contains`, and `read`, which returns all elements.
+ */
 import { withDeprecatedNames } from '../deprecated-names.ts';
 import { decideSet } from '../containers/decide-set.ts';
 import { formatValue } from '../format-value.ts';

@@ -22,7 +22,7 @@ export class Bags {
   readonly #shrunk = new Map<number, number>();
   #bagBytes = 0;
 
-  /** @param elements an exclusive upper bound on the elements. */
+  /** @param elements the number of possible elements, which are 0 to `elements - 1`. */
   constructor(elements: number) {
     this.#elements = elements;
   }

@@ -16,20 +16,20 @@ import { buildTimeline, type Timeline } from './timeline.ts';
 export type { SearchResult } from './depth-first.ts';
 
 /**
- * The search alternates between trying operations by return time and by call time. Each round spends this
- * many steps on the order by return time, and four times as many on the order by call time.
+ * The search alternates between two orders of trying operations. In each round, it takes this many steps in
+ * order of return time, and four times as many in order of call time.
  */
 const turn = 20_000;
 /**
- * The first search attempt runs without the model's pruning, and gives up after this many extra steps. A
- * search that never backtracks needs about one step per linearized operation. Any further steps count as
- * extra.
+ * How many steps the first search attempt may waste on backtracking before it gives up. That attempt runs
+ * without the model's pruning. Steps count as wasted beyond one per linearized operation.
  */
 const fewSteps = 16;
 const operationsBetweenPolls = 256;
 
 /**
- * Searches for a linearization. In the result, `order` holds operation ids, but `completing` is an index.
+ * Searches for a linearization. On success, the result's `order` holds operation ids. On failure, its
+ * `completing` is the index of an operation, not an id.
  * @param recorded the operations on one key, sorted by call time.
  * @param actions the same operations encoded as register actions, if the caller already has them.
  */

@@ -80,7 +80,7 @@ function randomInputs(draw: Draw, values: number): () => EtcdInput {
   };
 }
 
-/** Returns the response to a range at an older revision. */
+/** Returns the response to a `range` request that reads an older revision. */
 function readBefore(stores: readonly EtcdState[], input: EtcdInput): EtcdOutput {
   const store = input.f === 'range' ? stores[input.revision ?? 0] : undefined;
   return store === undefined ? {} : (respond(store, input).output ?? {});

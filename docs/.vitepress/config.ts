@@ -25,9 +25,8 @@ const wordsOf = (text: string): string[] =>
     .map(({ segment }) => segment);
 
 /**
- * Two accessibility fixes: raise the contrast of the language labels on code blocks, and hide the keyboard
- * shortcut on the search button, because it is visible text that is missing from the button's accessible
- * name.
+ * Two accessibility fixes. The first raises the contrast of the language labels on code blocks. The second
+ * hides the keyboard shortcut on the search button, because the button's accessible name does not include it.
  */
 const css =
   'html:root{--vp-code-lang-color:var(--vp-c-text-2)}.DocSearch-Button-Keys{display:none!important}';

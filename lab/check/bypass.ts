@@ -33,7 +33,10 @@ const needingLinks = [
 
 type Result = PropertyResult | UnjudgedProperty;
 
-/** Reports the bypass as a setup error, and skips the properties that depend on the links. */
+/**
+ * Adjusts the results of a run in which nodes bypassed the lab's proxies. The property `lab` fails, and the
+ * properties that rely on the proxies are skipped.
+ */
 export function withBypass(bypass: Evidence, results: readonly Result[]): readonly Result[] {
   return results.map((result): Result => {
     const { name } = result;
@@ -104,9 +107,8 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
   const sent = peerBytesSent(facts);
   if (sent === undefined) return undefined;
   const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
-  // The exact time at which the proxies' byte counters were last read is unknown. It is after the previous
-  // `usage` event, and after the start of the stop phase. So only traffic before those events has certainly
-  // been counted.
+  // Consider only traffic that the proxies' byte counters have certainly counted. The counters were last read
+  // at an unknown time, but after both the previous `usage` event and the start of the stop phase.
   const countedAfter =
     facts.history.findLast(
       ({ f, value, index }) => index < sent.index && (f === 'usage' || (f === 'phase' && value === 'stop')),
@@ -180,10 +182,9 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
       const [first, last] = [leading[0], leading.at(-1)];
       if (first?.status.role !== 'leader' || first.status.term !== term || last?.status.term !== term)
         continue;
-      // Before the partition, the leader can only have sent entries that were in its log. So its last log
-      // index, taken from its first status in the partition, is an upper bound for what the follower can have
-      // received. The leader's commit index is no such bound, because a new leader's commit index can be
-      // behind a follower's.
+      // Find the highest index that the follower can have received before the partition. It is at most the
+      // leader's last log index, in the leader's first status during the partition. The leader's commit index
+      // would not do, because a new leader's commit index can be behind a follower's.
       const sentMax = first.status.lastLogIndex ?? Infinity;
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;

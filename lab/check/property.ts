@@ -104,7 +104,8 @@ export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
 /**
  * Defines a property that is skipped if it has nothing to examine.
- * @param concern the category reported if the property passes. A failure gets the category of its finding.
+ * @param concern the category of the result if the property passes. If it fails, the finding determines the
+ * category.
  */
 export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyOutcome): Property {
   return (facts) => {

@@ -15,13 +15,13 @@ import { inconclusive, overloaded, type Finding } from './property.ts';
 import { seconds } from './format.ts';
 
 /**
- * The maximum fraction of the fault phase that may be unexplained outage. An outage is unexplained if the
- * injected faults do not account for it.
+ * A run is inconclusive if outages fill more than this fraction of the fault phase. Outages that the injected
+ * faults explain do not count.
  */
 const outageShareMax = 1 / 2;
 /**
- * Outages only count once their total exceeds this multiple of the time allowed for a recovery. Otherwise one
- * slow recovery, which can fill half of a short run, would make the run inconclusive.
+ * The outages must also last longer in total than this many recovery time limits. Otherwise a single slow
+ * recovery could make a short run inconclusive.
  */
 const slowRecoveries = 2;
 
@@ -60,7 +60,7 @@ function shortfallIn(facts: Facts, phase: Span): string | undefined {
     .reduce((sum, gap) => sum + lengthOf(gap), 0);
   if (outageNs > Math.max(outageShareMax * lengthOf(phase), slowRecoveries * graceNs(facts)))
     return `no operation succeeded for ${seconds(outageNs)} of the ${seconds(lengthOf(phase))} of the fault phase`;
-  // If a plan requires only one successful operation, its faults are allowed to block the whole fault phase.
+  // A plan that requires only one successful operation does not need it to happen during the fault phase.
   const needed = facts.plan.coverage.find(({ name }) => name === 'operations-ok')?.atLeast ?? 1;
   if (needed === 1 || times.length >= needed) return undefined;
   return `${times.length} operations succeeded during the fault phase, but the plan requires ${needed}`;
@@ -75,7 +75,8 @@ function plannedNs(facts: Facts, outage: Span): number {
     ({ fault }) => impairsNodes(fault) || fault.kind === 'rest',
   );
   const longestNs = faults.reduce((longest, fault) => Math.max(longest, overlapNs(fault, outage)), 0);
-  // On an overloaded machine, slow restarts are caused by the load and not by the plan.
+  // On an overloaded machine, do not count the time without a majority: the load, not the plan, may have kept
+  // nodes down by slowing their restarts.
   if (wasOverloaded(loadDuring(facts, outage))) return longestNs;
   const downNs = facts.periods
     .filter(({ possible, up }) => !isQuorum(possible, (node) => up.has(node)))

@@ -29,7 +29,7 @@ export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 export type ExitCode = 0 | 1 | 2 | 3 | 4;
 
 export interface Judgement {
-  /** The data derived from the run, which the properties checked and the reports reuse. */
+  /** The data derived from the run. The properties are checked against it, and the reports reuse it. */
   readonly facts: Facts;
   readonly verdict: OverallVerdict;
   readonly exitCode: ExitCode;

@@ -61,8 +61,8 @@ export async function chooseCluster(
   progress: (line: string) => void,
 ): Promise<ChosenCluster> {
   const { adapter: system, course } = choice;
-  // The caller must already have built the student's code in the folder `course`, and must pass the resulting
-  // command instead. Otherwise the lab would silently test its own reference node.
+  // `course` must not be set here: the caller builds that folder first, and passes the program as `cmd`.
+  // Without this check, the lab would silently test its own reference node.
   if (course !== undefined) throw new TypeError(`${course} was not built`);
   if (system === undefined) return chooseAmong(choice, progress);
   if ((choice.cmd ?? choice.image) === undefined)
@@ -120,8 +120,8 @@ async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: stri
 }
 
 /**
- * Returns the cluster with message capture turned on. Capture also makes the reference node use the peer
- * protocol of `docs/rpc.md`, because the lab cannot parse the node's default protocol.
+ * Sets up a cluster for the reference node, with message capture turned on. The node then uses the peer
+ * protocol of `docs/rpc.md`, because the lab cannot parse its default protocol.
  */
 function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
   const create: CreateCluster = (options) => cluster.create({ ...options, strikesMessages: true });

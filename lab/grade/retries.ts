@@ -62,8 +62,8 @@ export function nextRetry(
 }
 
 /**
- * Returns the test of each rubric item that is still ungraded. An item that has already failed is not
- * included, even if some of its checks were inconclusive.
+ * Returns the tests that must run to grade the remaining rubric items. An item with a failed check counts as
+ * graded, even if its other checks were inconclusive.
  */
 function ungradedTests(
   rubric: Rubric,

@@ -94,7 +94,7 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Kills the target with SIGKILL, and discards all data that it had not flushed. `restart` starts it again.
-   * Rejects with a `LabError` `environment` if the machine cannot inject disk faults (docs/plan.md).
+   * Rejects with `LabError('environment')` if the machine cannot inject disk faults (docs/plan.md).
    */
   cutPower(target: Targets): Promise<ActiveFault> {
     return this.injectFault({ kind: 'power-cut', target: targetOf(target) });

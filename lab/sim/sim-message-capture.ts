@@ -15,11 +15,11 @@ interface InFlight {
 }
 
 /**
- * A heartbeat that a follower has received. The leader and the follower's RPC codec each number heartbeats in
- * their own way, so this record maps one number to the other.
- * - `round` is the leader's number, which the follower repeats in its response. It is null for an empty
- * append, which only the RPC protocol treats as a heartbeat.
- * - `codecRound` is the codec's number. The codec needs it to pair the response with the request.
+ * A heartbeat that a follower has received, with the two numbers that identify it.
+ * - `round` is the number that the leader assigned. The follower repeats it in its response. It is null for
+ * an empty append, which is a heartbeat in the RPC protocol but not in the simulator.
+ * - `codecRound` is the number that the follower's RPC codec assigned. The codec needs it to pair the
+ * response with the request.
  */
 interface Heartbeat {
   readonly round: number | null;
@@ -30,7 +30,7 @@ const nothing: InFlight = { from: '', to: '', lines: [] };
 
 export class SimMessageCapture {
   readonly passed: MessageLine[] = [];
-  /** The codec of each node for each of its peers. */
+  /** One codec for each ordered pair of nodes. */
   readonly #codecs = new Map<string, RpcCodec>();
   readonly #pairs = new Map<string, number>();
   /** The heartbeats that may still get a response, by receiver and sender. */
@@ -116,8 +116,9 @@ export class SimMessageCapture {
     if (message.kind !== 'heartbeat-ack') return codec.outgoing(message);
     const heartbeats = this.#heartbeats.get(`${from} ${to}`) ?? [];
     const position = heartbeats.findIndex(({ round }) => round === message.round);
-    // The follower will never acknowledge the heartbeats that arrived before this one. Acknowledge them to
-    // the codec anyway, so that the codec forgets them. Return only the response to this heartbeat.
+    // The codec remembers each heartbeat until it is acknowledged, and the follower will never acknowledge
+    // the ones before this one. So pass the codec an acknowledgement for each of them too, but return only
+    // the response to this heartbeat.
     const responses = heartbeats
       .splice(0, position + 1)
       .map(({ codecRound }) => codec.outgoing({ ...message, round: codecRound }));

@@ -17,8 +17,8 @@ export interface SimRunOptions {
    */
   readonly rate: number;
   /**
-   * Whether to simulate a test of real nodes. The run then uses the plan of `raft-lab test` and a reliable
-   * network and disks, and checks only what is observable from outside the nodes.
+   * Whether the run imitates `raft-lab test`. If so, it uses that command's plan, has a reliable network and
+   * reliable disks, and checks only what is observable from outside the nodes.
    */
   readonly blackBox?: boolean | undefined;
   /** Whether a node keeps running after it violates an invariant. Violations then do not fail the run. */

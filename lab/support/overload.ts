@@ -21,8 +21,8 @@ export interface Load {
 export const stallMsMin = 100;
 
 /**
- * The shortest CPU wait that is recorded in the run's history, measured per second of the run. Shorter waits
- * cannot explain a failure.
+ * The lab records a CPU wait in the run's history only if it amounts to at least this many milliseconds
+ * within one second. Shorter waits cannot explain a failure.
  */
 export const cpuWaitMsMin = 100;
 
@@ -39,14 +39,15 @@ const lostShareMax = 1 / 4;
 const stalledShareMax = 1 / 10;
 
 /**
- * Time spent waiting for a CPU extends a time limit, but only up to this multiple of the limit. So a node
- * that keeps all CPUs busy still times out.
+ * A time limit is extended by the time spent waiting for a CPU, up to this multiple of the original limit.
+ * The cap ensures that a node times out even if it keeps all CPUs busy.
  */
 export const limitFactorMax = 3;
 
 /**
- * Caps the total wait at this multiple of a time limit. A cap is needed because each stall of the lab's event
- * loop restarts the timer. The value lets the longest extended limit (`limitFactorMax`) elapse twice.
+ * The lab never waits longer than this multiple of a time limit. Without a cap it could wait forever, because
+ * each stall of its event loop restarts the timer. The value is twice the longest extended limit
+ * (`limitFactorMax`).
  */
 export const waitFactorMax = 2 * limitFactorMax;
 
@@ -57,7 +58,7 @@ export const waitFactorMax = 2 * limitFactorMax;
 const calibratedFactorMax = 4;
 
 /**
- * How often a grading job is tried before an inconclusive result becomes final. The number is small, because
+ * The number of attempts at a grading job before an inconclusive result becomes final. It is small, because
  * each attempt may be a whole cluster run.
  */
 export const jobAttemptsMax = 3;
@@ -150,8 +151,8 @@ export async function confirm<Result>(
 ): Promise<Confirmation<Result>> {
   const run = async (limitFactor: number): Promise<Confirmation<Result>> => {
     const { result, timingFailures } = await attempt(limitFactor);
-    // The longest time limits already allow for CPU waits, so ignore CPU waits in an attempt with those
-    // limits. Otherwise a faulty node could avoid a failing verdict by keeping all CPUs busy.
+    // Ignore CPU waits if this attempt had the longest time limits, which already allow for them. Otherwise a
+    // faulty node could avoid a failure by keeping all CPUs busy.
     const isInconclusive = timingFailures.some(({ kind, load }) =>
       loadCouldExplain({ kind, load: limitFactor === limitFactorMax ? { ...load, cpuWaitMs: 0 } : load }),
     );

@@ -83,9 +83,9 @@ function onSnapshotAck(progress: Progress, { index, stored }: SnapshotAck): void
 }
 
 /**
- * Advances the leader's timers by one tick. The `missed` ticks, during which this node was stalled, count
- * toward the heartbeat interval. They do not count toward the quorum check, so a stall does not make the
- * leader step down.
+ * Advances the leader's timers by one tick.
+ * @param missed the ticks that this node missed while it was stalled. They count toward the heartbeat
+ * interval but not toward the quorum check, so a stall does not make the leader step down.
  */
 export function tickLeader(state: State, leader: Leader, missed: number): void {
   leader.heartbeatElapsed += 1 + missed;

@@ -75,8 +75,8 @@ export function tickMembership(state: State, leader: Leader): void {
 }
 
 /**
- * Moves a pending membership change or leadership transfer to its next stage, if it is ready. Called on every
- * `takeEffects` call of a leader.
+ * Moves a pending membership change or leadership transfer to its next stage, if it is ready. A leader calls
+ * this in every `takeEffects`.
  */
 export function advanceMembership(state: State, leader: Leader): void {
   if (leader.lastChange <= state.commit) {

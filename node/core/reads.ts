@@ -11,10 +11,7 @@ import type { ReadIndex, ReadIndexResponse, ReadIndexRefused } from './messages.
 import { broadcastHeartbeat } from './sending.ts';
 import type { Leader, Reader, State } from './state.ts';
 
-/**
- * Maximum number of heartbeat rounds that reads can have in flight. Further reads wait, and then share one
- * round.
- */
+/** Maximum number of unconfirmed heartbeat rounds for reads. Further reads wait, and then share one round. */
 const maxReadRounds = 4;
 /**
  * Maximum number of a follower's ReadIndex requests that can await a response. Beyond this limit, the

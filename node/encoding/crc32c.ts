@@ -1,6 +1,6 @@
 /** CRC-32C (Castagnoli) as in RFC 3720, computed eight bytes at a time (slicing-by-8). */
 
-/** The reflected polynomial 0x1EDC6F41. */
+/** The polynomial 0x1EDC6F41 with its bits reversed. */
 const polynomial = 0x82f63b78;
 
 /** Lookup table with the CRC remainder of each byte value. */

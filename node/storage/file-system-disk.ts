@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import type { Disk } from './disk.ts';
 
 /**
- * The `open` flag that makes every write durable. On Linux, O_DSYNC includes an `fdatasync` in each write.
- * That saves a round trip to the thread pool, which is a third of the time of a single write. On other
+ * The `open` flag that makes every write durable. On Linux, O_DSYNC makes a separate `fdatasync` call
+ * unnecessary. That saves a round trip to the thread pool, about a third of the time of a write. On other
  * systems O_DSYNC is weaker or missing, so it is not used.
  */
 const flushOnWrite = process.platform === 'linux' ? constants.O_DSYNC : 0;

@@ -8,7 +8,7 @@ export class TestDisk {
   #hardState: HardState = { term: 0, votedFor: null, commit: 0 };
   #entries: readonly Entry[] = [];
   #snapshot: Snapshot | null = null;
-  /** Saved snapshots. One becomes the current snapshot only when a log write refers to it. */
+  /** The snapshots that were saved. A saved snapshot takes effect only when a log write refers to it. */
   #saved: Snapshot[] = [];
 
   get entries(): readonly Entry[] {

@@ -70,7 +70,10 @@ interface State {
   readonly after: Poll | undefined;
 }
 
-/** Returns the node that responded, and the leader to which it may have forwarded the read. */
+/**
+ * Returns the nodes that may have served the read: the node that responded, and its leader, to which it may
+ * have forwarded the read.
+ */
 function statesServing({ pollsByNode }: Facts, read: Operation): State[] {
   const stateOf = (node: NodeId): State => {
     const polls = pollsByNode.get(node) ?? [];
@@ -109,8 +112,8 @@ function indexAtOrAfter({ polls }: Facts, { endNs }: Operation): number {
 }
 
 /**
- * Returns whether another node led the latest term around the time of the operation, and had entries after
- * `index`. If so, the cluster had not lost the write that the operation missed. `node` was merely behind.
+ * Returns whether a node other than `node` was the latest leader around the time of the operation, and had
+ * entries after `index`. If so, `node` was merely behind, and the cluster had not lost the missing write.
  */
 function hasNewerLeader(
   { polls }: Facts,

@@ -1,6 +1,7 @@
 /**
- * The nodes' traces may show several violations. This file picks the one that concerns the same write as the
- * failed property. Otherwise the report would show one write as the symptom and another as the cause.
+ * Chooses which violation to report as the cause of a failed property, if the nodes' traces show several. It
+ * picks one that concerns the same write as the failure. Otherwise the report would show one write as the
+ * symptom and another as the cause.
  */
 import { valueToWrite } from '../../formats/history/operations.ts';
 import type { TraceLine } from '../../formats/history/trace.ts';
@@ -9,12 +10,13 @@ import type { Violation } from '../invariants/violation.ts';
 import { lastWord } from '../invariants/traces/applied-writes.ts';
 
 /**
- * Returns the violation that best matches the evidence. In order of preference:
- * 1. a violation by an operation in the evidence;
- * 2. a violation whose proof contains a log entry that such an operation wrote;
- * 3. the last violation in the term of such a log entry.
- * Returns undefined if no violation matches, or if there are fewer than two to choose from.
- * @param lines the indexes of the history events that are the evidence
+ * Returns the violation that best matches the client operations in the evidence. In order of preference:
+ * 1. a violation committed by one of those operations;
+ * 2. a violation whose proof contains a log entry that one of them wrote;
+ * 3. the last violation in the term of such an entry.
+ *
+ * Returns undefined if none matches, or if there are fewer than two violations.
+ * @param lines the evidence, as indexes of history events
  */
 export function findRelatedViolation(
   violations: readonly Violation[],

@@ -32,9 +32,9 @@ export function connectivityOf(
     conditions.every((what) => one[what] === other[what]);
   return mergePeriods(periods, (period) => period, isSame).map((period) => {
     const { up, starting, possible, silent, fromNs, toNs, endIndex } = period;
-    // While any fault is being injected or healed, no link counts as cut, because a proxy may then leak data
-    // that another fault is holding back. There are two causes: Toxiproxy forwards held data when its list of
-    // faults ("toxics") changes, and the lab recreates a proxy that is stuck.
+    // While any fault is being injected or healed, no link counts as cut, because data may then leak through
+    // another fault's cut. This happens in two ways. Toxiproxy forwards held data whenever its list of faults
+    // ("toxics") changes. And the lab recreates a proxy if it is stuck.
     const faults = activeFaultsOf(period);
     const down = nodes.filter((node) => !up.has(node) && !starting.has(node));
     return {

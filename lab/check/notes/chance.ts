@@ -1,8 +1,8 @@
 /** Estimates the probability that a number of runs detects a bug, from measured detection counts. */
 
 /**
- * Returns the probability that `runs` runs detect a bug that was detected in `caught` of `measured` runs. The
- * runs are sampled from the measured ones without replacement.
+ * Returns the probability that at least one of `runs` runs detects a bug. The runs are sampled without
+ * replacement from `measured` earlier runs, of which `caught` detected it.
  */
 export function chanceWithin(runs: number, caught: number, measured: number): number {
   let missesAll = 1;

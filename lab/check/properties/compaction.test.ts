@@ -33,8 +33,8 @@ describe('a lagging node', () => {
   const snapshot = { features: ['snapshot'] };
 
   /**
-   * Builds a run in which the log of n3 ends at `end` while the other nodes have compacted up to 500. After
-   * the heal at 2 s, n3 reports `applied` as its applied index.
+   * Builds a run in which n3 is partitioned. Its log ends at index `end`, and the other nodes have compacted
+   * their logs up to index 500. After the heal at 2 s, n3 reports `applied` as its applied index.
    */
   function healed(end: number, applied: number, until = 9_000): RunBuilder {
     const run = new RunBuilder().phase(0, 'start').allUp(1).phase(100, 'faults');

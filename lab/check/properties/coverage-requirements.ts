@@ -81,9 +81,9 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   if (diskFault !== undefined) return diskFault;
   if (polls.length === 0) return undefined;
   if (need === 'deposed-leaders') {
-    // The run never saw an old leader that stayed in office after its successor had written. If every leader
-    // stepped down in time, that cannot happen, so the requirement is skipped. But a stalled lab may have
-    // overlooked such a leader, so after a stall the requirement still applies.
+    // This requirement needs an old leader that is still in office after its successor has written. That
+    // cannot happen if every leader steps down in time, so skip the requirement. Keep it only if the lab
+    // stalled, because the lab may then have overlooked such a leader.
     const faults = phases.get('faults') ?? { fromNs: 0, toNs: Infinity };
     return lagWithin(facts, faults) === undefined
       ? {

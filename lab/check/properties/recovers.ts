@@ -58,8 +58,8 @@ export function recoversFrom(
         [healed],
       ),
     ];
-  // Measure until the last write ended, because on an overloaded machine the lab keeps writing after the time
-  // limit. A write that never got a response is treated as ending with the run.
+  // The measured interval lasts until the last write ended, because on an overloaded machine the lab keeps
+  // writing after the time limit. A write without a response ends when the run does.
   const untilNs = writes.reduce(
     (latest, { endNs }) => Math.max(latest, Math.min(endNs, facts.endNs)),
     limitNs,
@@ -74,8 +74,8 @@ export function recoversFrom(
 }
 
 /**
- * Describes the event at which the time limit for recovery starts. Normally this is the healing of the last
- * fault, but a run may have had no faults.
+ * Describes when the time limit for recovery starts: at the last heal, or at the end of the planned duration
+ * if the run had no faults.
  */
 function describeStart({ steps }: Facts): string {
   return steps.some(({ fault, struck }) => impairsNodes(fault) && struck !== undefined)
@@ -83,7 +83,7 @@ function describeStart({ steps }: Facts): string {
     : 'the end of the planned duration';
 }
 
-/** Checks that some node reports being the leader, given that a write succeeded in time. */
+/** Checks that some node reports being the leader. Called only after a write has succeeded in time. */
 function checkLeaderReported(
   facts: Facts,
   write: number,

@@ -113,8 +113,8 @@ export const createDockerCluster: CreateCluster = async (options) => {
         });
       },
       originOf: (node, via) => server.urlOf(portOf(networks, node, via)),
-      // The bytes are counted at the network interfaces, so they include responses to clients. The result is
-      // empty if the container engine is remote.
+      // The counts also include responses to clients, because they come from the network interfaces. The
+      // result is empty if the container engine is remote.
       peerBytesSent: () => readTraffic(server.container, networks.ofNode),
       fakePeersOf: fakePeers && (() => fakePeers),
       async remove(supervisors) {

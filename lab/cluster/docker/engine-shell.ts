@@ -25,8 +25,8 @@ const privileges: HostConfig = {
 
 /**
  * Runs a script in the container engine's mount namespace. `$0` is the PID of the helper container's first
- * process. That process's parent belongs to the container engine, so the script enters the parent's
- * namespace. The namespace of PID 1 is not used, because access to it may be denied.
+ * process. Its parent process is part of the engine, and so has that namespace. PID 1 is not used instead,
+ * because access to its namespace may be denied.
  */
 const enterScript = `
 while read -r key value; do [ "$key" != PPid: ] || engine=$value; done <"/proc/$0/status"

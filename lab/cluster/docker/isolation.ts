@@ -6,8 +6,8 @@ import { VolumeSizes } from './volume-sizes.ts';
 
 /**
  * Warns if the container engine does not isolate nodes.
- * @param isUntrusted whether the node is untrusted code. If so, the engine must both isolate nodes and report
- * their disk usage. Otherwise this function throws a `LabError('engine')` instead of warning.
+ * @param isUntrusted whether the node is untrusted code. If true, this function throws `LabError('engine')`
+ * instead of warning, and also requires that the engine reports the nodes' disk usage.
  */
 export async function requireIsolation(
   engine: Docker,

@@ -18,8 +18,9 @@ export interface Subnet {
 }
 
 /**
- * The address pools, in order of preference: private blocks that home and office networks rarely use, then
- * the benchmarking block (RFC 2544). If a VPN routes all of 10/8, the second pool is still free.
+ * The address pools, in order of preference. The first three are private blocks that home and office networks
+ * rarely use. The last is reserved for benchmarks (RFC 2544). There are several because one may be taken, for
+ * example by a VPN that routes all of 10/8.
  */
 const pools = ['10.213.0.0/16', '172.29.0.0/16', '192.168.213.0/24', '198.18.0.0/16'] as const;
 const subnetSize = 8;
@@ -50,7 +51,7 @@ export function parseCidr(cidr: string): AddressRange {
   return { first, last: first + size - 1 };
 }
 
-/** An address range and the interface through which Linux routes it. */
+/** An address range, and the network interface that Linux routes it through. */
 export interface Route extends AddressRange {
   readonly interface: string;
 }

@@ -1,7 +1,7 @@
 /**
  * When grading runs as root, each student's submission runs as a sandbox user: a random user ID that has no
  * account and runs nothing else. The submission can then write only to its own folder, and all its processes
- * can be found afterwards. The sandbox user owns the submission's folder, and the lab looks the ID up there.
+ * can be found afterwards. To find a submission's sandbox user, the lab looks at who owns that folder.
  */
 import { randomInt } from 'node:crypto';
 import { chmod, lchown, readdir, stat } from 'node:fs/promises';

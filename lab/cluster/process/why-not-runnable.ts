@@ -36,9 +36,11 @@ export async function whyNotEnterable(directory: string): Promise<string | undef
 }
 
 /**
- * Looks for a defect in the command's files that would keep it from starting. Returns a message with the
- * cause and the fix, or undefined if there is no defect. Call this only after the command has failed. Some
- * commands start despite a defect: for example, a binary for another CPU can run under an emulator.
+ * Looks in the command's files for the reason why it did not start. Returns a message with the cause and the
+ * fix, or undefined if the files look fine.
+ *
+ * Call this only after the command has failed, because a command that looks broken may still run. For
+ * example, a binary for another CPU can run under an emulator.
  * @param path the command's `PATH`
  */
 export async function whyNotRunnable(

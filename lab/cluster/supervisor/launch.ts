@@ -10,8 +10,8 @@ export type NodeAddresses = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'liste
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
 
 /**
- * The environment variables of the lab that nodes do not inherit. They configure Node.js, test runners or the
- * lab.
+ * The environment variables that the lab does not pass on to nodes, because they are settings for Node.js,
+ * for a test runner or for the lab itself.
  */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
 
@@ -34,7 +34,7 @@ export function launchOf(
     ...(Object.fromEntries(passedOn) as Record<string, string>),
     // Tracing slows a node down, so benchmarks turn it off through `env`.
     RAFT_TRACE: 'on',
-    // The user's variables come first, so that the lab's and the adapter's settings override them.
+    // The later entries override the user's variables (`env`).
     ...env,
     ...own.environment,
     // `RAFT_RPC` makes the node use the peer protocol of `docs/rpc.md`, so that the lab can parse its

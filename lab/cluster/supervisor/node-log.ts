@@ -90,7 +90,7 @@ export class NodeLog implements AsyncDisposable {
     this.#append(Buffer.from(`${this.#isInsideLine ? '\n' : ''}${line}\n`));
   }
 
-  /** Appends `chunk` with a timestamp before each line that starts in it. */
+  /** Appends `chunk` to the file, and inserts a timestamp at the start of each line. */
   #append(chunk: Buffer): void {
     if (chunk.length === 0) return;
     const stamp = `${(this.#timeNs() / 1e9).toFixed(3)} s  `.padStart(stampWidth);

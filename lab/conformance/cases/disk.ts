@@ -107,7 +107,8 @@ export const disk: CaseDefinitions = {
       await followLeader(harness);
       await harness.disk.stall();
       harness.stopLeader();
-      // Only n2 and n3 grant their votes, which is not a majority without the node's own vote.
+      // The node's vote for itself does not count until it is persisted. The votes of n2 and n3 alone are not
+      // a majority.
       harness.judge.messages.hasOwnVote = false;
       await harness.time.wait(4 * harness.settings.electionMs[1]);
       harness.judge.throwIfViolated();

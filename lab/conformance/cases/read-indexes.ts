@@ -1,4 +1,7 @@
-/** The read index that a leader returns to followers and learners that serve reads (thesis §6.4). */
+/**
+ * Test cases for the read index that a leader gives to a follower or learner, so that it can serve a read
+ * (thesis §6.4).
+ */
 import type { NodeId } from '../../formats/history/history.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import { allDelivered, allLost } from '../harness/delivery.ts';

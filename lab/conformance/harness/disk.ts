@@ -58,7 +58,7 @@ export class HarnessDisk {
 
   /**
    * Blocks all disk writes until `resume`. Throws `Skipped` if this machine cannot inject disk faults. Use
-   * this method instead of `tryStall` if the test case would fail a correct node without the stall.
+   * this instead of `tryStall` if a correct node can pass the test case only when the disk really stalls.
    */
   async stall(): Promise<void> {
     this.#requireFaults();

@@ -59,9 +59,8 @@ export class HarnessJudge {
   readonly #time: HarnessTime;
   readonly #initialConfigs: readonly VoterConfig[];
   /**
-   * The first violation in which the node lost an acknowledged entry. This violation is reported only at the
-   * end. If the node also violates the rule that the test case is about, that violation is thus reported
-   * instead.
+   * The first violation in which the node lost an acknowledged entry. It is held back until the test case
+   * ends, so that a violation of the test case's own rule takes precedence.
    */
   #lostEntry: ViolationError | undefined;
 

@@ -8,8 +8,8 @@ export interface NodeProfile {
   readonly features: readonly Feature[];
   readonly commands: Commands;
   /**
-   * How long to wait for a client response that needs one round trip from the node to its peers. For
-   * scenarios (`ProfileRequest.supply` is set), this time is derived from measured writes. Otherwise it is a
+   * How long to wait for a client response that needs one round trip from the node to its peers. If
+   * `ProfileRequest.supply` is set, the harness derives this time by measuring writes. Otherwise it uses a
    * fixed minimum.
    */
   readonly paceMs: number;
@@ -34,7 +34,8 @@ export interface ProfileRequest {
   readonly voters: number;
   readonly wantsSnapshot: boolean;
   /**
-   * If set, the probe records enough writes with unique values for a scenario, instead of `standardWrites`.
+   * How many writes a scenario needs. If set, the harness records that many, each with a unique value,
+   * instead of `standardWrites`.
    */
   readonly supply?: Supply;
 }

@@ -7,8 +7,8 @@ import type { ProfileRequest } from './profile.ts';
 import type { HarnessSettings } from './settings.ts';
 
 /**
- * A handwritten test case checks one Raft rule. A test case that is built from a scenario (`stepsCase`) can
- * also fail checks that are not Raft rules, so its type is `TestCase<CheckName>`.
+ * A test case. A handwritten one checks one Raft rule. One that is built from a scenario (`stepsCase`) has
+ * the type `TestCase<CheckName>`, because it also makes checks that are not Raft rules.
  */
 export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /** Selects the test case: `raft-lab rules --only NAME`. */
@@ -45,14 +45,15 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    */
   readonly failsDisk?: true;
   /**
-   * What the harness must record when it probes the node, if the entries for `standardWrites` are not enough.
+   * The log entries that the harness must record from the node before the test case runs. Needed only if the
+   * default ones (`standardWrites`) are not enough.
    */
   readonly profile?: ProfileRequest;
   /** True if `run` ends with its own final checks, which replace those of the runner. */
   readonly hasOwnFinalChecks?: true;
   /**
-   * Throws `ViolationError` if the node violates a rule, `Inconclusive` if a precondition is not met, or
-   * `Skipped`.
+   * Runs the test case. Throws `ViolationError` if the node violates a rule, `Inconclusive` if a precondition
+   * is not met, and `Skipped` if the test case cannot run.
    */
   readonly run: (harness: Harness) => Promise<void>;
   /**

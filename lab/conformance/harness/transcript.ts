@@ -37,8 +37,8 @@ export class Transcript {
   }
 
   get lines(): readonly TranscriptEntry[] {
-    // Show only the pre-votes at the end of the transcript, where nothing but heartbeats follows them.
-    // Earlier pre-votes are omitted, because the real election is more informative.
+    // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
+    // transcript, which are followed by nothing but heartbeats.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
     const lines = withLastHeartbeats(
       this.#lines.filter((line, index) => index > last || line.isPreVote !== true),

@@ -10,8 +10,8 @@ import { stepsOfRun } from './steps-of-run.ts';
 
 export interface Candidate extends Scenario {
   /**
-   * How many steps the whole failed run amounts to, for the node that this candidate was derived from.
-   * Undefined if the candidate is a handwritten test case.
+   * The number of steps in the whole failed run, as one node saw it. This scenario is an excerpt of those
+   * steps. Undefined for a handwritten test case.
    */
   readonly runSteps?: number;
 }
@@ -92,9 +92,9 @@ const stride = 2 / 3;
 const snapshotEntries = 8;
 
 /**
- * Converts the run into one list of steps per node, and returns excerpts of those lists as candidates. For
- * each entry of `rounds`, the latest excerpts come first. Among equally late excerpts, those of the nodes in
- * `run.suspects` come first.
+ * Returns excerpts of the run, as scenarios that might reproduce its failure. The run is first converted into
+ * one list of steps per node. Each entry of `rounds` then takes excerpts from those lists, working backwards
+ * from the end of the run. At each position, the nodes in `run.suspects` come first.
  */
 export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
   const { voters } = run.facts.plan;
@@ -126,11 +126,11 @@ function* variantsOfWindow(steps: readonly Step[], end: number, length: number):
   const window = steps.slice(start, Math.max(0, end));
   const plain = [...lastingSteps(steps.slice(0, start)), ...window.filter(isNotBehind)];
   yield plain;
-  // Some bugs occur only in a joint configuration, so also try the excerpt without the steps that leave one.
+  // Some bugs occur only in a joint configuration, so also try a variant that never leaves it.
   const stayingJoint = plain.filter((step, at) => !endsJoint(step, plain[at - 1]));
   if (stayingJoint.length < plain.length) yield stayingJoint;
-  // The step `behind` is allowed only at the start of a scenario, so it was removed above. If the excerpt had
-  // such a step, also try a variant that starts with that step.
+  // A `behind` step is allowed only at the start of a scenario, so the variants above omit it. If the excerpt
+  // has one, also try the part of the excerpt that starts there.
   const behind = window.findLastIndex((step) => step.do === 'behind');
   if (behind >= 0) yield window.slice(behind).filter((step, at) => at === 0 || isNotBehind(step));
 }
@@ -140,9 +140,9 @@ function endsJoint(step: Step, previous: Step | undefined): boolean {
 }
 
 /**
- * Takes the steps that precede an excerpt of the run, and returns a few steps that recreate the state at the
- * start of the excerpt. That state is the cluster configuration, whether the node is leader, and which peers
- * the node can reach.
+ * Returns a few steps that recreate the state at the start of an excerpt: the cluster configuration, whether
+ * the node is leader, and which peers it can reach.
+ * @param steps all steps of the run that precede the excerpt
  */
 function lastingSteps(steps: readonly Step[]): readonly Step[] {
   const last = (...names: readonly Step['do'][]): readonly Step[] =>

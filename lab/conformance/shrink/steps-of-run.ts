@@ -13,8 +13,8 @@ import type { Step } from '../steps/steps.ts';
  */
 const slackNs = 5e7;
 /**
- * The steps keep at most this many reads and this many writes from a series of client requests. More would
- * only slow down the replay.
+ * Of consecutive client requests, only this many reads and this many writes become steps. More would only
+ * slow down the replay.
  */
 const requestsMax = 2;
 const appendedMax = 8;
@@ -59,8 +59,9 @@ function add(steps: Step[], step: Step): void {
     return;
   }
   if (isSame) return;
-  // A deposed leader keeps resending entries until it learns of its successor. So between two elections, keep
-  // only one delayed append (step `late`) and one duplicate append (step `repeat`).
+  // Between two elections, keep only one delayed append (step `late`) and one duplicate append (step
+  // `repeat`). A run can have many, because a deposed leader resends entries until it learns of its
+  // successor.
   if (step.do === 'late' || step.do === 'repeat') {
     const since = steps.findLastIndex((each) => each.do === 'lead' || each.do === 'elect');
     const before = steps.findLastIndex((each) => each.do === step.do);
@@ -142,7 +143,7 @@ const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWri
 
 /**
  * Returns steps that provoke a stale read: the node is partitioned, misses two writes, and receives a read.
- * In the run, the node may have lagged only briefly. The partition makes the lag independent of timing.
+ * The partition ensures that the node is behind, even if in the original run it was behind only briefly.
  */
 const staleRead = (key: 'x' | 'y'): readonly Step[] => [
   { do: 'connect', to: [] },

@@ -111,7 +111,8 @@ export class CorrectPeers {
     const [from, call] = args;
     this.#commits.add(from, call);
     const response = await this.#fakes.call(...args);
-    // A node in a later term has stepped down, so its lease has ended.
+    // If the node responds with a later term than the one it led, it has stepped down and its lease has
+    // ended.
     if ((response?.term ?? 0) > this.#nodeLeadership.term) this.#nodeLeadership.lastContactMs = -Infinity;
     return response;
   }
@@ -140,7 +141,7 @@ export class CorrectPeers {
 
   /**
    * Makes a fake leader step down because the node responded with a later term. On an overloaded machine,
-   * such a response can also arrive between two scenario steps.
+   * this can even happen between two scenario steps.
    */
   stepDown(leader: FakeLeader, term: number): void {
     this.#observeTerm(term, leader.name);
@@ -201,9 +202,10 @@ export class CorrectPeers {
   }
 
   /**
-   * Elects the peer `wanted`, or another peer if `wanted` cannot win. A vote that the node has granted counts
-   * towards the quorum.
-   * @param isSameTerm whether a peer that is already a candidate should try to win its current term
+   * Elects the peer `wanted`, or another peer if `wanted` cannot win. If the node has voted for the peer,
+   * that vote counts towards the quorum.
+   * @param isSameTerm if true, a peer that is already a candidate first tries to win without starting a new
+   * term
    */
   async electPeer(wanted = this.#deposed ?? 'n2', isSameTerm = false): Promise<void> {
     const leaseMs =
@@ -255,8 +257,8 @@ export class CorrectPeers {
   }
 
   /**
-   * Appends a client write to the log of a fake leader. The log entry is one that the lab recorded from the
-   * node beforehand. Does nothing if no unused entry for this key is left.
+   * Appends a client write to a fake leader's log. It uses a log entry that the node itself created earlier,
+   * when the harness probed it. Does nothing if all such entries for `key` are used up.
    */
   appendWrite(leader: FakeLeader, key: string): void {
     const { writes } = this.harness.commands;
@@ -313,8 +315,8 @@ export class CorrectPeers {
     const others = this.others.filter(
       (peer) => peer !== leader.name && members.has(peer) && this.#fakes.follower(peer).term <= leader.term,
     );
-    // If `receivers` is `most`, every peer except the previous leader gets the entries, as if that leader
-    // were still partitioned. The previous leader's unreplicated entries are thus not overwritten.
+    // `most` means every peer except the previous leader, as if that leader were still partitioned. The
+    // previous leader thus keeps its unreplicated entries.
     const before = this.formerLeader?.name ?? others.at(-1);
     const allButOne = others.filter((peer) => peer !== before);
     const holding = [leader.name, ...allButOne, ...(this.isConnected(leader.name) ? [realNode] : [])];

@@ -82,8 +82,8 @@ export class NodeElections {
       this.#electionTerm = Math.max(this.#electionTerm, call.term);
       const delivery = this.#electors?.get(to) ?? 'lost';
       if (delivery === 'delivered' && isLate) return 'held';
-      // `refused` makes a peer pretend to have voted for itself in the request's term. If the peer has
-      // already entered that term, pretending could contradict its real vote, so the request is delivered
+      // A peer refuses its vote by pretending that it has voted for itself. A peer that is already in the
+      // request's term may really have voted otherwise. Such a peer does not pretend, and handles the request
       // normally.
       return delivery === 'refused' && this.#harness.peers.follower(to).term >= call.term
         ? 'delivered'
@@ -123,8 +123,8 @@ export class NodeElections {
       ...against.map((peer) => [peer, 'refused'] as const),
       ...by.map((peer) => [peer, 'delivered'] as const),
     ]);
-    // Delay the votes of the peers in `late` only if the node can reach a quorum without those peers. If it
-    // cannot, the node would never win its pre-vote, and the real election would not start.
+    // Delay the votes of the `late` peers only if the node has a quorum without them. Otherwise the node
+    // would never win its pre-vote, and the real election would not start.
     this.#late = new Set(this.#isMajority((peer) => !late.includes(peer)) ? late : []);
     const isVoter = isVoterIn(this.#config, realNode);
     // A correct leader sends TimeoutNow only to a voter that has its whole log.

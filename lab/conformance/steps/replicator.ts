@@ -16,8 +16,8 @@ import type { StalledDisk } from './stalled-disk.ts';
 
 const responseTimeoutMs = 1_000;
 /**
- * The maximum number of AppendEntries that a fake leader sends to bring the node up to date. Each rejection
- * halves `nextIndex`, so this number is enough for the longest log that a scenario can build.
+ * The maximum number of AppendEntries that a fake leader sends to bring the node up to date. This is enough
+ * for the longest log in a scenario, because each rejection halves `nextIndex`.
  */
 const attemptsMax = 20;
 

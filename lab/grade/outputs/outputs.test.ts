@@ -23,8 +23,8 @@ const files = renderAll(grades, info);
 const text = (name: string): string => files.get(name) ?? '';
 
 describe('results.json', () => {
-  // Only the submissions that have a score. The results of unstarted or partly ungraded submissions omit the
-  // score on purpose, so that Gradescope shows a failed autograder.
+  // Keep only the fully graded submissions. The results of the others have no score on purpose, so that
+  // Gradescope reports an autograder failure.
   const begun = grades.filter(({ id, maximum, points }) => id !== 'waiting' && maximum === points);
   let valid: (data: unknown) => boolean;
   let errors: () => unknown;

@@ -1,6 +1,4 @@
-/**
- * Checks that no part of the rubric for MIT's course tests behaviour that students implement in a later part.
- */
+/** Checks that each part of the rubric for MIT's course tests only what students have implemented by then. */
 import { expect, test } from '@jest/globals';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';

@@ -15,7 +15,7 @@ export const linearizableWithoutReads: Property = (facts) => {
   const left = new Set<number>();
   const history = facts.history.filter((event) => {
     if (event.f !== 'read') return true;
-    // A read that was invoked before the faults were healed is dropped together with its completion.
+    // Drop both events (invocation and completion) of each read that started before the faults were healed.
     if (event.index < healed) {
       if (event.type === 'invoke') left.add(event.process);
       else left.delete(event.process);

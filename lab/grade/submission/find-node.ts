@@ -20,7 +20,8 @@ export interface Candidate {
   readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive';
   readonly entry: FolderEntry;
   /**
-   * The sort key among candidates, compared element by element. The candidate with the lowest key is graded.
+   * Ranks this file against the others that could define the node. Ranks are compared element by element, and
+   * the file with the lowest rank is graded.
    */
   readonly rank: readonly number[];
   /** Why this candidate is less preferred than others, if its name or content gives a reason. */

@@ -31,8 +31,8 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
   ],
 ];
 /**
- * Maximum number of code uploads by one Canvas student. If more files have the same student prefix, they are
- * assumed to belong to different students.
+ * The maximum number of code uploads by one Canvas student. If more file names start with the same student,
+ * the match is assumed to be false and the files to belong to different students.
  */
 const uploadsMax = 6;
 const digitsMax = 20;
@@ -81,11 +81,11 @@ function isCode(file: string): boolean {
 }
 
 /**
- * Returns the students whose files really come from the learning management system Canvas.
+ * Returns the students whose files really come from Canvas, rather than just having Canvas-like names.
  *
  * Canvas names a file NAME_USERID_FILEID_FILE. An unrelated name such as `lab_3_1001_raft.zip` matches that
- * pattern too, and would make different students look like one. Such a false match is likely if NAME is the
- * same in all entries. In that case, files are grouped only if they are resubmissions of the same file.
+ * pattern too, and would merge different students into one. This is likely if NAME is the same in all files.
+ * Then files count as one student's only if they are resubmissions of the same file.
  */
 function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));

@@ -85,8 +85,8 @@ export async function unpack(directory: string, archive: FolderEntry, staging: s
       return await withUsableNames(raw, join(scratch, 'renamed'));
     } catch (cause) {
       if (!(cause instanceof FolderError)) throw cause;
-      // A name such as `raft.go.gz` may be a compressed file without a tar inside. Such a file is unsupported
-      // rather than damaged, so the student is not blamed.
+      // Blame the student only if the file name promises a zip or tar archive. A file such as `raft.go.gz`
+      // may just be a single compressed file, which is unsupported rather than damaged.
       if (!tools.some(({ names }) => names.test(name))) throw cannotUnpackHere(name, cause.message);
       const message = `${name} cannot be unpacked: ${cause.message}. Create the archive again and resubmit it.`;
       throw new FolderError(message, { cause });

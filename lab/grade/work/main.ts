@@ -75,8 +75,8 @@ async function outcomeOf(
 const readyFactor = 4;
 
 /**
- * Runs the reference node. If it violates a safety property on this machine, no submission can be graded
- * here.
+ * Calibrates this machine by running the reference node on it. Throws if that node violates a safety
+ * property, because no submission can then be graded here.
  */
 async function calibrate(
   { cluster, runDirectory }: Extract<WorkerRequest, { kind: 'calibrate' }>,

@@ -1,4 +1,4 @@
-/** Builds a Raft for MIT's course as submitted, without modifying the submission's folder. */
+/** Tests that a submission for MIT's course is built as it is, and that its folder is left unchanged. */
 import { spawnSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

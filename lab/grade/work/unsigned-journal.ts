@@ -25,9 +25,10 @@ const calibratedSchema = z.strictObject({
 const lineSchema = z.union([jobSchema, calibratedSchema]);
 
 /**
- * @param rubric the current rubric's digest, as the first release would compute it
- * @throws LabError `usage` if another user could have written the lines, or all of them belong to another
- * rubric
+ * Signs the unsigned job lines of the journal at `path`.
+ * @param rubric the digest of the current rubric, computed as in the lab's first release
+ * @throws LabError `usage` if another user could have written the lines, or if they were all graded with a
+ * different rubric
  */
 export async function importUnsigned(
   path: string,
@@ -39,7 +40,7 @@ export async function importUnsigned(
   const unsigned = unsignedJobs(linesBeforeSigned(text));
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
-  // If a later release has already rerun a job, the signed outcome is kept and the unsigned one is dropped.
+  // If a job has both a signed and an unsigned outcome, keep only the signed one, which is newer.
   const rerun = new Set(contentOf(lines).jobs.map(jobIdentity));
   const jobs = unsigned.filter((line) => !rerun.has(jobIdentity(line)));
   if (jobs.length === 0) return;

@@ -80,8 +80,8 @@ function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[
 const singleNodeRules: ReadonlySet<RaftRuleName> = new Set(['term-remembered', 'terms-grow']);
 
 /**
- * Finds the node that violated `rule`, from a client response or a node status in the evidence for that
- * violation.
+ * Returns the node that violated `rule`, if the evidence includes a client response or a status that
+ * identifies it.
  */
 function witnessOf(
   rule: RaftRuleName,

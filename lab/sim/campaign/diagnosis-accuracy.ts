@@ -12,8 +12,8 @@ import type { SeedSummary } from './seed-summary.ts';
 import { hasFailed, logMutantResult, Workers, type CampaignOptions } from './workers.ts';
 
 /**
- * The first seed of the measurement. These seeds were not used while developing the diagnosis, so the
- * diagnosis is not tuned to them. A mutant that no seed catches is left out of the measurement.
+ * The measurement uses `seeds` consecutive seeds, starting with this one. The diagnosis was developed with
+ * other seeds, so it is not tuned to these. A mutant that passes with all of them is left out.
  */
 const firstSeed = 10_001;
 const seeds = 6;

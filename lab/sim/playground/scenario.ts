@@ -15,7 +15,7 @@ export interface PlaygroundScenario {
   readonly solution: Text;
   /** The section of the Raft paper or thesis to read. */
   readonly section: string;
-  /** The number of the course's lab assignment that covers this topic. */
+  /** The number of the course assignment that covers this topic. */
   readonly lab: keyof typeof labs;
   /** Settings that override the default setup. If a seed is given, it is the first seed to be tried. */
   readonly setup?: Partial<Setup>;

@@ -359,7 +359,7 @@ describe('sim cluster', () => {
     expect(counts.wipes).toBeGreaterThan(2);
     expect(counts.votersWiped).toBeGreaterThan(0);
     expect(counts.crashes).toBe(counts.wipes);
-    // The spare machine rejoins under a new name each time, so no start counts as a restart.
+    // A wiped machine rejoins under a new name, so its start does not count as a restart.
     expect(counts.restarts).toBe(0);
     // When the faults stop, the voters of the plan are restored.
     await changing.links.reset();

@@ -13,7 +13,7 @@ export interface StoredEntry extends Position {
   readonly leaderTerm: number;
   /** Whether the node itself was that leader. */
   readonly wasLeader: boolean;
-  /** The incarnation of the node that stored it. */
+  /** The node's incarnation when it stored the entry. Each restart begins a new incarnation. */
   readonly incarnation: number;
 }
 
@@ -49,7 +49,7 @@ export class AcknowledgedLog {
       this.#store(request, lastIndex, incarnation, false);
   }
 
-  /** Records that a follower acknowledged entries up to `matchIndex`, which this node sent as the leader. */
+  /** Records that this node, as leader, replicated its entries up to `matchIndex` to a follower. */
   replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
     if (request.term >= this.#leaderTerm) this.#store(request, matchIndex, incarnation, true);
   }

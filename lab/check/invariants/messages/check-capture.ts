@@ -9,13 +9,16 @@ import { checkAgainstCommits, checkSender } from './check-message.ts';
 import { UsableConfigurations } from './configurations.ts';
 import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
-/** Something that the lab observed about a node outside its messages. */
+/**
+ * An observation of a node that does not come from its messages: the node either reported a configuration or
+ * stopped.
+ */
 export interface NodeEvent {
   readonly node: NodeId;
   readonly timeNs: number;
   /**
-   * The log index of a committed configuration that the node reported. Until the node restarts, it cannot go
-   * back to an earlier configuration. Undefined if this event records that the node's process stopped.
+   * The log index of the committed configuration that the node reported, or undefined if the node stopped.
+   * The node cannot go back to an earlier configuration until it restarts.
    */
   readonly configIndex?: number;
   /** Whether the lab wiped the disk of the stopped node. */
@@ -78,8 +81,8 @@ function checkMessage(index: MessageIndex, message: IndexedMessage): readonly Vi
   const { from, request } = exchange;
   const { type, term } = request;
   const violations = [...checkSender(index, message), ...checkAgainstCommits(index.commits, from, request)];
-  // Check for two leaders in one term only if the message capture has a gap. Without a gap, the check that
-  // counts the votes has already reported the leader that was not elected.
+  // Check for two leaders in one term only if the capture has a gap. Otherwise the vote count has already
+  // shown that one of them was not elected.
   if (type !== 'AppendEntries' || !index.hasGap) return violations;
   const secondLeader = checkOneLeaderPerTerm(from, term, index.commits.firstLeaderOf(term) ?? from);
   return secondLeader === undefined ? violations : [...violations, secondLeader];

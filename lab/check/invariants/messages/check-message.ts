@@ -31,8 +31,8 @@ import { isBindingVoteRequest, positionsIn } from './rpc-facts.ts';
 type Results = readonly (Violation | undefined)[];
 
 /**
- * Checks a message against the earlier messages of its sender. Returns no violations if the index does not
- * track the sender's state.
+ * Checks a message against the earlier messages of its sender. Returns an empty list if the `MessageIndex`
+ * does not track that sender.
  */
 export function checkSender(
   index: MessageIndex,
@@ -98,7 +98,7 @@ function checkRequest(index: MessageIndex, { from, request, news }: Exchange): R
     ];
   const hasVoted = (voter: NodeId): boolean => sender.hasVoteOf(voter, term);
   return [
-    // The election is checked only once, because the leader may change the voters later.
+    // Check the election quorum only at the leader's first request, because the voters may change later.
     news.isFirstAsLeader === true
       ? checkElectionQuorum(from, { term, voterConfigs: sender.electionConfigs(term), hasVoted })
       : undefined,
@@ -127,9 +127,8 @@ function checkAppendEntries(
 }
 
 /**
- * Checks a leader that announces a commit index which the earlier messages do not justify. There are two
- * possible violations: no quorum has the entry, or the leader committed an entry of an earlier term by
- * counting replicas.
+ * Checks a leader's commit index when the earlier messages do not justify it. Either no quorum has the entry,
+ * or the leader committed an entry of an earlier term by counting replicas.
  */
 function checkNewCommit(
   leader: NodeState,
@@ -149,8 +148,8 @@ function checkCandidateLog(candidate: NodeState, request: RequestVote): Violatio
     incarnation,
     snapshot: { lastEntry },
   } = candidate;
-  // Ignore an entry that came from a leader of the vote request's term or later. The candidate may have
-  // received that entry after sending the vote request.
+  // Skip the check if the entry came from a leader whose term is at least the vote request's term. The
+  // candidate may have received that entry after it sent the request.
   if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
   if (mayBeUnpersisted(lastEntry, incarnation)) return undefined;
   const facts: CandidateLog = {

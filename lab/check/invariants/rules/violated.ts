@@ -1,8 +1,8 @@
 /**
- * Helpers for the files in this folder, which have one function for each invariant. Each function takes
- * observations of a node, decides whether they violate the invariant, and writes the message. Traces,
- * captured messages and the simulator observe different things, so some functions take a union with one
- * `kind` for each type of observation.
+ * Helpers for the invariant checks in this folder. Each check is a function that takes observations of a
+ * node, and returns a violation with a message if they break the invariant. Observations come from traces,
+ * captured messages or the simulator. These sources see different things, so some checks take a union with
+ * one `kind` per type of observation.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RaftRuleName } from '../catalogue.ts';

@@ -30,16 +30,17 @@ export function checkElections(cluster: TracedCluster, report: Report): void {
     );
     return checkElection(leadership, received, cluster) ?? [];
   });
-  // If one leader certainly had no quorum, the same bug probably explains the other elections with too few
-  // votes. In that case, do not blame those elections on votes that were lost in a restart.
+  // An election with too few votes has two explanations: the leader had no quorum, or a vote was lost in a
+  // restart. If the first is certain for any election, that bug probably explains them all, so report no lost
+  // votes.
   const certain = invalid.filter(({ rule }) => rule === 'elected-by-quorum');
   for (const violation of certain.length > 0 ? certain : invalid)
     report(violation, violation, violation.proof);
 }
 
 /**
- * @param candidacy the candidate's first vote for itself in that term, which reveals the candidate's last
- * entry
+ * @param candidacy the candidate's first vote for itself in that term. It shows where the candidate's log
+ * ended.
  */
 function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: Report): void {
   const { node, term, candidate, last: voterLast, event } = vote;
@@ -48,7 +49,10 @@ function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: 
   report(checkElectionRestriction(node, decision), vote, [candidacy, vote]);
 }
 
-/** If the traces show too few votes, either the leader had no quorum or a voter did not persist its vote. */
+/**
+ * Checks that the traces show a quorum of votes for the leader. If they do not, either the leader had no
+ * quorum, or a voter did not persist its vote.
+ */
 function checkElection(
   leadership: TracedLeadership,
   votes: readonly TracedVote[],

@@ -24,7 +24,7 @@ export interface TracedLeadership extends EventInTerm {
   readonly log: TermLog;
   /** The configurations that the node used while it was the leader. */
   readonly voterConfigs: Set<VoterConfig>;
-  /** The line with which the leader first committed an entry of its own term. */
+  /** The trace line in which the leader first committed an entry of its own term. */
   firstOwnCommit?: TraceEvent;
 }
 
@@ -62,8 +62,8 @@ export class TracedCluster {
   readonly starts: EventInTerm[] = [];
   readonly leaderships: TracedLeadership[] = [];
   /**
-   * The `commit` lines. To save space, a run of lines that differ only in their index is stored as one
-   * element, with the highest index. `acknowledgements` is stored in the same way.
+   * The `commit` trace lines. To save space, consecutive lines that differ only in their index are merged
+   * into the one with the highest index. The same is done for `acknowledgements`.
    */
   readonly commits: LogMark[] = [];
   readonly acknowledgements: LogMark[] = [];
@@ -148,7 +148,7 @@ export class TracedCluster {
     }
   }
 
-  /** Returns the leadership of a term, or undefined if the traces show none or several. */
+  /** Returns the record of a term's leader, or undefined if the traces show no leader or several. */
   leaderOf(term: number): TracedLeadership | undefined {
     return this.#leaders.get(term);
   }

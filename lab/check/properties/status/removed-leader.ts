@@ -1,9 +1,9 @@
 /**
  * Checks that a leader steps down once its own removal is committed (Raft §6).
  *
- * A status alone does not prove a removal. During joint consensus it lists only the new voters, although the
- * leader is still a member. So a successful response to a membership change must also have confirmed that the
- * configuration is not joint.
+ * A status that omits the leader from the voters does not prove its removal. During joint consensus, a status
+ * lists only the new voters, although the leader is still a member. So the check also needs a successful
+ * response to a membership change, which confirms that the configuration is not joint.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NatsConnection } from './connection.ts';
 
 /**
- * The subject prefix to which each connection has subscribed. The fake server echoes each request's payload
- * as the reply. Like NATS, it sends the reply to every subscriber of the reply subject.
+ * The subject prefix that each connection has subscribed to. The fake server below replies to a request with
+ * the request's own payload. Like NATS, it sends the reply to every subscriber of the reply subject.
  */
 const listeners = new Map<Socket, string>();
 const server = createServer((socket) => {

@@ -89,8 +89,8 @@ class Connection implements ConnectionCodec {
 
   /**
    * Returns the bytes to send. Responses must be sent in the order of their RPCs. So if an earlier RPC has no
-   * response yet, this method returns an empty buffer. The call that responds to the earlier RPC then returns
-   * both responses.
+   * response yet, this response is held back and the buffer is empty. It is returned later, together with the
+   * earlier response.
    */
   writeResponse(re: number, response: RpcResponse): Buffer {
     const open = this.#open.find(({ id }) => id === re);

@@ -17,9 +17,9 @@ const putMembership = (voters: unknown, ifMatch: string | undefined, learners: u
 });
 
 /**
- * Sends an ordinary write to the leader, and then the administrative request with the cluster token. A leader
- * is allowed to reject changes until it has committed an entry of its term. Not every leader appends a no-op
- * entry, so the write provides such an entry.
+ * Sends an administrative request to the leader, with the cluster token. An ordinary write is sent first,
+ * because a leader may reject changes until it has committed an entry of its term, and not every leader
+ * appends a no-op.
  */
 async function sendAdminRequest(nodes: ExaminedNodes, request: ApiRequest): Promise<Exchange> {
   await nodes.sendToLeader(write('doctor-command', 'first'));

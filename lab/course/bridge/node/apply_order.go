@@ -23,9 +23,9 @@ func (o *applyOrder) snapshot(index int) {
 	}
 }
 
-// admits reports whether to apply the delivered entry: only the entry at applied+1 is applied. A gap in the
-// indexes is a fatal error. A repeated entry normally causes a warning. With isStrict, repeating an entry
-// above the latest snapshot is a fatal error too.
+// admits reports whether to apply the delivered entry, which is the case only if its index is applied+1. A
+// gap in the indexes is a fatal error. A repeated entry causes only a warning, unless isStrict is set and no
+// snapshot covers the entry: then it is a fatal error.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
 	o.previous = index

@@ -26,9 +26,9 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	// The course's tests reject repeated entries only since 2022, so infer the year from the API. Code with
-	// CondInstallSnapshot could be from 2021, and code without SnapshotValid is older. Such code is not
-	// checked strictly, and neither is TinyKV (countsFromZero).
+	// Since 2022, the course's tests reject an entry that is applied twice. Be equally strict only if the API
+	// shows that the code is from 2022 or later. Code with CondInstallSnapshot could be from 2021, and code
+	// without SnapshotValid is older. TinyKV (countsFromZero) is never checked strictly.
 	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
 	return student{made, persister, isStrict}
 }

@@ -13,8 +13,8 @@ function missingKinds(options: PlanOptions): FaultKind[] {
 }
 
 /**
- * Returns a longer duration that has time for every possible fault kind. It is the shortest such duration
- * that is a round number.
+ * Returns the shortest round duration above `options.durationMs` that leaves time for every possible fault
+ * kind.
  */
 function sufficientDurationMs(options: PlanOptions): number | undefined {
   const seeds = [options.seed, ...Array.from({ length: seedsTried }, (_, seed) => seed)];
@@ -34,8 +34,8 @@ function nextDurationMs(durationMs: number): number {
 }
 
 /**
- * Returns the duration of a run without `--time`. It is `options.durationMs`, extended if a long election
- * timeout would leave no time for some fault kinds.
+ * Returns the duration to use if the user gives no `--time`. This is normally `options.durationMs`. It is
+ * longer if a long election timeout would otherwise leave no time for some fault kinds.
  */
 export function defaultDurationMs(options: PlanOptions): number {
   const isEnough = slowdownOf(options) <= 1 || missingKinds(options).length === 0;
