@@ -124,7 +124,10 @@ async function search(
       const seed = (firstSeed + started) % seedCount;
       started += 1;
       const scenario = await scenarioOf(seed);
-      const result = await runner.run(stepsCase(scenario, supply), { signal: stop });
+      const result = await runner.run(stepsCase(scenario, supply), {
+        signal: stop,
+        acceptsInconclusive: true,
+      });
       if (result.outcome === 'failed') {
         failing ??= { ...scenario, seed, result };
         finished.abort();

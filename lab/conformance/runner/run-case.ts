@@ -24,6 +24,11 @@ export interface RepeatOptions {
    * to `failIfRequired`.
    */
   readonly isProvisional?: boolean;
+  /**
+   * If true, an inconclusive attempt is final and never counts against the node. The fuzzer sets this, because
+   * trying the next sequence of steps is a better use of its time than repeating this one.
+   */
+  readonly acceptsInconclusive?: boolean;
 }
 
 /**
@@ -37,7 +42,7 @@ export const noStall = 'the lab runs without stalling';
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
-  { confirms = true, isProvisional = false }: RepeatOptions,
+  { confirms = true, isProvisional = false, acceptsInconclusive = false }: RepeatOptions,
 ): Promise<TestResult<Rule>> {
   const attempt = async (): Promise<TestResult<Rule>> => {
     const repeat = isProvisional ? 'never' : 'same-limits';
@@ -47,7 +52,7 @@ export async function runCase<Rule extends CheckName>(
     const reason = { precondition: noStall, seen: `a stall may explain why ${result.seen}` };
     return { testCase, ms, transcript, outcome: 'inconclusive', ...reason, wasOverloaded: true };
   };
-  const result = await (confirms ? repeatUntilConfirmed(attempt) : attempt());
+  const result = await (confirms ? repeatUntilConfirmed(attempt, acceptsInconclusive) : attempt());
   if (result.outcome === 'failed' && result.rule === testCase.rule && !(await doesHarm(testCase, options)))
     return { ...result, testCase: { ...testCase, isAdvice: true } };
   return confirms && !isProvisional ? failIfRequired(result) : result;
@@ -60,6 +65,7 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
 
 async function repeatUntilConfirmed<Rule extends CheckName>(
   attempt: () => Promise<TestResult<Rule>>,
+  acceptsInconclusive: boolean,
 ): Promise<TestResult<Rule>> {
   const unconfirmed: TestResult<Rule>[] = [];
   let attemptsWithoutEvidence = 0;
@@ -75,6 +81,7 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
       return result;
     }
     if (result.outcome === 'failed' ? result.isTimingIndependent : wasSpoiledByStall(result)) return result;
+    if (result.outcome === 'inconclusive' && acceptsInconclusive) return { ...result, requiredBy: undefined };
     unconfirmed.push(result);
     const agreeing = unconfirmed.filter(({ outcome }) => outcome === result.outcome);
     if (agreeing.length < agreeingAttempts && unconfirmed.length < attemptsMax) continue;

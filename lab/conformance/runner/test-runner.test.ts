@@ -78,6 +78,13 @@ test('without confirmation, one attempt is final', async () => {
   expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
 });
 
+test('with acceptsInconclusive, an unmet precondition is neither repeated nor a failure', async () => {
+  await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
+  const run = (...attempts: Attempt[]) => runner.run(scripted(attempts), { acceptsInconclusive: true });
+  expect(await run('unmet')).toMatchObject({ outcome: 'inconclusive' });
+  expect(await run('violation', 'violation')).toMatchObject({ outcome: 'failed' });
+});
+
 test('an interrupt ends the running test case, which is neither repeated nor reported', async () => {
   const interrupt = new AbortController();
   let attempts = 0;
