@@ -51,12 +51,12 @@ export default {
         'docs/mutants.long.test.ts',
         'docs/site.browser.long.test.ts',
       ],
+      exclusive: ['examples/hostile.long.test.ts'],
       longest: [
         'docs/mutants.long.test.ts',
         'docs/shell.long.test.ts',
         'lab/cli/new.long.test.ts',
         'lab/cli/jepsen.long.test.ts',
-        'examples/hostile.long.test.ts',
         'examples/ci.long.test.ts',
         'docs/course.long.test.ts',
         'lab/sim/playground/playground.browser.long.test.ts',

@@ -20,11 +20,12 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
 
   /**
    * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
-   * slowest files, which start first.
+   * slowest files, which start first. `exclusive` lists the files that saturate the CPU on purpose. They run last,
+   * one at a time.
    */
   constructor(globalConfig, context, options) {
     super(globalConfig, context, options);
-    const missing = [...options.computing, ...options.longest].filter(
+    const missing = [...options.computing, ...options.longest, ...options.exclusive].filter(
       (file) => !existsSync(join(globalConfig.rootDir, file)),
     );
     if (missing.length > 0)
@@ -46,9 +47,10 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
     const computes = (test) =>
       this.#options.computing.some((beginning) => pathOf(test).startsWith(beginning));
     const place = (test) => this.#options.longest.indexOf(pathOf(test)) + 1 || Infinity;
-    const ordered = tests.toSorted((one, other) =>
-      place(one) === place(other) ? 0 : place(one) - place(other),
-    );
+    const isExclusive = (test) => this.#options.exclusive.includes(pathOf(test));
+    const ordered = tests
+      .filter((test) => !isExclusive(test))
+      .toSorted((one, other) => (place(one) === place(other) ? 0 : place(one) - place(other)));
     const waiting = this.#waiting.runTests(
       ordered.filter((test) => !computes(test)),
       watcher,
@@ -58,5 +60,6 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
     // unaffected.
     setPriority(Math.min(getPriority() + nicer, nicest));
     await Promise.all([waiting, this.#computing.runTests(ordered.filter(computes), watcher, options)]);
+    for (const test of tests.filter(isExclusive)) await this.#waiting.runTests([test], watcher, options);
   }
 }
