@@ -10,6 +10,7 @@ import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/out
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import { describeSteps } from '../report/describe-steps.ts';
 import { createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
+import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { FailedResult, TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
@@ -112,32 +113,40 @@ async function search(
     const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
     return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
   };
-  const finished = new AbortController();
-  const stop = AbortSignal.any([signal, finished.signal]);
-  const isStopped = (): boolean => stop.aborted;
   const inconclusive: string[] = [];
   const passed: SearchResult['passed'][number][] = [];
   let started = 0;
   let failing: SearchResult['failing'];
-  const lane = async (): Promise<void> => {
-    while (!isStopped()) {
-      const seed = (firstSeed + started) % seedCount;
-      started += 1;
-      const scenario = await scenarioOf(seed);
-      const result = await runner.run(stepsCase(scenario, supply), {
-        signal: stop,
-        acceptsInconclusive: true,
-      });
-      if (result.outcome === 'failed') {
-        failing ??= { ...scenario, seed, result };
-        finished.abort();
-      } else if (result.outcome === 'passed' && result.unconfirmed === undefined)
-        passed.push(result.examined);
-      else if (!isStopped()) inconclusive.push(`seed ${seed}: ${describeDoubt(result)}`);
-    }
+  const isFinished = (): boolean => failing !== undefined || signal.aborted;
+  /** @returns true if the result was not recorded, because the sequence has to run again alone */
+  const runSeed = async (seed: number, stop: AbortSignal, isProvisional: boolean): Promise<boolean> => {
+    const scenario = await scenarioOf(seed);
+    const options = { signal: stop, acceptsInconclusive: true, isProvisional };
+    const result = await runner.run(stepsCase(scenario, supply), options);
+    if (isProvisional && wasSpoiledByStall(result)) return true;
+    if (result.outcome === 'failed') failing ??= { ...scenario, seed, result };
+    else if (result.outcome === 'passed' && result.unconfirmed === undefined) passed.push(result.examined);
+    else if (!stop.aborted) inconclusive.push(`seed ${seed}: ${describeDoubt(result)}`);
+    return false;
   };
-  // If one of the parallel loops throws, the others are stopped.
-  await Promise.all(Array.from({ length: atATime }, lane)).finally(() => finished.abort());
+  // A violation during a stall of the lab proves nothing, and the parallel sequences themselves can cause stalls.
+  // So the search pauses at such a violation, and reruns that sequence alone.
+  while (!isFinished()) {
+    const paused = new AbortController();
+    const stop = AbortSignal.any([signal, paused.signal]);
+    const suspects: number[] = [];
+    const lane = async (): Promise<void> => {
+      while (!stop.aborted) {
+        const seed = (firstSeed + started) % seedCount;
+        started += 1;
+        if (await runSeed(seed, stop, true)) suspects.push(seed);
+        if (failing !== undefined || suspects.length > 0) paused.abort();
+      }
+    };
+    // An error in one lane stops the others.
+    await Promise.all(Array.from({ length: atATime }, lane)).finally(() => paused.abort());
+    for (const seed of suspects) if (!isFinished()) await runSeed(seed, signal, false);
+  }
   return { passed, inconclusive, failing };
 }
 
