@@ -133,8 +133,7 @@ class Elections(Rules):
 
 class Replication(Rules):
     def test_an_entry_of_an_earlier_term_is_not_committed_by_counting(self) -> None:
-        """Figure 8: entry 2, from term 1, is stored on a majority but could still be overwritten.
-        """
+        """Figure 8: entry 2, from term 1, is stored on a majority but could still be overwritten."""
         self.node(1, term=1)
         self.lead()
         self.acknowledge("n2", 2)
