@@ -58,7 +58,9 @@ function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
 
 async function runSuite(folder: string, ...args: readonly string[]) {
   const { code, stdout } = await raftLab('rules', '--course', folder, '--json', ...args);
-  const json = JSON.parse(stdout) as { readonly answers: readonly { readonly outcome: string }[] };
+  const json = JSON.parse(stdout) as {
+    readonly answers: readonly { readonly outcome: string; readonly isAdvice?: boolean }[];
+  };
   return { code, results: json.answers };
 }
 
@@ -67,7 +69,9 @@ describe.each(skeletonYears)('the skeleton of %i', (year) => {
     const folder = await writeSolution(join(directory, String(year)), { year });
     expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
     const { code, results } = await runSuite(folder);
-    expect({ code, failed: results.filter(({ outcome }) => outcome === 'broken') }).toEqual({
+    // Advisory test cases are reported as hints, and do not fail the suite.
+    const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
+    expect({ code, failed }).toEqual({
       code: 0,
       failed: [],
     });

@@ -39,7 +39,9 @@ function runSuite(folder: string, ...args: readonly string[]) {
     encoding: 'utf8',
     maxBuffer: Infinity,
   });
-  const json = JSON.parse(stdout) as { readonly answers: readonly { readonly outcome: string }[] };
+  const json = JSON.parse(stdout) as {
+    readonly answers: readonly { readonly outcome: string; readonly isAdvice?: boolean }[];
+  };
   return { status, results: json.answers };
 }
 
@@ -47,7 +49,9 @@ testWithGo(
   'the solution passes the conformance tests',
   () => {
     const { status, results } = runSuite(course);
-    expect({ status, failed: results.filter(({ outcome }) => outcome === 'broken') }).toEqual({
+    // Advisory test cases are reported as hints, and do not fail the suite.
+    const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
+    expect({ status, failed }).toEqual({
       status: 0,
       failed: [],
     });
