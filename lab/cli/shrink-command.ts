@@ -10,6 +10,7 @@ import type { SingleNode } from '../conformance/runner/node-launcher.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { clusterKindForSuite } from '../conformance/runner/test-node.ts';
 import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
+import { failedRun } from '../conformance/shrink/failed-run.ts';
 import {
   reproducerOfCase,
   shrinkCandidates,
@@ -71,7 +72,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
   return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) =>
-    shrinkRun(await judgeStored({ plan, history }, folder), node, limits),
+    shrinkRun(failedRun(await judgeStored({ plan, history }, folder)), node, limits),
   );
 }
 

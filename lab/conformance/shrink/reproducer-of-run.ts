@@ -43,13 +43,15 @@ export async function reproducerOfRun(
   node: SingleNode,
   { file, again = replayCommand(file), record, signal, logLine, onError = logLine }: ReproducerOfRunOptions,
 ): Promise<ReproducerInfo | undefined> {
-  if (signal.aborted || typeof failedRun(judgement) === 'string') return undefined;
+  if (signal.aborted) return undefined;
+  const run = failedRun(judgement);
+  if (typeof run === 'string') return undefined;
   logLine(`FAIL ${headline(judgement).en}`);
   logLine(
     `Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
   );
   try {
-    const shrunk = await shrinkRun(judgement, node, { record, signal, timeLimitMs });
+    const shrunk = await shrinkRun(run, node, { record, signal, timeLimitMs });
     if ('reason' in shrunk) {
       logLine(describeNoReproducer(shrunk));
       return undefined;

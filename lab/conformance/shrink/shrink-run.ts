@@ -1,5 +1,4 @@
 /** Searches for a scenario that reproduces a failure, by trying scenarios against a real node. */
-import type { Judgement } from '../../check/verdict.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import type { CheckName } from '../harness/outcome.ts';
@@ -9,7 +8,7 @@ import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, type Candidate } from './candidates.ts';
-import { failedRun } from './failed-run.ts';
+import type { FailedRun, Unshrinkable } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import type { NoReproducer } from './no-reproducer.ts';
 import { commonSupply, replayWith } from './replay-with.ts';
@@ -40,11 +39,10 @@ export interface ShrinkRunOptions {
  * cooperate
  */
 export async function shrinkRun(
-  judgement: Judgement,
+  run: FailedRun | Unshrinkable,
   node: SingleNode,
   options: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
-  const run = failedRun(judgement);
   return typeof run === 'string'
     ? { reason: run }
     : shrinkCandidates(candidatesOf(run), run.violations, node, options);
