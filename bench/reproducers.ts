@@ -20,6 +20,7 @@ import type { NodeChoice } from '../lab/cluster/choose-cluster.ts';
 import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
 import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
 import { NodeLauncher } from '../lab/conformance/runner/node-launcher.ts';
+import { isHandwritten } from '../lab/conformance/steps/steps.ts';
 import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
 import { chooseNode } from '../lab/course/choose-node.ts';
 import { home, median, writeResults } from './session.ts';
@@ -98,8 +99,7 @@ async function replayOutcomes(reproducer: Reproducer, choice: Choice): Promise<r
   await using nodes = await NodeLauncher.prepare({ ...node, env: {} });
   await using runner = new TestRunner(nodes);
   // Each call of `replay` does the same as `raft-lab replay --times 1`.
-  const replay = () =>
-    runner.run(testCaseOf(reproducer), { confirms: reproducer.steps[0]?.do === 'question' });
+  const replay = () => runner.run(testCaseOf(reproducer), { confirms: isHandwritten(reproducer) });
   const outcomes: string[] = [];
   while (outcomes.length < replays) {
     const isLoaded = choice.mutant === undefined && outcomes.length > 0;
@@ -117,7 +117,7 @@ async function measureReproducer(reproducer: Reproducer, mutant: string) {
   if (options['correct-nodes'])
     for (const node of correctNodes) correctOutcomes.push(...(await replayOutcomes(reproducer, node)));
   const { steps, mistake: violation } = reproducer;
-  const isTestCase = steps[0]?.do === 'question';
+  const isTestCase = isHandwritten(reproducer);
   return { steps: steps.length, violation, isTestCase, mutantOutcomes, correctOutcomes };
 }
 

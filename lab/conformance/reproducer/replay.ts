@@ -6,7 +6,7 @@ import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
-import { missingFeature, type Scenario } from '../steps/steps.ts';
+import { isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
 
 interface ReplayOptions {
@@ -57,13 +57,12 @@ export async function replayOn(
   { times = defaultReplays, signal }: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
   const testCase = testCaseOf(scenario);
-  const isHandwritten = scenario.steps[0]?.do === 'question';
   await using runner = new TestRunner(target);
   const failed = new AbortController();
   const stop = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
   const results = await Promise.all(
-    Array.from({ length: isHandwritten ? 1 : times }, async () => {
-      const result = await runner.run(testCase, { signal: stop, confirms: isHandwritten });
+    Array.from({ length: isHandwritten(scenario) ? 1 : times }, async () => {
+      const result = await runner.run(testCase, { signal: stop, confirms: isHandwritten(scenario) });
       if (result.outcome === 'failed') failed.abort();
       return result;
     }),

@@ -4,7 +4,7 @@ import { testCaseOf } from '../reproducer/replay.ts';
 import { failIfRequired } from '../runner/run-case.ts';
 import type { TestRunner } from '../runner/test-runner.ts';
 import { stepsCase, supplyFor } from '../steps/steps-case.ts';
-import type { Scenario } from '../steps/steps.ts';
+import { isHandwritten, type Scenario } from '../steps/steps.ts';
 import type { SearchOptions } from './search.ts';
 import { throttled } from './throttle.ts';
 
@@ -40,7 +40,7 @@ export function replayWith(
     const once = { signal, confirms: false, isProvisional: true };
     // For a handwritten test case, the runner normally reports a crash as a violation of that case's Raft
     // rule. The search may be looking for a crash, so `otherChecks` makes the runner report it as a crash.
-    if (scenario.steps[0]?.do === 'question')
+    if (isHandwritten(scenario))
       return failIfRequired(await runner.run({ ...testCaseOf(scenario), otherChecks: violations }, once));
     // To confirm a scenario, run exactly the test case that `raft-lab replay` will run. That test case does
     // not use the shared `supply`, so the lab may have to record the node's log entries again.

@@ -2,7 +2,7 @@
  * Shrinks a failing scenario by delta debugging: removes every step that is not needed to trigger the bug.
  */
 import { withoutVoidSteps } from '../reproducer/reproducer.ts';
-import type { Step, StepOf } from '../steps/steps.ts';
+import { isHandwritten, type Step, type StepOf } from '../steps/steps.ts';
 import { failsReliably } from './confirm.ts';
 import { race } from './race.ts';
 import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
@@ -50,7 +50,7 @@ export async function shrink(
  */
 async function minimize(first: FailingScenario, options: SearchOptions): Promise<readonly FailingScenario[]> {
   // A handwritten test case cannot be shrunk.
-  if (first.scenario.steps[0]?.do === 'question') return [first];
+  if (isHandwritten(first.scenario)) return [first];
   const shrinker = new Shrinker(first, options);
   await shrinker.keepSuffix();
   await shrinker.removeSteps();

@@ -144,6 +144,11 @@ export interface Scenario {
   readonly steps: readonly Step[];
 }
 
+/** Returns whether the scenario names a handwritten test case, instead of listing steps. */
+export function isHandwritten({ steps }: Scenario): boolean {
+  return steps[0]?.do === 'question';
+}
+
 const needs: Partial<Record<Step['do'], Feature>> = {
   behind: 'snapshot',
   snapshot: 'snapshot',
