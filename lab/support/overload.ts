@@ -64,6 +64,18 @@ const calibratedFactorMax = 4;
 export const jobAttemptsMax = 3;
 
 /**
+ * How many times the shrinker attempts a replay if stalls of the lab's process keep making it inconclusive. Retrying
+ * is worthwhile, because these attempts end quickly and have probably triggered the bug.
+ */
+export const stalledReplayAttemptsMax = 5;
+
+/**
+ * How many times the shrinker attempts a replay if it keeps timing out on an overloaded machine. The number is low,
+ * because each attempt waits for a whole timeout.
+ */
+export const timedOutReplayAttemptsMax = 2;
+
+/**
  * The retry schedules of `confirm`. Each array has one entry per attempt: the factor by which that attempt
  * multiplies its time limits.
  */

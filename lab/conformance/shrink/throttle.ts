@@ -3,21 +3,12 @@
  * process. After a stall, the lab cannot be sure in which order messages arrived, so a replay whose result
  * depends on that order is inconclusive.
  */
+import { stalledReplayAttemptsMax, timedOutReplayAttemptsMax } from '../../support/overload.ts';
 import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { SearchOptions } from './search.ts';
 
 type Replay = SearchOptions['replay'];
 
-/**
- * How many times a replay is attempted if stalls of the lab's process keep making it inconclusive. Retrying
- * is worthwhile, because these attempts end quickly and have probably triggered the bug.
- */
-const stalledAttemptsMax = 5;
-/**
- * How many times a replay is attempted if it keeps timing out on an overloaded machine. The number is low,
- * because each attempt waits for a whole timeout.
- */
-const timedOutAttemptsMax = 2;
 /** How much the concurrency limit grows after each replay that was not affected by a stall. */
 const growth = 1 / 4;
 
@@ -66,7 +57,8 @@ export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): 
     for (let attempts = 1; ; attempts += 1) {
       const result = await attempt(...call);
       if (result.outcome !== 'inconclusive' || !result.wasOverloaded) return result;
-      if (attempts >= (wasSpoiledByStall(result) ? stalledAttemptsMax : timedOutAttemptsMax)) return result;
+      if (attempts >= (wasSpoiledByStall(result) ? stalledReplayAttemptsMax : timedOutReplayAttemptsMax))
+        return result;
     }
   };
 }
