@@ -3,40 +3,40 @@ import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import { toStoredReplayResult, type StoredReplayResult } from '../conformance/runner/stored-result.ts';
+import type { CheckName } from '../conformance/harness/outcome.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
 import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
 
 /** The result of `replayReproducer`, for `toPassReproducer`. */
 export class ReproducerResult {
   readonly #test: Reproducer;
-  readonly #result: StoredReplayResult;
-  readonly #report: string;
+  readonly #result: TestResult<CheckName>;
 
-  constructor(test: Reproducer, result: StoredReplayResult, report: string) {
+  constructor(test: Reproducer, result: TestResult<CheckName>) {
     this.#test = test;
     this.#result = result;
-    this.#report = report;
   }
 
   /** `failed` if the node still has the bug, and `inconclusive` if the steps could not be run. */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return ({ kept: 'passed', broken: 'failed', undecided: 'inconclusive' } as const)[this.#result.outcome];
+    const { outcome } = this.#result;
+    return outcome === 'skipped' ? 'inconclusive' : outcome;
   }
 
   /** @deprecated Use `outcome`. */
-  get verdict(): StoredReplayResult['outcome'] {
-    return this.#result.outcome;
+  get verdict(): 'kept' | 'broken' | 'undecided' {
+    return ({ passed: 'kept', failed: 'broken', inconclusive: 'undecided' } as const)[this.outcome];
   }
 
   /**
    * Why a step was skipped, if one was. The outcome is then `inconclusive`, which fails `toPassReproducer`.
    */
   get skipped(): Skip | undefined {
-    return this.#result.outcome === 'undecided' ? this.#result.skipped : undefined;
+    return this.#result.outcome === 'skipped' ? this.#result.skipped : undefined;
   }
 
   toString(): string {
-    return `${renderSteps(this.#test)}\n${this.#report}`;
+    return `${renderSteps(this.#test)}\n${renderReplay(this.#result, this.#result.ms)}`;
   }
 }
 
@@ -50,5 +50,5 @@ export async function replayReproducer(
 ): Promise<ReproducerResult> {
   const test = await readReproducer(file);
   const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
-  return new ReproducerResult(test, toStoredReplayResult(result), renderReplay(result, result.ms));
+  return new ReproducerResult(test, result);
 }

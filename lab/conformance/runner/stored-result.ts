@@ -1,10 +1,10 @@
 /**
  * Converts results to the format of `rules.json` and the Jest API. That format keeps the field names and
- * values of earlier releases. No other module uses those old names.
+ * values of earlier releases.
  */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
-import { describeInconclusive, type CheckName, type SkipCause } from '../harness/outcome.ts';
+import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { FuzzSummary } from './suite-result.ts';
@@ -45,20 +45,6 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
       }
   );
 
-/** The result of a replayed reproducer in `SmallTestResult`. */
-export type StoredReplayResult = StoredRun &
-  (
-    | { readonly outcome: 'kept'; readonly examined: Examined }
-    | {
-        readonly outcome: 'broken';
-        readonly mistake: CheckName;
-        readonly seen: string;
-        readonly steps: number;
-        readonly isProved: boolean;
-      }
-    | { readonly outcome: 'undecided'; readonly why: string; readonly skipped?: Skip }
-  );
-
 export function toStoredCaseResult(result: TestResult): StoredCaseResult {
   const common = { question: result.testCase, ms: result.ms, conversation: result.transcript };
   switch (result.outcome) {
@@ -96,29 +82,6 @@ function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
   if (result.outcome === 'passed') return { outcome: 'kept', examined: result.examined };
   const { skipped, skipCause } = result;
   return { outcome: 'not-asked', why: skipped.reason, skipped, skipCause };
-}
-
-export function toStoredReplayResult(result: TestResult<CheckName>): StoredReplayResult {
-  const common = { ms: result.ms, conversation: result.transcript };
-  switch (result.outcome) {
-    case 'passed':
-      return { ...common, outcome: 'kept', examined: result.examined };
-    case 'failed': {
-      const { rule, seen, stepsRun, isTimingIndependent } = result;
-      return {
-        ...common,
-        outcome: 'broken',
-        mistake: rule,
-        seen,
-        steps: stepsRun,
-        isProved: isTimingIndependent,
-      };
-    }
-    case 'skipped':
-      return { ...common, outcome: 'undecided', why: result.skipped.reason, skipped: result.skipped };
-    case 'inconclusive':
-      return { ...common, outcome: 'undecided', why: describeInconclusive(result) };
-  }
 }
 
 /** Converts the fuzzing summary to the form in which `rules.json` stores it, in the field `conversations`. */
