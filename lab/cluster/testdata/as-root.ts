@@ -8,5 +8,5 @@ export function describeAsRoot(name: string, cases: () => void): void {
     return;
   }
   process.stderr.write(`\nSKIPPED: "${name}" did not run, since only root can give files and processes to other users.\n\n`);
-  describe.skip(name, cases);
+  describe.skip(name, cases); // These tests need root.
 }

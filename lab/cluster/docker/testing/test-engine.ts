@@ -27,7 +27,7 @@ export async function describeWithEngine(): Promise<(name: string, cases: Contai
   } catch (error) {
     if (!(error instanceof LabError) || process.env[modeVariable] === 'required') throw error;
     process.stderr.write(`\nSKIPPED: container tests did not run. ${error.message}\n\n`);
-    return (name, cases) => describe.skip(name, () => cases('none'));
+    return (name, cases) => describe.skip(name, () => cases('none')); // No container engine is available.
   }
 }
 
