@@ -51,7 +51,7 @@ export default {
         'docs/mutants.long.test.ts',
         'docs/site.browser.long.test.ts',
       ],
-      exclusive: ['examples/hostile.long.test.ts'],
+      exclusive: ['lab/cli/ordinary-user-jepsen.long.test.ts', 'examples/hostile.long.test.ts'],
       longest: [
         'docs/mutants.long.test.ts',
         'docs/shell.long.test.ts',

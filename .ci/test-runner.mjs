@@ -20,8 +20,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
 
   /**
    * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
-   * slowest files, which start first. `exclusive` lists the files that saturate the CPU on purpose. They run last,
-   * one at a time.
+   * slowest files, which start first. `exclusive` lists the files that need an idle machine, or
+   * saturate the CPU on purpose. They run last, one at a time.
    */
   constructor(globalConfig, context, options) {
     super(globalConfig, context, options);

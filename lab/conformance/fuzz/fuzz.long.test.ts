@@ -1,4 +1,7 @@
-/** Fuzzing with real processes: a correct node never fails, and mutants are caught. */
+/**
+ * Fuzzing with real processes: a correct node never fails, and mutants are caught. Shrinking has a time limit,
+ * so the size of a reproducer depends on the machine's load. fuzz.test.ts checks the size in virtual time.
+ */
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
@@ -29,16 +32,14 @@ test(
 );
 
 test(
-  'a node that votes for any log is caught, and the steps are shrunk',
+  'a node that votes for any log is caught',
   async () => {
     const { reproducer } = await search(limitMs / 2, 'votes-for-any-log');
-    expect(reproducer?.steps.length).toBeLessThanOrEqual(6);
+    expect(reproducer).toMatchObject({ mistake: 'votes-for-newer-logs' });
   },
   limitMs,
 );
 
-// This bug depends on timing, so shrinking may leave unnecessary steps. The test therefore does not check the
-// number of steps.
 test(
   'a leader that serves stale reads is caught',
   async () => {
