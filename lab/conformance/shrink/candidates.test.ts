@@ -50,17 +50,17 @@ test('a membership change is also tried without leaving the joint configuration'
   expect(tried).toContainEqual([true]);
 });
 
-test('the test cases of the main violation come first, then those of the other violations, then steps', () => {
+test('the test cases of the main violation come first, then related ones, then steps, then unrelated ones', () => {
   const run: FailedRun = {
     ...runOf([voteFor('n2', 'n1', 1)]),
-    violations: ['log-remembered', 'one-vote-a-term'],
+    violations: ['log-remembered', 'one-vote-a-term', 'snapshot-remembered'],
   };
   const kinds = candidatesOf(run).map((group) => [
     ...new Set(
       group.map(({ steps: [first] }) => (first?.do === 'question' ? caseNamed(first.name).rule : 'steps')),
     ),
   ]);
-  expect(kinds).toEqual([['log-remembered'], ['one-vote-a-term'], ['steps'], []]);
+  expect(kinds).toEqual([['log-remembered'], ['snapshot-remembered'], ['steps'], ['one-vote-a-term']]);
 });
 
 test('if no test case is about the violation, all of them are tried after the steps', () => {

@@ -6,6 +6,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { scenarioOfCase, votersMin } from '../reproducer/reproducer.ts';
 import { missingFeature, type Scenario, type Step } from '../steps/steps.ts';
 import type { FailedRun } from './failed-run.ts';
+import { areRelated } from './same-violation.ts';
 import { stepsOfRun } from './steps-of-run.ts';
 
 export interface Candidate extends Scenario {
@@ -18,7 +19,7 @@ export interface Candidate extends Scenario {
 
 /**
  * A failed run may have violated several rules. The search first tries the test cases for the main rule, and
- * then at most this many test cases for the other rules. Any further test cases are postponed to the end, to
+ * then at most this many test cases for related rules. Any further test cases are postponed to the end, to
  * leave time for replaying excerpts of the run.
  */
 const earlyCasesMax = 50;
@@ -34,11 +35,17 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
   );
   const casesAbout = (violation: CheckName): readonly TestCase[] =>
     cases.filter(({ rule }) => rule === violation);
-  const [main = [], ...others] = run.violations.map(casesAbout);
-  const secondary = roundRobin(others);
+  const [mainViolation, ...others] = run.violations;
+  if (mainViolation === undefined) return [];
+  const main = casesAbout(mainViolation);
+  const isRelated = (violation: CheckName): boolean => areRelated(mainViolation, violation);
+  const secondary = roundRobin(others.filter(isRelated).map(casesAbout));
+  // The run's other violations may come from another bug, so their test cases are the last resort.
+  const unrelated = others.filter((violation) => !isRelated(violation)).flatMap(casesAbout);
   // If no test case targets any of the violated rules, try all test cases. The harness checks some rules in
   // every test case, so an unrelated test case may still trigger the bug.
-  const late = main.length + secondary.length === 0 ? cases : secondary.slice(earlyCasesMax);
+  const late =
+    main.length + secondary.length === 0 ? cases : [...secondary.slice(earlyCasesMax), ...unrelated];
   return [
     main.map(scenarioOfCase),
     secondary.slice(0, earlyCasesMax).map(scenarioOfCase),

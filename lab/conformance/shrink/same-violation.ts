@@ -144,3 +144,15 @@ export function sameViolations({
 export function withCauses(violation: CheckName): readonly CheckName[] {
   return [...new Set([violation, ...(causes[violation] ?? [])])];
 }
+
+/**
+ * Returns whether one bug is likely to explain both violations: one is a possible cause of the other, or both
+ * stand for the same property of a run.
+ */
+export function areRelated(one: CheckName, other: CheckName): boolean {
+  return (
+    withCauses(one).includes(other) ||
+    withCauses(other).includes(one) ||
+    Object.values(violationsOfProperty).some((checks) => checks.includes(one) && checks.includes(other))
+  );
+}

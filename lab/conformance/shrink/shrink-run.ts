@@ -12,6 +12,7 @@ import type { FailedRun, Unshrinkable } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import type { NoReproducer } from './no-reproducer.ts';
 import { commonSupply, replayWith } from './replay-with.ts';
+import { areRelated } from './same-violation.ts';
 
 export interface Shrunk {
   readonly reproducer: Reproducer;
@@ -43,9 +44,21 @@ export async function shrinkRun(
   node: SingleNode,
   options: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
-  return typeof run === 'string'
-    ? { reason: run }
-    : shrinkCandidates(candidatesOf(run), run.violations, node, options);
+  if (typeof run === 'string') return { reason: run };
+  const shrunk = await shrinkCandidates(candidatesOf(run), run.violations, node, options);
+  return 'reason' in shrunk ? shrunk : { ...shrunk, reproducer: labelled(shrunk.reproducer, run) };
+}
+
+/**
+ * A reproducer may show any violation of the run. If that is not the violation in the run's headline, adds a
+ * sentence that says so. Otherwise a user would fix the reproducer's bug and expect the run to pass.
+ */
+export function labelled(reproducer: Reproducer, { violations }: Pick<FailedRun, 'violations'>): Reproducer {
+  const { mistake, seen } = reproducer;
+  const [main] = violations;
+  if (main === undefined || mistake === undefined || areRelated(main, mistake)) return reproducer;
+  const note = `a second violation of the run, "${mistake}"; the first, "${main}", may be a separate bug`;
+  return { ...reproducer, seen: `${seen} (${note})` };
 }
 
 /**
