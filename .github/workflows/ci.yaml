@@ -33,3 +33,10 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v6
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
+  action:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./
+        with: { run: test --cluster process --nodes 3 --time 30, sudo: true }

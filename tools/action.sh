@@ -1,0 +1,99 @@
+#!/usr/bin/env bash
+# The steps of the GitHub Action in action.yml. Usage: tools/action.sh locate | install | run
+set -euo pipefail
+root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
+
+# Ubuntu 24.04 sets this to 1, which denies ordinary users the namespaces that adapters need.
+userns_setting=kernel.apparmor_restrict_unprivileged_userns
+# GitHub drops a step's summary if it exceeds 1 MiB.
+summary_bytes_max=1000000
+output_lines_max=60
+
+usage_error() {
+  echo "::error title=Raft Lab::$1"
+  exit 64
+}
+
+set_output() {
+  echo "$1=$2" >>"$GITHUB_OUTPUT"
+}
+
+# The action is unpacked outside the workspace, where the hashFiles expression cannot read it.
+locate() {
+  local hash
+  hash="$(cat "$root/package-lock.json" "$root/Makefile" | sha256sum)"
+  set_output packages "$root/node_modules"
+  set_output cache-key "raft-lab-$RUNNER_OS-$RUNNER_ARCH-${hash%% *}"
+}
+
+install() {
+  # The cache key covers the lock file, so a restored install is current although its stamp files are older.
+  if [[ ${CACHE_HIT:-} == true ]]; then touch "$root"/node_modules/.installed*; fi
+  make --silent --directory "$root" node_modules/.installed
+}
+
+allow_user_namespaces() {
+  [[ $(sysctl -n "$userns_setting" 2>/dev/null) == 1 ]] || return 0
+  if sudo -n sysctl -q "$userns_setting=0"; then
+    # A self-hosted runner outlives the job.
+    trap 'sudo -n sysctl -q "$userns_setting=1"' EXIT
+  else
+    echo "::warning title=Raft Lab::Cannot set $userns_setting=0 without sudo. A run with --adapter will not start."
+  fi
+}
+
+# Prints the summaries that the lab wrote. Without any, as after a usage error, prints the end of its output.
+summarize() {
+  local reports=$1 exit_code=$2 summaries
+  shopt -s nullglob
+  summaries=("$reports"/summary.m[d] "$reports"/*/summary.md)
+  if ((${#summaries[@]} > 0)); then
+    awk 'FNR == 1 && NR > 1 { print "" } { print }' "${summaries[@]}"
+    return
+  fi
+  printf '## raft-lab exited with code %s\n\n' "$exit_code"
+  tail -n "$output_lines_max" "$reports/output.txt" | sed 's/^/    /'
+}
+
+run() {
+  local arguments=() as_root=() reports exit_code=0
+  # The input is shell text, like the `run` of any other step, so quotes, variables and globs work.
+  bash -n <<<"arguments=(${INPUT_RUN:-}
+)" || usage_error 'The input "run" must be the arguments of one command. Check its quotes.'
+  eval "arguments=(${INPUT_RUN:-}
+)"
+  ((${#arguments[@]} > 0)) || usage_error 'The input "run" is empty. Set it to, for example: test --cmd ./my-node'
+  case ${INPUT_SUDO:-false} in
+    true) as_root=(sudo -n --preserve-env env "PATH=$PATH") ;;
+    false) allow_user_namespaces ;;
+    *) usage_error "The input \"sudo\" must be true or false, but is $INPUT_SUDO." ;;
+  esac
+
+  reports="$(mktemp -d "$RUNNER_TEMP/raft-lab.XXXXXX")"
+  # Nodes may run under other accounts, and their files are in this folder.
+  chmod 755 "$reports"
+  if [[ ${arguments[0]} == test || ${arguments[0]} == rules ]]; then
+    local argument
+    for argument in "${arguments[@]}"; do
+      [[ $argument != --out && $argument != --out=* ]] ||
+        usage_error 'Remove --out from the input "run". The output "reports" names the folder with the reports.'
+    done
+    arguments+=(--out "$reports")
+  fi
+  set_output reports "$reports"
+
+  "${as_root[@]}" env RAFT_LAB_COMMAND=raft-lab "$root/raft-lab" "${arguments[@]}" 2>&1 |
+    tee "$reports/output.txt" || exit_code=$?
+
+  if ((${#as_root[@]} > 0)); then sudo -n chown -R "$(id -u):$(id -g)" "$reports"; fi
+  # The upload would follow this symlink, and contain the run twice.
+  rm -f "$reports/latest"
+  head -c "$summary_bytes_max" <(summarize "$reports" "$exit_code") >>"$GITHUB_STEP_SUMMARY"
+  set_output exit-code "$exit_code"
+  exit "$exit_code"
+}
+
+case ${1:-} in
+  locate | install | run) "$1" ;;
+  *) usage_error "Expected locate, install or run, but got \"${1:-}\"." ;;
+esac
