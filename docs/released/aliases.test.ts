@@ -6,9 +6,9 @@
 import { expect, jest, test } from '@jest/globals';
 import * as lab from '../../lab/index.ts';
 import * as labJest from '../../lab/jest/index.ts';
-import { ConformanceResults } from '../../lab/jest/run-conformance-tests.ts';
-import { choiceFrom } from '../../lab/jest/settings.ts';
-import { TestCluster } from '../../lab/jest/test-cluster.ts';
+import { ConformanceResults } from '../../lab/testkit/run-conformance-tests.ts';
+import { choiceFrom } from '../../lab/testkit/settings.ts';
+import { TestCluster } from '../../lab/testkit/test-cluster.ts';
 
 const member = (object: object, name: string): unknown => Reflect.get(object, name);
 

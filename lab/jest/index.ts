@@ -11,16 +11,16 @@ export {
   runConformanceTests,
   type ConformanceResults,
   type ConformanceSettings,
-} from './run-conformance-tests.ts';
-export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
+} from '../testkit/run-conformance-tests.ts';
+export { replayReproducer, type ReproducerResult } from '../testkit/replay-reproducer.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';
 export type { RunMatchers } from './matchers.ts';
-export type { RunHistory } from './run-history.ts';
-export { runPlan, type PlanSettings } from './run-plan.ts';
-export { runWorkload, type WorkloadSettings } from './run-workload.ts';
-export type { NodeSettings } from './settings.ts';
-export { startCluster, type ClusterSettings } from './start-cluster.ts';
-export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
+export type { RunHistory } from '../testkit/run-history.ts';
+export { runPlan, type PlanSettings } from '../testkit/run-plan.ts';
+export { runWorkload, type WorkloadSettings } from '../testkit/run-workload.ts';
+export type { NodeSettings } from '../testkit/settings.ts';
+export { startCluster, type ClusterSettings } from '../testkit/start-cluster.ts';
+export type { PartitionOptions, Targets, TestCluster } from '../testkit/test-cluster.ts';
 
 // Former names of the exports, kept so that tests written for an earlier release still work.
 export {
@@ -30,13 +30,13 @@ export {
   type ConformanceResults as RuleAnswers,
   /** @deprecated Use `ConformanceSettings`. */
   type ConformanceSettings as RulesSettings,
-} from './run-conformance-tests.ts';
+} from '../testkit/run-conformance-tests.ts';
 export {
   /** @deprecated Use `replayReproducer`. */
   replayReproducer as playSmallTest,
   /** @deprecated Use `ReproducerResult`. */
   type ReproducerResult as SmallTestResult,
-} from './replay-reproducer.ts';
+} from '../testkit/replay-reproducer.ts';
 export type {
   /** @deprecated Use `ActiveFault`. */
   ActiveFault as InForce,

@@ -7,7 +7,7 @@ import { cutBetween, RunBuilder } from '../check/testdata/run-builder.ts';
 import { judge } from '../check/verdict.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import './index.ts';
-import { RunHistory } from './run-history.ts';
+import { RunHistory } from '../testkit/run-history.ts';
 
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' };
 const nodes = ['n1', 'n2', 'n3'];

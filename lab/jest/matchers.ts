@@ -4,10 +4,10 @@ import { usage } from '../support/lab-error.ts';
 import { inconclusive, requiredProperty, type PropertyResult } from '../check/property.ts';
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
-import { ConformanceResults } from './run-conformance-tests.ts';
-import { describeFailure } from './describe-failure.ts';
-import { ReproducerResult } from './replay-reproducer.ts';
-import { RunHistory } from './run-history.ts';
+import { ConformanceResults } from '../testkit/run-conformance-tests.ts';
+import { describeFailure } from '../testkit/describe-failure.ts';
+import { ReproducerResult } from '../testkit/replay-reproducer.ts';
+import { RunHistory } from '../testkit/run-history.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
