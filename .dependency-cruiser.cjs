@@ -12,6 +12,7 @@ const layers = [
   'conformance',
   'sim',
   'grade',
+  'testkit',
   'jest',
   'cli',
 ];

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import ts from 'typescript';
 import { parse } from 'yaml';
 import * as z from 'zod';
@@ -33,6 +33,7 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 const packages = {
   'raft-lab': 'lab/index.ts',
+  'raft-lab/testkit': 'lab/testkit/index.ts',
   'raft-lab/jest': 'lab/jest/index.ts',
   'porcupine-ts': 'checker/index.ts',
   'porcupine-ts/workers': 'checker/workers/index.ts',
@@ -125,7 +126,10 @@ function matchers(): string[] {
 
 function exportsOf(file: string): string[] {
   const source = ts.createSourceFile(file, read(file), ts.ScriptTarget.Latest);
-  return source.statements.filter(ts.isExportDeclaration).flatMap(({ exportClause, isTypeOnly }) => {
+  const declarations = source.statements.filter(ts.isExportDeclaration);
+  return declarations.flatMap(({ exportClause, isTypeOnly, moduleSpecifier }) => {
+    if (exportClause === undefined && moduleSpecifier !== undefined && ts.isStringLiteral(moduleSpecifier))
+      return exportsOf(join(dirname(file), moduleSpecifier.text));
     if (exportClause === undefined || !ts.isNamedExports(exportClause))
       throw new TypeError(`${file} must name each of its exports`);
     return exportClause.elements.map((each) => {

@@ -1,13 +1,14 @@
 /** The Jest matchers for histories, conformance tests and reproducers. */
 import { expect } from '@jest/globals';
 import { usage } from '../support/lab-error.ts';
-import { inconclusive, requiredProperty, type PropertyResult } from '../check/property.ts';
-import { recoversFrom } from '../check/properties/recovers.ts';
-import { twoLeaders } from '../check/properties/status/one-leader.ts';
-import { ConformanceResults } from '../testkit/run-conformance-tests.ts';
-import { describeFailure } from '../testkit/describe-failure.ts';
+import {
+  checkLinearizable,
+  checkOneLeaderPerTerm,
+  checkRecoversWithin,
+  type TestOutcome,
+} from '../testkit/history-checks.ts';
 import { ReproducerResult } from '../testkit/replay-reproducer.ts';
-import { RunHistory } from '../testkit/run-history.ts';
+import { ConformanceResults } from '../testkit/run-conformance-tests.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
@@ -39,56 +40,15 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
-/**
- * Properties that must pass for a run to prove anything: the lab worked, no node crashed, and the faults took
- * effect.
- */
-const preconditions = ['lab', 'alive', 'coverage'] as const;
-
-/**
- * Implements a Jest matcher for one property of a run. A violation of the property is always reported. A pass
- * counts only if the `preconditions` passed too. Otherwise the result is inconclusive.
- */
-function matcher(
-  name: string,
-  isNot: boolean,
-  received: unknown,
-  propertyOf: (run: RunHistory) => PropertyResult,
-): MatcherResult {
-  const run = historyIn(name, received);
-  const property = propertyOf(run);
-  const result = (pass: boolean, prefix: string, properties: readonly PropertyResult[]): MatcherResult => ({
-    pass,
-    message: () =>
-      `expect(history)${isNot ? '.not' : ''}.${name}\n\n${prefix}${describeFailure(run, properties)}`,
-  });
-  if (property.verdict === 'fail') return result(false, '', [property]);
-  const needed = [...preconditions.flatMap((precondition) => run.property(precondition) ?? []), property];
-  const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
-  // Jest inverts `pass` under `.not`, so returning `isNot` fails the test in both cases.
-  if (doubtful.length > 0) return result(isNot, 'inconclusive: ', doubtful);
-  return result(true, 'but the property holds.\n\n', [property]);
-}
-
-function historyIn(matcherName: string, received: unknown): RunHistory {
-  if (received instanceof RunHistory) return received;
-  const hint = received instanceof Promise ? 'a promise: await it first' : typeof received;
-  throw usage(`${matcherName} expects the result of runWorkload or runPlan, but received ${hint}.`);
-}
-
 expect.extend({
   toBeLinearizable(this: MatcherContext, received: unknown) {
-    return matcher('toBeLinearizable()', this.isNot === true, received, linearizableIn);
+    return match(this, 'history', 'toBeLinearizable()', checkLinearizable(received));
   },
   toHaveOneLeaderPerTerm(this: MatcherContext, received: unknown) {
-    return matcher('toHaveOneLeaderPerTerm()', this.isNot === true, received, ({ judgement }) =>
-      oneLeaderPerTerm(judgement.facts),
-    );
+    return match(this, 'history', 'toHaveOneLeaderPerTerm()', checkOneLeaderPerTerm(received));
   },
   toRecoverWithin(this: MatcherContext, received: unknown, ms: number) {
-    return matcher(`toRecoverWithin(${ms})`, this.isNot === true, received, ({ judgement }) =>
-      recoversWithin(ms)(judgement.facts),
-    );
+    return match(this, 'history', `toRecoverWithin(${ms})`, checkRecoversWithin(received, ms));
   },
   toPassConformanceTests,
   toPassReproducer,
@@ -99,48 +59,22 @@ expect.extend({
 function toPassConformanceTests(this: MatcherContext, received: unknown): MatcherResult {
   if (!(received instanceof ConformanceResults))
     throw usage('toPassConformanceTests expects the awaited result of runConformanceTests.');
-  return matchOutcome('toPassConformanceTests()', this.isNot === true, received);
+  return match(this, 'result', 'toPassConformanceTests()', received);
 }
 
 function toPassReproducer(this: MatcherContext, received: unknown): MatcherResult {
   if (!(received instanceof ReproducerResult))
     throw usage('toPassReproducer expects the awaited result of replayReproducer.');
-  return matchOutcome('toPassReproducer()', this.isNot === true, received);
+  return match(this, 'result', 'toPassReproducer()', received);
 }
 
-function matchOutcome(
+function match(
+  { isNot = false }: MatcherContext,
+  subject: string,
   name: string,
-  isNot: boolean,
-  received: ConformanceResults | ReproducerResult,
+  result: TestOutcome,
 ): MatcherResult {
-  const { outcome } = received;
-  const pass = outcome === 'inconclusive' ? isNot : outcome === 'passed';
-  return { pass, message: () => `expect(result)${isNot ? '.not' : ''}.${name}\n\n${received.toString()}` };
+  // Jest inverts `pass` under `.not`, so `isNot` fails an inconclusive test in both cases.
+  const pass = result.outcome === 'inconclusive' ? isNot : result.outcome === 'passed';
+  return { pass, message: () => `expect(${subject})${isNot ? '.not' : ''}.${name}\n\n${result.toString()}` };
 }
-
-function linearizableIn(run: RunHistory): PropertyResult {
-  const property = run.property('linearizable');
-  if (property === undefined) throw new Error('every run must have the property "linearizable"');
-  return property;
-}
-
-/** Checks Election Safety (Raft §5.2), which is one of the checks in the property `status-promises`. */
-const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
-
-/**
- * Checks that the cluster recovers within `withinMs` after the last fault ends. The clock starts when that
- * fault ends, even if the workload continues for much longer.
- */
-const recoversWithin = (withinMs: number) =>
-  requiredProperty('recovers', 'liveness', (facts) => {
-    const healed = facts.history.findLast(
-      (event) => event.process === 'nemesis' && event.value.stage === 'over',
-    );
-    if (healed !== undefined) return recoversFrom(facts, healed.time, healed.index, withinMs);
-    return [
-      inconclusive(
-        'liveness',
-        'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
-      ),
-    ];
-  });

@@ -1,5 +1,5 @@
 /**
- * Builds the message of a failed matcher. It must be self-contained, because a CI log may be all that the
+ * Builds the message of a failed assertion. It must be self-contained, because a CI log may be all that the
  * reader has.
  */
 import { describeFault } from '../formats/plan/describe-fault.ts';

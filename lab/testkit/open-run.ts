@@ -1,6 +1,5 @@
-/** Prepares a run for a Jest test, with the same run folder, cluster and checks as on the command line. */
+/** Prepares a run for a user's test, with the same run folder, cluster and checks as on the command line. */
 import { join, relative } from 'node:path';
-import { expect } from '@jest/globals';
 import { chooseNode } from '../course/choose-node.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { createRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
@@ -11,6 +10,7 @@ import { skipLines } from '../results/report/skips.ts';
 import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';
+import { runningTest } from './running-test.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
 
 const labCommand = 'npx raft-lab';
@@ -68,7 +68,7 @@ const warned = new Set<string>();
 
 /**
  * Prints each skipped check on standard error, once per test file. Otherwise the user would not notice it,
- * because Jest shows no message for a passing test.
+ * because a test runner shows no message for a passing test.
  */
 function warnOfSkips(skipped: RunHistory['skipped']): void {
   for (const line of skipLines(skipped)) {
@@ -81,8 +81,7 @@ const nameCharactersMax = 60;
 
 /** Returns the name of the running test, reduced to characters that are safe in a folder name. */
 function nameOfTest(): string | undefined {
-  const { currentTestName = '' } = expect.getState();
-  const name = currentTestName
+  const name = (runningTest().name ?? '')
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .slice(0, nameCharactersMax)

@@ -1,4 +1,4 @@
-/** Replays a reproducer from a Jest test, as a regression test for a bug that was found earlier. */
+/** Replays a reproducer from a user's test, as a regression test for a bug that was found earlier. */
 import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';

@@ -1,4 +1,4 @@
-/** Runs the Raft conformance tests from a Jest test, against one real node with simulated peers. */
+/** Runs the Raft conformance tests from a user's test, against one real node with simulated peers. */
 import type { Skip } from '../support/check-outcome.ts';
 import { chooseNode, requireReadable } from '../course/choose-node.ts';
 import { usage } from '../support/lab-error.ts';
@@ -71,7 +71,7 @@ export async function runConformanceTests({
   await withNode(settings, async (node, signal) => {
     for await (const caseResult of testNode(node, { cases, signal })) results.push(caseResult);
   });
-  // Print the skipped test cases, because Jest shows no message for a passing test.
+  // Print the skipped test cases, because a test runner shows no message for a passing test.
   for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
   return new ConformanceResults(
     results.map(toStoredCaseResult),
@@ -81,7 +81,7 @@ export async function runConformanceTests({
 }
 
 /**
- * Builds the node and passes it to `work`, with a signal that aborts shortly before the Jest test times out.
+ * Builds the node and passes it to `work`, with a signal that aborts shortly before the test times out.
  */
 export async function withNode<Result>(
   { env = {}, ...node }: Omit<ConformanceSettings, 'only'>,

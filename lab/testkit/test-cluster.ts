@@ -153,7 +153,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Removes the cluster, as `await using` does at the end of its block. Jest cannot exit until the cluster is
+   * Removes the cluster, as `await using` does at the end of its block. The test process cannot exit until the cluster is
    * removed.
    */
   async stop(): Promise<void> {

@@ -1,38 +1,10 @@
 /**
- * Watches the timeout of the running Jest test. A run takes longer than Jest's default timeout of five
- * seconds, and Jest's own timeout message would not explain that. So the run is aborted shortly before the
- * timeout, with an error that states which timeout to set.
+ * Watches the timeout of the running test, if the test runner reveals it. A run takes longer than Jest's default
+ * timeout of five seconds, and Jest's own timeout message would not explain that. So the run is aborted shortly
+ * before the timeout, with an error that states which timeout to set.
  */
 import { LabError, usage } from '../support/lab-error.ts';
-
-interface JestState {
-  readonly currentlyRunningTest?: { readonly startedAt?: number | null; readonly timeout?: number } | null;
-  readonly testTimeout?: number;
-}
-
-/**
- * Returns the state that Jest's default runner stores under an unexported symbol, or undefined for other
- * runners.
- */
-function jestState(): JestState | undefined {
-  const symbol = Object.getOwnPropertySymbols(globalThis).find(
-    ({ description }) => description === 'JEST_STATE_SYMBOL',
-  );
-  return symbol === undefined ? undefined : (globalThis as Record<symbol, JestState | undefined>)[symbol];
-}
-
-interface TestTime {
-  readonly limitMs: number;
-  readonly leftMs: number;
-}
-
-function testTime(): TestTime | undefined {
-  const state = jestState();
-  const { startedAt, timeout } = state?.currentlyRunningTest ?? {};
-  const limitMs = timeout ?? state?.testTimeout;
-  if (typeof startedAt !== 'number' || limitMs === undefined) return undefined;
-  return { limitMs, leftMs: limitMs - (Date.now() - startedAt) };
-}
+import { runningTest, type TestTime } from './running-test.ts';
 
 /**
  * The time that a run needs in addition to its workload, on an idle machine: startup, recovery and final
@@ -52,7 +24,7 @@ const suggestedMarginMs = 60_000;
 
 /** @throws LabError `usage` if the test would time out before its workload ends */
 export function requireTime(workMs: number): void {
-  const time = testTime();
+  const time = runningTest().time;
   if (time !== undefined && time.leftMs < workMs + overheadMs)
     throw tooShort(
       time,
@@ -76,7 +48,7 @@ export function outOfTime(): Disposable & {
     controller.abort(error);
     reject(error);
   };
-  const time = testTime();
+  const time = runningTest().time;
   const reserveMs = Math.min(removalMsMax, (time?.limitMs ?? 0) / 5);
   const timer = time && setTimeout(expire, Math.max(0, time.leftMs - reserveMs), time).unref();
   return { signal: controller.signal, expired, [Symbol.dispose]: () => clearTimeout(timer) };

@@ -1,0 +1,86 @@
+/** The checks of a history that the assertions and the Jest matchers share. */
+import { inconclusive, requiredProperty, type PropertyResult } from '../check/property.ts';
+import { recoversFrom } from '../check/properties/recovers.ts';
+import { twoLeaders } from '../check/properties/status/one-leader.ts';
+import { usage } from '../support/lab-error.ts';
+import { describeFailure } from './describe-failure.ts';
+import { RunHistory } from './run-history.ts';
+
+/** The result of a check. `toString` returns the message for a test that expected another outcome. */
+export interface TestOutcome {
+  readonly outcome: 'passed' | 'failed' | 'inconclusive';
+  toString(): string;
+}
+
+export function checkLinearizable(history: unknown): TestOutcome {
+  return checkProperty(history, linearizableIn);
+}
+
+export function checkOneLeaderPerTerm(history: unknown): TestOutcome {
+  return checkProperty(history, ({ judgement }) => oneLeaderPerTerm(judgement.facts));
+}
+
+export function checkRecoversWithin(history: unknown, ms: number): TestOutcome {
+  return checkProperty(history, ({ judgement }) => recoversWithin(ms)(judgement.facts));
+}
+
+/**
+ * Properties that must pass for a run to prove anything: the lab worked, no node crashed, and the faults took
+ * effect.
+ */
+const preconditions = ['lab', 'alive', 'coverage'] as const;
+
+/**
+ * Checks one property of a run. A violation of the property is always reported. A pass counts only if the
+ * `preconditions` passed too. Otherwise the result is inconclusive.
+ */
+function checkProperty(history: unknown, propertyOf: (run: RunHistory) => PropertyResult): TestOutcome {
+  const run = historyIn(history);
+  const property = propertyOf(run);
+  const result = (
+    outcome: TestOutcome['outcome'],
+    prefix: string,
+    properties: readonly PropertyResult[],
+  ): TestOutcome => ({
+    outcome,
+    toString: () => `${prefix}${describeFailure(run, properties)}`,
+  });
+  if (property.verdict === 'fail') return result('failed', '', [property]);
+  const needed = [...preconditions.flatMap((precondition) => run.property(precondition) ?? []), property];
+  const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
+  if (doubtful.length > 0) return result('inconclusive', 'inconclusive: ', doubtful);
+  return result('passed', 'but the property holds.\n\n', [property]);
+}
+
+function historyIn(received: unknown): RunHistory {
+  if (received instanceof RunHistory) return received;
+  const hint = received instanceof Promise ? 'a promise: await it first' : typeof received;
+  throw usage(`Expected the result of cluster.history(), runWorkload or runPlan, but received ${hint}.`);
+}
+
+function linearizableIn(run: RunHistory): PropertyResult {
+  const property = run.property('linearizable');
+  if (property === undefined) throw new Error('every run must have the property "linearizable"');
+  return property;
+}
+
+/** Checks Election Safety (Raft §5.2), which is one of the checks in the property `status-promises`. */
+const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
+
+/**
+ * Checks that the cluster recovers within `withinMs` after the last fault ends. The clock starts when that
+ * fault ends, even if the workload continues for much longer.
+ */
+const recoversWithin = (withinMs: number) =>
+  requiredProperty('recovers', 'liveness', (facts) => {
+    const healed = facts.history.findLast(
+      (event) => event.process === 'nemesis' && event.value.stage === 'over',
+    );
+    if (healed !== undefined) return recoversFrom(facts, healed.time, healed.index, withinMs);
+    return [
+      inconclusive(
+        'liveness',
+        'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
+      ),
+    ];
+  });

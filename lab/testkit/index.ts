@@ -1,0 +1,29 @@
+/**
+ * The API for users' tests, for any test runner: start a cluster, inject faults from the test or from a plan,
+ * and check the history.
+ */
+import '../support/needs-node.ts';
+
+export {
+  assertLinearizable,
+  assertOneLeaderPerTerm,
+  assertPassed,
+  assertRecoversWithin,
+} from './assertions.ts';
+export type { HistoryEvent } from '../formats/history/history.ts';
+export { LabError, type LabErrorCode } from '../support/lab-error.ts';
+export type { Fault, Plan } from '../formats/plan/plan.ts';
+export type { PropertyResult } from '../check/property.ts';
+export {
+  runConformanceTests,
+  type ConformanceResults,
+  type ConformanceSettings,
+} from './run-conformance-tests.ts';
+export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
+export type { ActiveFault } from '../run/manual-driver.ts';
+export type { RunHistory } from './run-history.ts';
+export { runPlan, type PlanSettings } from './run-plan.ts';
+export { runWorkload, type WorkloadSettings } from './run-workload.ts';
+export type { NodeSettings } from './settings.ts';
+export { startCluster, type ClusterSettings } from './start-cluster.ts';
+export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';
