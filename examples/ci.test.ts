@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 
 test.each([
-  'docs/ci.md',
+  'action.yml',
   'examples/ci/.github/workflows/test.yml',
   'examples/class-matrix/.github/workflows/grade.yml',
 ])('%s uploads each run once, with an action version that supports Node 24', (file) => {

@@ -29,7 +29,7 @@ jobs:
         env:
           ADDRESS: ${{ vars.LAB_ADDRESS }}
           COMMIT: ${{ vars.LAB_COMMIT }}
-      - run: raft-lab grade submissions --share ${{ matrix.share }}/${{ strategy.job-total }} --cluster $CLUSTER --out part
+      - run: raft-lab grade submissions --share ${{ matrix.share }}/${{ strategy.job-total }} --cluster "$CLUSTER" --out part
         env:
           RAFT_LAB_JOURNAL_KEY: ${{ secrets.RAFT_LAB_JOURNAL_KEY }}
       - uses: actions/upload-artifact@v6
