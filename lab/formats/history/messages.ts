@@ -89,8 +89,9 @@ export function compactResponse({
   matchIndex,
   nextOffset,
   index,
+  isTermInferred,
 }: RpcResponse): RpcResponse {
-  return { term, voteGranted, success, matchIndex, nextOffset, index };
+  return { term, voteGranted, success, matchIndex, nextOffset, index, isTermInferred };
 }
 
 export const messagesFile = 'messages.jsonl';

@@ -60,6 +60,11 @@ export const rpcResponseSchema = z.looseObject({
   matchIndex: natural.optional(),
   nextOffset: natural.optional(),
   index: natural.nullish(),
+  /**
+   * Set if the library's response does not state the responder's term. `term` is then the lab's estimate, and
+   * is not evidence.
+   */
+  isTermInferred: z.literal(true).optional(),
 });
 
 export type Configuration = z.infer<typeof configuration>;

@@ -173,7 +173,7 @@ function checkResponse(
   { from, to, request, receiverBefore: before }: Exchange,
   response: RpcResponse,
 ): Results {
-  if (before === undefined) return [];
+  if (before === undefined || response.isTermInferred === true) return [];
   const responder = index.node(to);
   // Skip the response if the responder's disk was wiped after the request, because it is unknown whether the
   // response was sent before or after the wipe.

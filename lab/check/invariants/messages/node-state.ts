@@ -165,7 +165,7 @@ export class NodeState {
     // Ignore the response if the node's disk was wiped after the request, because it is unknown whether the
     // response was sent before or after the wipe.
     if (before.diskWipes !== this.#diskWipes) return;
-    if (response.term > this.#term.value)
+    if (response.isTermInferred !== true && response.term > this.#term.value)
       this.#term = { value: response.term, incarnation: this.#incarnation };
     if (isBindingVoteRequest(request) && response.voteGranted === true) this.#voteFor(peer, request.term);
     const matchIndex = matchIndexIn(request, response);

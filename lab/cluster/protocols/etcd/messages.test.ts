@@ -24,7 +24,7 @@ test.each<[string, Call, RpcResponse]>([
 ])('round-trips the RPC and the response for %s', (_, call, response) => {
   const request = sent(writeCall(call, false));
   expect(readCall(request)).toEqual(call);
-  expect(readResponse(sent(writeResponse(request, response)), call, false)).toEqual(response);
+  expect(readResponse(sent(writeResponse(request, response)), call, false)).toMatchObject(response);
 });
 
 test('a response matches only an RPC with the same term and log position', () => {

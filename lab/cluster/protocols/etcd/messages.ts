@@ -138,7 +138,8 @@ export function readResponse(message: Message, call: Call, isHeartbeat: boolean)
       // etcd does not respond to a vote request from an earlier term. So a response with a different term
       // must belong to a different request.
       if (!isPreVote && term !== call.term) return undefined;
-      return { term: isPreVote && !reject ? call.term : term, voteGranted: !reject };
+      if (isPreVote && !reject) return { term: call.term, voteGranted: true, isTermInferred: true };
+      return { term, voteGranted: !reject };
     }
     case 'AppendEntries': {
       // A member with a higher term rejects with an empty append response, even if the request was a

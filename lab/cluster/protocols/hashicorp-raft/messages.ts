@@ -38,6 +38,7 @@ export class Messages {
       case 'RequestPreVote':
         // hashicorp/raft puts the candidate's next term into a pre-vote. The lab's RPC format uses the
         // candidate's current term.
+        this.#noteTerm(node, term - 1);
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
         const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
@@ -110,22 +111,24 @@ export class Messages {
   readResponse(from: Unpacker, call: Call, node: NodeId): RpcResponse {
     const problem = from.text();
     const fields = from.fields();
-    const statedTerm = number(fields.Term ?? this.#termOf(node));
-    const voteGranted = fields.Granted === true;
-    // A pre-vote response may echo the proposed term instead of the voter's current term. In that case,
-    // report the voter's last known term.
-    if (call.type === 'RequestVote' && call.preVote === true) {
-      const term = statedTerm === call.term + 1 ? Math.min(this.#termOf(node), statedTerm) : statedTerm;
-      return { term, voteGranted };
-    }
-    this.#noteTerm(node, statedTerm);
-    const response = { term: statedTerm, ...(problem !== '' && { problem }) };
-    if (call.type === 'RequestVote') return { ...response, voteGranted };
+    const response = { ...this.#termIn(fields, call, node), ...(problem !== '' && { problem }) };
+    if (call.type === 'RequestVote') return { ...response, voteGranted: fields.Granted === true };
     if (call.type === 'AppendEntries') return { ...response, success: fields.Success === true };
     // A rejected snapshot must be resent from the start.
     return call.type === 'InstallSnapshot' && fields.Success !== true
       ? { ...response, nextOffset: 0 }
       : response;
+  }
+
+  /** Returns the term that a response states, or else the last known term of `node`. */
+  #termIn({ Term }: Fields, call: Call, node: NodeId): Pick<RpcResponse, 'term' | 'isTermInferred'> {
+    if (Term === undefined) return { term: this.#termOf(node), isTermInferred: true };
+    const term = number(Term);
+    // A response to a pre-vote repeats the proposed term if the voter's own term is lower.
+    if (call.type === 'RequestVote' && call.preVote === true && term === call.term + 1)
+      return { term: Math.min(this.#termOf(node), term), isTermInferred: true };
+    this.#noteTerm(node, term);
+    return { term };
   }
 
   #termOf(node: NodeId): number {
