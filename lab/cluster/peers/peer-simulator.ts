@@ -14,7 +14,7 @@ export interface PeerEvents {
    */
   onCall(to: NodeId, call: Call, respond: (response: RpcResponse) => void, lose?: () => void): void;
   /** Called when the node sends data that is invalid in its peer protocol. */
-  onBadLine(to: NodeId, problem: string): void;
+  onBadLine(to: NodeId, problem: string, error?: unknown): void;
 }
 
 export interface PeerSimulator extends AsyncDisposable {

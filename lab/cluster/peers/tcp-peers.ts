@@ -122,7 +122,7 @@ class TcpPeer implements FakePeer {
       try {
         take(data);
       } catch (error) {
-        this.#events.onBadLine(this.#name, messageOf(error));
+        this.#events.onBadLine(this.#name, messageOf(error), error);
         socket.destroy();
       }
     });

@@ -57,11 +57,11 @@ export interface ParsedResponse {
   readonly response: RpcResponse;
 }
 
-type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion';
+type UntranslatableCode = 'snapshot-members' | 'joint-change' | 'self-removal' | 'demotion' | 'unmapped';
 
 /**
- * Thrown if a test case sends an RPC that the node's peer protocol cannot express. The error message gives
- * the reason.
+ * Thrown if a test case sends an RPC that the node's peer protocol cannot express, or if the node reports
+ * that it cannot map a message to that protocol (`unmapped`). The error message gives the reason.
  */
 export class Untranslatable extends Error {
   override readonly name = 'Untranslatable';
@@ -71,4 +71,8 @@ export class Untranslatable extends Error {
     super(message);
     this.code = code;
   }
+}
+
+export function isUnmapped(error: unknown): error is Untranslatable {
+  return error instanceof Untranslatable && error.code === 'unmapped';
 }

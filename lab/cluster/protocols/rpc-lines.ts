@@ -1,11 +1,18 @@
 /** The peer protocol of `docs/rpc.md`: one JSON object per line. */
 import { readRpcLine, type RpcLine } from '../../formats/history/rpc.ts';
 import { brace, lineBytesMax, LineSplitter } from './line-splitter.ts';
-import type { Ends, PeerProtocol, ConnectionCodec } from './peer-protocol.ts';
+import { Untranslatable, type Ends, type PeerProtocol, type ConnectionCodec } from './peer-protocol.ts';
 
 const space = ' '.charCodeAt(0);
 
 export const rpcLines: PeerProtocol = { respondsInOrder: false, greeting: Buffer.of(), open: openConnection };
+
+/** @throws Untranslatable if the line has the field `unmapped`, in which the node gives the reason */
+function readMapped(text: string): RpcLine {
+  const { unmapped } = text.includes('"unmapped"') ? (JSON.parse(text) as { unmapped?: unknown }) : {};
+  if (typeof unmapped === 'string') throw new Untranslatable('unmapped', unmapped);
+  return readRpcLine(text);
+}
 
 function openConnection({ from }: Ends): ConnectionCodec {
   const splitter = new LineSplitter();
@@ -13,9 +20,7 @@ function openConnection({ from }: Ends): ConnectionCodec {
     const first = bytes.find((byte) => byte > space) ?? brace;
     if (splitter.partialBytes === 0 && first !== brace)
       throw new Error('the nodes do not use the protocol of docs/rpc.md');
-    const lines = splitter
-      .push(bytes)
-      .map((line) => ({ ...readRpcLine(line.toString('utf8')), bytes: line }));
+    const lines = splitter.push(bytes).map((line) => ({ ...readMapped(line.toString('utf8')), bytes: line }));
     if (splitter.partialBytes > lineBytesMax) throw new Error(`a line is longer than ${lineBytesMax} bytes`);
     return lines;
   };

@@ -47,6 +47,11 @@ function toError(found: Violation | undefined): ViolationError | undefined {
 export class HarnessJudge {
   /** The first violation. */
   violation: ViolationError | undefined;
+  /**
+   * Set once a message could not be mapped to or from the node's own types. The test case ends then, and
+   * nothing that happens afterwards counts against the node.
+   */
+  unmapped: Error | undefined;
   /** True while the harness only probes the node or sets it up. The node's messages are not checked then. */
   isLearning = false;
   /** Whether the node had to rebuild its state, from its disk or from a snapshot. */
@@ -84,6 +89,7 @@ export class HarnessJudge {
   }
 
   throwIfViolated(): void {
+    if (this.unmapped !== undefined) throw this.unmapped;
     if (this.violation !== undefined) throw this.violation;
   }
 
@@ -93,7 +99,7 @@ export class HarnessJudge {
    * since a failure of the lab may have caused the violation.
    */
   causeOf(error: unknown): unknown {
-    return error instanceof LabError ? error : (this.violation ?? error);
+    return error instanceof LabError ? error : (this.unmapped ?? this.violation ?? error);
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */

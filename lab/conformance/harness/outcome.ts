@@ -1,6 +1,7 @@
 /** The exceptions that end a test case early. */
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
+import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -82,8 +83,9 @@ export function describeInconclusive({
  * - `node`: the test case does not apply, because the node is missing a feature or has a different design.
  * - `disk-faults`: this machine cannot inject the required power cut or disk fault.
  * - `no-evidence`: the test case ran, but the situation that it checks never arose.
+ * - `unmapped`: the test case needs a message that cannot be mapped to or from the node's own types.
  */
-export type SkipCause = 'node' | 'disk-faults' | 'no-evidence';
+export type SkipCause = 'node' | 'disk-faults' | 'no-evidence' | 'unmapped';
 
 /** Ends a test case as skipped. */
 export class Skipped extends Error {
@@ -111,6 +113,11 @@ export function notApplicable(
   remedy = 'Raft allows this design, so there is nothing to fix.',
 ): Skipped {
   return new Skipped('node', { reason, remedy });
+}
+
+export function unmappedMessage({ message }: Error): Skipped {
+  const remedy = 'Describe the fields in a --hint file (docs/course/mit.md), or use "raft-lab test".';
+  return new Skipped('unmapped', { reason: message, remedy });
 }
 
 /**
@@ -153,5 +160,5 @@ export async function completes(wait: Promise<unknown>): Promise<boolean> {
  * Ignoring a `ViolationError` is safe, because the test case's next wait throws the same error.
  */
 export function ignoreTestEnd(error: unknown): void {
-  if (!(error instanceof ViolationError || error instanceof HarnessStopped)) throw error;
+  if (!(error instanceof ViolationError || error instanceof HarnessStopped || isUnmapped(error))) throw error;
 }

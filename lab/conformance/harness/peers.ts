@@ -4,6 +4,7 @@
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
+import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -70,11 +71,13 @@ export class FakePeers {
     if (cluster.playPeers === undefined) throw usage('this kind of cluster does not support fake peers');
     this.#connections = await cluster.playPeers(realNode, {
       onCall: (to, call, response, lose) => this.#onCall(to, call, response, lose),
-      onBadLine: (to, problem) => {
-        judge.violation ??= violation(
-          'well-formed messages (docs/rpc.md, or the protocol of the adapter)',
-          `n1 sent a malformed message to ${to}: ${problem}`,
-        );
+      onBadLine: (to, problem, error) => {
+        if (isUnmapped(error) && judge.violation === undefined) judge.unmapped ??= error;
+        else
+          judge.violation ??= violation(
+            'well-formed messages (docs/rpc.md, or the protocol of the adapter)',
+            `n1 sent a malformed message to ${to}: ${problem}`,
+          );
       },
     });
   }

@@ -5,6 +5,7 @@
  */
 import { ViolationError } from '../../check/invariants/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { statusSchema } from '../../formats/history/history.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -25,6 +26,8 @@ export interface ProbedProfile extends NodeProfile {
    * Set if the node runs but commits nothing. Such a node can run only the test cases marked `withoutWrites`.
    */
   readonly failure?: NodeNotTestable;
+  /** Set if `features` omits `snapshot` only because the node's snapshot messages cannot be mapped. */
+  readonly unmappedSnapshot?: Error;
 }
 
 /** A snapshot threshold so low that the node takes a snapshot after a few writes. */
@@ -93,6 +96,11 @@ export class NodeProfiles {
   async #probeWithFallbacks(request: ProfileRequest): Promise<ProbedProfile> {
     const profile = await this.#probe(request);
     const isComplete = !(profile instanceof NodeNotTestable) && profile.commands.obstacle === undefined;
+    if (profile instanceof NodeNotTestable && isUnmapped(profile.cause) && request.wantsSnapshot) {
+      const rest = await this.get({ ...request, wantsSnapshot: false });
+      const features = rest.features.filter((feature) => feature !== 'snapshot');
+      return { ...rest, features, unmappedSnapshot: profile.cause };
+    }
     // A node with faulty snapshots can still run every test case that needs no snapshot.
     if (!isComplete && request.wantsSnapshot) return this.get({ ...request, wantsSnapshot: false });
     if (!(profile instanceof NodeNotTestable)) return portable(profile, request);
@@ -140,6 +148,7 @@ export class NodeProfiles {
       return { result: await learnProfile(harness, request), timingFailures: [] };
     } catch (error) {
       const cause = harness.judge.causeOf(error);
+      if (isUnmapped(cause)) return { result: new NodeNotTestable(cause, []), timingFailures: [] };
       if (!(cause instanceof Inconclusive || cause instanceof ViolationError || isNoResponse(cause)))
         throw cause;
       const features = isNoResponse(cause) ? undefined : harness.features;

@@ -120,8 +120,9 @@ async function doesHarm(testCase: TestCase<CheckName>, options: HarnessOptions):
   await using harness = new Harness(options);
   try {
     await harness.start();
-    return await testCase.doesHarm(harness);
+    return (await testCase.doesHarm(harness)) && harness.judge.unmapped === undefined;
   } catch (error) {
+    if (harness.judge.unmapped !== undefined) return false;
     if (error instanceof ViolationError || error instanceof Inconclusive || isNoResponse(error)) return false;
     throw error;
   }

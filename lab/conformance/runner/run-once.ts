@@ -1,6 +1,6 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped, Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
@@ -12,6 +12,7 @@ import {
   Inconclusive,
   raftRuleOf,
   Skipped,
+  unmappedMessage,
   type CheckName,
 } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
@@ -67,6 +68,8 @@ async function outcomeOf<Rule extends CheckName>(
     if (cause instanceof ViolationError) return failure(testCase, cause, harness.stepNumber, ownResult);
     if (cause instanceof Inconclusive) return inconclusive(harness, cause);
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
+    if (isUnmapped(cause))
+      return ownResult?.outcome === 'passed' ? ownResult : skipped(unmappedMessage(cause));
     if (cause instanceof Untranslatable) return skipped(notApplicable(cause.message));
     if (!isNoResponse(cause)) throw cause;
     const rule = raftRuleOf(testCase.rule);

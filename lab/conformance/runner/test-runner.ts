@@ -3,7 +3,7 @@
  */
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
-import { HarnessStopped, withoutFeatures, type CheckName } from '../harness/outcome.ts';
+import { HarnessStopped, unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
@@ -101,9 +101,13 @@ export function needsSnapshot({ needs = [] }: TestCase<CheckName>): boolean {
  */
 export function resultIfNotRunnable<Rule extends CheckName>(
   testCase: TestCase<Rule>,
-  { features, failure }: ProbedProfile,
+  { features, failure, unmappedSnapshot }: ProbedProfile,
 ): TestResult<Rule> | undefined {
   const missing = (testCase.needs ?? []).filter((feature) => !features.includes(feature));
+  if (unmappedSnapshot !== undefined && missing.join() === 'snapshot') {
+    const { skip, skipCause } = unmappedMessage(unmappedSnapshot);
+    return resultWithoutRun(testCase, { outcome: 'skipped', skipped: skip, skipCause });
+  }
   if (missing.length > 0)
     return resultWithoutRun(testCase, {
       outcome: 'skipped',
