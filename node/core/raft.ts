@@ -26,22 +26,23 @@ import { statusOf } from './status.ts';
 import { takeWrites } from './writes.ts';
 
 export class Raft {
-  readonly #state: State;
+  /** A subclass that changes the behaviour of the node, such as a mutant or a variant, may use the state. */
+  protected readonly state: State;
 
   constructor(options: RaftOptions) {
-    this.#state = createState(options);
-    resetElectionTimer(this.#state);
-    commitTo(this.#state, options.recovered.hardState.commit);
+    this.state = createState(options);
+    resetElectionTimer(this.state);
+    commitTo(this.state, options.recovered.hardState.commit);
   }
 
   /** The node's current status. Its term is the persisted term, which can lag behind the in-memory term. */
   get status(): RaftStatus {
-    return statusOf(this.#state);
+    return statusOf(this.state);
   }
 
   /** Index of the latest saved snapshot, even if the log on disk does not refer to that snapshot yet. */
   get latestSnapshotIndex(): LogIndex {
-    return this.#state.snapshot?.base.index ?? 0;
+    return this.state.snapshot?.base.index ?? 0;
   }
 
   /**
@@ -49,7 +50,7 @@ export class Raft {
    * the effects have been performed, when the state machine has applied all committed entries.
    */
   get snapshotPoint(): Omit<Snapshot, 'data'> {
-    const { applied, log, configuration } = this.#state;
+    const { applied, log, configuration } = this.state;
     const term = log.termAt(applied);
     assert(term !== undefined, `the applied index (${applied}) is in the log or is its base`);
     return { base: { index: applied, term }, configuration };
@@ -60,7 +61,7 @@ export class Raft {
    * @param nowMs the time of the input on a monotonic clock. Needed only for leases.
    */
   step(input: Input, nowMs = 0): void {
-    const state = this.#state;
+    const state = this.state;
     const { role } = state;
     state.nowMs = Math.max(state.nowMs, nowMs);
     switch (input.kind) {
@@ -113,7 +114,7 @@ export class Raft {
 
   /** Returns the effects of all inputs since the previous call, as one batch. */
   takeEffects(): Effects {
-    const state = this.#state;
+    const state = this.state;
     if (state.role.kind === 'leader') advanceMembership(state, state.role);
     startReads(state);
     if (state.role.kind === 'leader') replicate(state, state.role);

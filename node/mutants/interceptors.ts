@@ -40,8 +40,11 @@ export function rewriteOutgoing(change: (outgoing: Outgoing, node: Raft) => Outg
   return rewriteEffects((effects, node) => withMessages(effects, (outgoing) => change(outgoing, node)));
 }
 
-/** Returns the effects with every message passed through `change`. Returning null drops the message. */
-export function withMessages(effects: Effects, change: (outgoing: Outgoing) => Outgoing | null): Effects {
+/** Returns the effects with every message replaced by what `change` returns. Null drops the message. */
+export function withMessages(
+  effects: Effects,
+  change: (outgoing: Outgoing) => Outgoing | readonly Outgoing[] | null,
+): Effects {
   const changed = (all: readonly Outgoing[]): Outgoing[] => all.flatMap((outgoing) => change(outgoing) ?? []);
   const { send, append } = effects;
   return {

@@ -1,15 +1,21 @@
-/** The replaceable components of a node. A mutant replaces one of them, in a process or in the simulator. */
+/** The replaceable components of a node. Mutants and variants replace them, in a process or in the simulator. */
 import { Raft } from '../core/raft.ts';
 import type { Rules } from '../core/rules.ts';
 import { raftRules } from '../core/rules.ts';
 import type { RaftOptions } from '../core/state.ts';
 import { Registers } from '../registers/registers.ts';
+import type { Settings } from '../settings.ts';
 import { openFileLog } from '../storage/file-log.ts';
 import type { OpenStorage } from '../storage/storage.ts';
 import { Driver, type Core, type DriverOptions, type StateMachine } from './driver.ts';
 import type { AcknowledgeAt, AtDeadline } from './requests.ts';
 
+/** The settings that affect how a node behaves towards its peers. */
+export type Tuning = Pick<Settings, 'heartbeatMs' | 'electionMs' | 'snapshotEntries' | 'leaseReads'>;
+
 export interface Composition {
+  /** Replaces settings from the environment, as an implementation with built-in constants does. */
+  readonly tune?: (configured: Tuning) => Tuning;
   /** Creates the Raft core. A mutant can return a subclass that intercepts the core's inputs and effects. */
   readonly createRaft: (options: RaftOptions) => Core;
   readonly rules: Rules;

@@ -8,16 +8,13 @@ import { createRoutes, type Respond } from '../http/routes.ts';
 import type { Settings } from '../settings.ts';
 import type { OpenedStorage } from '../storage/storage.ts';
 import { ClusterRequests } from './cluster-requests.ts';
-import type { Composition } from './composition.ts';
+import type { Composition, Tuning } from './composition.ts';
 import type { Core, Driver, DriverOptions, StateMachine } from './driver.ts';
 import { membershipOf, nodeStatus, type NodeStatus } from './node-status.ts';
 import { Requests } from './requests.ts';
 
 export interface NodeOptions extends Pick<DriverOptions, 'transport' | 'nowMs' | 'nextTurn' | 'onFailure'> {
-  readonly settings: Pick<
-    Settings,
-    'id' | 'token' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries' | 'leaseReads'
-  >;
+  readonly settings: Pick<Settings, 'id' | 'token'> & Tuning;
   /** The names of all nodes that may ever join the cluster. */
   readonly names: readonly NodeId[];
   readonly composition: Composition;
@@ -46,7 +43,8 @@ export class Node {
   readonly #driver: Driver;
 
   constructor(options: NodeOptions) {
-    const { settings, names, composition, incarnation, tickMs, storage, nowMs, onError } = options;
+    const { names, composition, incarnation, tickMs, storage, nowMs, onError } = options;
+    const settings = { ...options.settings, ...composition.tune?.(options.settings) };
     const ticks = (ms: number): number => Math.max(1, Math.round(ms / tickMs));
     const raft = composition.createRaft({
       id: settings.id,

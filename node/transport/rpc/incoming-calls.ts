@@ -1,6 +1,6 @@
 /** Tracks the RPC requests from one peer, and builds their responses. */
 import type { LogIndex, Term } from '../../core/ids.ts';
-import type { Append, Message } from '../../core/messages.ts';
+import type { Append, AppendAck, Message } from '../../core/messages.ts';
 import { readCommand, readConfiguration, readEntries } from './entries.ts';
 import type { Fields } from './fields.ts';
 import type { RpcResponse } from './lines.ts';
@@ -10,6 +10,12 @@ import { bytesOf, endOf, lastOf, maxRemembered, previousOf, readPosition } from 
 interface OpenRequest {
   readonly id: number;
   readonly message: Message;
+}
+
+/** The acknowledgement of an append whose entries the follower did not all accept. */
+export interface PartialAck extends AppendAck {
+  /** The index of the last entry of that append. */
+  readonly offered: LogIndex;
 }
 
 type ResponseFields = Omit<RpcResponse, 're' | 'term'>;
@@ -93,7 +99,7 @@ export class IncomingCalls {
    * Converts an outgoing core message to RPC responses, one for each pending request that it completes. It
    * can complete any number of requests, including none.
    */
-  responses(message: Message): readonly RpcResponse[] {
+  responses(message: Message | PartialAck): readonly RpcResponse[] {
     const { term } = message;
     switch (message.kind) {
       case 'vote': {
@@ -103,7 +109,7 @@ export class IncomingCalls {
         // request. But the core ignores real vote requests while it has a live leader. So the response to a
         // real vote request also completes that candidate's earlier, ignored requests.
         if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
-        return this.#settle(term, (open) => {
+        return this.#settle(voterTerm, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;
           return open.term === term ? response : { ...response, voteGranted: false };
         });
@@ -112,7 +118,9 @@ export class IncomingCalls {
         return this.#settle(term, (open) => {
           if (open.term !== term) return false;
           if (open.kind === 'append') {
-            return lastOf(open) <= message.matched && success(message.matched, lastOf(open));
+            const answered =
+              'offered' in message ? Math.max(message.offered, message.matched) : message.matched;
+            return lastOf(open) <= answered && success(message.matched, lastOf(open));
           }
           return open.kind === 'snapshot-chunk' && open.base.index <= message.matched && {};
         });

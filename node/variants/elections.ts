@@ -1,0 +1,149 @@
+/** Variants that differ in elections and in the handling of terms. */
+import { isVoter, members } from '../core/configuration.ts';
+import { countVotes as tally } from '../core/election.ts';
+import type { Outgoing } from '../core/messages.ts';
+import { countVotes } from '../core/quorum.ts';
+import { committedPosition, hearsLeader, isFromRemoved } from '../core/voting.ts';
+import type { Variants } from './variant.ts';
+
+export const elections: Variants = {
+  'no-pre-vote': {
+    hooks: (state) => ({
+      step(input, next) {
+        next(input);
+        const { role } = state;
+        if (role.kind !== 'pre-candidate') return;
+        // The core always starts with a pre-vote. Let it win that at once.
+        for (const node of members(state.configuration)) role.votes.set(node, true);
+        tally(state, role);
+      },
+      send: (outgoing) =>
+        outgoing.message.kind === 'vote-request' && outgoing.message.pre ? [] : [outgoing],
+    }),
+  },
+  'refuses-votes-while-led': {
+    hooks: (state) => ({
+      step(input, next) {
+        next(input);
+        if (input.kind !== 'message' || input.message.kind !== 'vote-request') return;
+        const { from, message: request } = input;
+        // The core has ignored the request if it did not move to the request's term.
+        if (
+          request.pre ||
+          request.term <= state.term ||
+          !hearsLeader(state) ||
+          isFromRemoved(state, from, request)
+        )
+          return;
+        const terms = { term: request.term, voterTerm: state.term };
+        state.outbox.send(from, {
+          kind: 'vote',
+          ...terms,
+          pre: false,
+          granted: false,
+          committed: committedPosition(state),
+        });
+      },
+    }),
+  },
+  'no-leader-stickiness': {
+    rules: { hearsLeader: () => false },
+    // A lease is safe only if the voters are sticky.
+    tune: (tuning) => ({ ...tuning, leaseReads: false }),
+    hooks: () => ({
+      step(input, next) {
+        // Even a leader considers a vote request that is part of a leadership transfer.
+        if (input.kind === 'message' && input.message.kind === 'vote-request')
+          next({ ...input, message: { ...input.message, transfer: true } });
+        else next(input);
+      },
+    }),
+  },
+  'no-check-quorum': { rules: { mayLeadOn: () => true } },
+  'candidate-ignores-refusals': {
+    rules: {
+      countVotes(configuration, voteOf) {
+        const result = countVotes(configuration, voteOf);
+        return result === 'lost' ? 'pending' : result;
+      },
+    },
+  },
+  'repeats-vote-requests': {
+    hooks(state) {
+      const requests = new Map<string, Outgoing>();
+      return {
+        step(input, next) {
+          next(input);
+          const { role, term, electionElapsed, timing } = state;
+          if (input.kind !== 'tick' || role.kind !== 'candidate') return;
+          if (electionElapsed === 0 || electionElapsed % timing.heartbeatTicks !== 0) return;
+          for (const { to, message } of requests.values())
+            if (message.term === term && !role.votes.has(to)) state.outbox.sendWhenDurable(to, message);
+        },
+        send(outgoing) {
+          const { to, message } = outgoing;
+          if (message.kind === 'vote-request' && !message.pre) requests.set(to, outgoing);
+          return [outgoing];
+        },
+      };
+    },
+  },
+  'votes-in-previous-term': {
+    hooks(state) {
+      /** The last change of term that a vote request caused, until the response is sent. */
+      let change: { readonly from: number; readonly to: number } | null = null;
+      return {
+        step(input, next) {
+          const from = state.term;
+          next(input);
+          if (input.kind === 'message' && input.message.kind === 'vote-request' && state.term > from)
+            change = { from, to: state.term };
+        },
+        send({ to, message }) {
+          if (message.kind !== 'vote' || message.pre || message.term !== change?.to) return [{ to, message }];
+          const voterTerm = change.from;
+          change = null;
+          return [{ to, message: { ...message, voterTerm } }];
+        },
+      };
+    },
+  },
+  'refuses-votes-silently': {
+    // A refused pre-vote is still sent, because a pre-candidate has no other way to learn a higher term.
+    hooks: () => ({
+      send: ({ to, message }) =>
+        message.kind === 'vote' && !message.granted && !message.pre ? [] : [{ to, message }],
+    }),
+  },
+  'ignores-older-terms': {
+    // The silent node must be able to spread its term by campaigning. A node that cannot campaign responds.
+    needs: ['no-pre-vote', 'no-leader-stickiness'],
+    hooks: (state) => ({
+      step(input, next) {
+        const isOlder = input.kind === 'message' && input.message.term < state.term;
+        const isRequest =
+          isOlder && ['vote-request', 'append', 'heartbeat', 'snapshot-chunk'].includes(input.message.kind);
+        if (!isRequest || !isVoter(state.configuration, state.id)) next(input);
+      },
+    }),
+  },
+  'term-zero-is-local': {
+    hooks: (state) => ({
+      step(input, next) {
+        const skipsTermCheck =
+          input.kind === 'message' &&
+          input.message.term === 0 &&
+          (input.message.kind === 'append' || input.message.kind === 'heartbeat') &&
+          state.role.kind !== 'leader' &&
+          state.leader === null;
+        next(skipsTermCheck ? { ...input, message: { ...input.message, term: state.term } } : input);
+      },
+    }),
+  },
+  'removed-leader-names-no-successor': {
+    hooks: (state) => ({
+      send: (outgoing) =>
+        outgoing.message.kind === 'timeout-now' && !isVoter(state.configuration, state.id) ? [] : [outgoing],
+    }),
+  },
+};
