@@ -109,7 +109,7 @@ module.exports = {
       from: { path: '^(checker|workloads|node|lab)/' },
       to: {
         path: '^(checker|workloads|node|lab)/(?!index\\.ts$)',
-        pathNot: ['^$1/', '^node/(core|http|mutants|registers|runtime|storage|transport)/'],
+        pathNot: ['^$1/', '^node/(core|http|mutants|registers|runtime|storage|transport|variants)/'],
       },
     },
     {

@@ -25,10 +25,13 @@ export interface NamedNode {
 export function chosenNode(
   from: string,
   record: NodeRecord | undefined,
-  { cluster, cmd, course, hint, image, mutant, adapter, env }: NodeFlags,
+  { cluster, cmd, course, hint, image, mutant, variant, adapter, env }: NodeFlags,
 ): NamedNode {
-  if ((cmd ?? course ?? image ?? mutant) !== undefined)
-    return { choice: { cluster: cluster ?? 'auto', cmd, course, hint, image, mutant, adapter }, env };
+  if ((cmd ?? course ?? image ?? mutant ?? variant) !== undefined)
+    return {
+      choice: { cluster: cluster ?? 'auto', cmd, course, hint, image, mutant, variant, adapter },
+      env,
+    };
   if (record === undefined)
     throw usage(
       `${from} does not record which node it tested. Specify the node with --cmd, --course, --image or --mutant.`,

@@ -6,7 +6,7 @@ import { labCommand } from '../support/lab-command.ts';
  * test their own node instead.
  */
 export function describeNode(
-  { cmd, course, image, mutant }: Omit<NodeChoice, 'cluster'>,
+  { cmd, course, image, mutant, variant }: Omit<NodeChoice, 'cluster'>,
   kind: ChosenCluster['kind'],
   command = 'doctor',
 ): string {
@@ -14,6 +14,7 @@ export function describeNode(
   const started = course ?? (typeof cmd === 'object' ? cmd.join(' ') : cmd);
   const named = [started, image].filter((name) => name !== undefined).join(' in ');
   if (named !== '') return `${named}, ${where}`;
-  const variant = mutant === undefined ? '' : ` with the mutation ${mutant}`;
-  return `the reference node${variant}, ${where}. To test yours: ${labCommand} ${command} --cmd './my-node'`;
+  const mutation = mutant === undefined ? '' : ` with the mutation ${mutant}`;
+  const variants = variant === undefined ? '' : ` with the variants ${variant}`;
+  return `the reference node${mutation}${variants}, ${where}. To test yours: ${labCommand} ${command} --cmd './my-node'`;
 }

@@ -66,7 +66,7 @@ export function defineDrill(command: Command, finish: (exitCode: number) => void
 }
 
 async function drill(options: DrillOptions): Promise<number> {
-  const { cluster, cmd, image, mutant, course, hint, env, out, fromStart } = options;
+  const { cluster, cmd, image, mutant, variant, course, hint, env, out, fromStart } = options;
   const rubric = await readRubric(options.rubric ?? (course === undefined ? defaultRubric : courseRubric));
   const only = partNamed(options.part, rubric);
   const flags = flagsOf(options);
@@ -75,7 +75,7 @@ async function drill(options: DrillOptions): Promise<number> {
   const isResuming = only === undefined && passed.size > 0;
 
   using interrupt = interruptSignal();
-  const choice = { cluster, cmd, image, mutant, course, hint };
+  const choice = { cluster, cmd, image, mutant, variant, course, hint };
   const chosen = await chooseNode(choice, logLine, interrupt.signal);
   print(`Drilling ${describeNode(choice, chosen.kind, 'drill')}`);
   if (isResuming) print('Resuming where the last drill stopped. Use --from-start to start over.');

@@ -122,9 +122,13 @@ async function rules(options: RulesOptions): Promise<number> {
           interrupted: interrupt.signal,
         });
   const fuzzSummary = fuzzed?.summary;
-  const { cmd, course, image, mutant } = options;
+  const { cmd, course, image, mutant, variant } = options;
   const files = {
-    'rules.html': resultsPage(results, cmd ?? course ?? image ?? mutant ?? 'the reference node', fuzzSummary),
+    'rules.html': resultsPage(
+      results,
+      cmd ?? course ?? image ?? mutant ?? variant ?? 'the reference node',
+      fuzzSummary,
+    ),
     'rules.json': suiteToJson(results, fuzzSummary, record),
     'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary),
   };

@@ -13,6 +13,7 @@ export interface NodeOptions {
   readonly hint?: string;
   readonly image?: string;
   readonly mutant?: string;
+  readonly variant?: string;
   readonly adapter?: string;
   readonly env: Readonly<Record<string, string>>;
 }
@@ -42,6 +43,7 @@ export function addNodeOptions(command: Command, verb: string): Command {
     )
     .option('--image <image>', `${verb} this container image as the node, or run --cmd in it`)
     .option('--mutant <name>', `${verb} the reference node with this deliberate bug (docs/mutants.md)`)
+    .option('--variant <names>', `${verb} the reference node with these legal behaviours (docs/variants.md)`)
     .option(
       '--env <name=value>',
       'an extra environment variable for every node; can be repeated',

@@ -99,9 +99,9 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out');
-  const { cmd, course, image, mutant } = options;
+  const { cmd, course, image, mutant, variant } = options;
   const record = suite.data.node;
-  if ((cmd ?? course ?? image ?? mutant ?? record) === undefined) {
+  if ((cmd ?? course ?? image ?? mutant ?? variant ?? record) === undefined) {
     logLine(
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );

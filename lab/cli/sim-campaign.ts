@@ -6,6 +6,7 @@ import { openOutput } from '../support/make-folder.ts';
 import { mutants } from '../support/mutants.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { changedNode } from '../sim/changed-node.ts';
 import { runCampaign, type CampaignResult } from '../sim/campaign/campaign.ts';
 import { minePlans, type MinedPlan } from '../sim/campaign/mine.ts';
 import { runMutantBank, type MutantBank } from '../sim/campaign/mutant-bank.ts';
@@ -24,13 +25,16 @@ import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from '
 const realRate = 400;
 
 export async function campaign(options: SimCommandOptions): Promise<number> {
+  // Reject an unknown mutant or variant before anything runs.
+  changedNode(options);
   using interrupt = interruptSignal();
-  const { firstSeed, seeds, mutant, workers } = options;
+  const { firstSeed, seeds, mutant, variant, workers } = options;
   const runs = {
     ...runOptions(options),
     firstSeed,
     seeds,
     mutant,
+    variant,
     workers,
     signal: interrupt.signal,
     logLine,

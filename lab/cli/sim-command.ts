@@ -1,7 +1,6 @@
 /** `raft-lab sim`: tests the reference core in the deterministic simulator, with one run per seed. */
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { mutantNamed } from '../support/mutants.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
 import { numberOption, rateOption, seedMax } from './option-values.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
@@ -12,6 +11,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .addOption(numberOption('--first-seed <number>', 'the seed of the first run', [0, seedMax], 1))
     .addOption(numberOption('--seed <number>', 'run only this seed, and write its report', [0, seedMax]))
     .option('--mutant <name>', 'test the reference node with this deliberate bug (docs/mutants.md)')
+    .option('--variant <names>', 'test the reference node with these legal behaviours (docs/variants.md)')
     .option('--mutants', 'run every mutant until it is caught, with at most --seeds seeds', false)
     .option('--resume', 'with --mutants or --power: keep the earlier results, and run only the rest', false)
     .option('--power', 'measure which mutants a default black-box run catches, with --seeds runs each', false)
@@ -45,8 +45,6 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
 }
 
 async function sim(options: SimCommandOptions): Promise<number> {
-  // Reject an unknown mutant before anything runs.
-  if (options.mutant !== undefined) mutantNamed(options.mutant);
   // Loaded lazily, because the simulator is slow to load.
   if (options.seed !== undefined) return (await import('./sim-replay.ts')).replay(options, options.seed);
   return (await import('./sim-campaign.ts')).campaign(options);

@@ -7,6 +7,7 @@ export interface SimCommandOptions {
   readonly firstSeed: number;
   readonly seed?: number;
   readonly mutant?: string;
+  readonly variant?: string;
   readonly mutants: boolean;
   readonly resume: boolean;
   readonly table?: string;
@@ -30,12 +31,13 @@ export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRu
 
 /** Returns the command that reproduces the run of one seed. */
 export function replayCommand(options: SimCommandOptions, seed: number): string {
-  const { mutant } = options;
+  const { mutant, variant } = options;
   const flag = (name: string, value: number, defaultValue: number) =>
     value === defaultValue ? [] : [`${name} ${value}`];
   return [
     `${labCommand} sim --seed ${seed}`,
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
+    ...(variant === undefined ? [] : [`--variant ${variant}`]),
     ...flag('--nodes', options.nodes, simDefaults.nodes),
     ...flag('--time', options.time, simDefaults.durationMs / msPerSecond),
     ...flag('--rate', options.rate, simDefaults.rate),

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { mutantNamed } from '../support/mutants.ts';
+import { changedNode } from '../sim/changed-node.ts';
 import { SimMessageCapture } from '../sim/sim-message-capture.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../support/lab-command.ts';
@@ -10,7 +10,7 @@ import { createRunDirectory } from '../results/run-store/run-directory.ts';
 
 /** Simulates one seed, and stores and reports it like a run of a real cluster. */
 export async function replay(options: SimCommandOptions, seed: number): Promise<number> {
-  const mutant = options.mutant === undefined ? undefined : mutantNamed(options.mutant);
+  const mutant = changedNode(options);
   const capture = new SimMessageCapture();
   const outcome = await simulate({ seed, ...runOptions(options) }, mutant, (cluster) =>
     cluster.onEvent((event, atNs) => capture.see(event, atNs)),
@@ -37,7 +37,10 @@ export async function replay(options: SimCommandOptions, seed: number): Promise<
         durationsMs: { start: 0, run: Math.round(virtualSeconds * msPerSecond) },
         replay: replayCommand(options, seed),
         command: labCommand,
-        playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
+        // The playground has no variants.
+        ...(options.variant === undefined && {
+          playground: `docs/playground.html#${mutant === undefined ? '' : `mutant=${mutant.name}&`}seed=${seed}`,
+        }),
         notes: [`Simulated in virtual time. The digest of all events is ${digest}.`],
       },
     },

@@ -27,6 +27,8 @@ export interface NodeChoice {
    */
   readonly image?: string | undefined;
   readonly mutant?: string | undefined;
+  /** Variants of the reference node, separated by commas (`docs/variants.md`). */
+  readonly variant?: string | undefined;
   /**
    * The folder of a student's Raft implementation for MIT's course. `lab/course/choose-node.ts` builds it.
    */
@@ -74,11 +76,12 @@ export async function chooseCluster(
 }
 
 async function chooseAmong(choice: NodeChoice, progress: (line: string) => void): Promise<ChosenCluster> {
-  const { cluster, cmd, image, mutant } = choice;
-  if (mutant !== undefined && (cmd ?? image) !== undefined)
-    throw usage(
-      `--mutant and ${cmd === undefined ? '--image' : '--cmd'} both select the node under test. Use only one of them.`,
-    );
+  const { cluster, cmd, image, mutant, variant } = choice;
+  const [first, second] = Object.entries({ mutant, variant, cmd, image }).flatMap(([name, value]) =>
+    value === undefined ? [] : name,
+  );
+  if ((mutant ?? variant) !== undefined && second !== undefined)
+    throw usage(`--${first} and --${second} both select the node under test. Use only one of them.`);
   if (image !== undefined && cluster === 'process')
     throw usage('--image needs containers. Omit --cluster process, or use --cmd without --image.');
   if (cmd !== undefined && image === undefined && cluster === 'docker')
@@ -100,7 +103,10 @@ async function chooseAmong(choice: NodeChoice, progress: (line: string) => void)
 }
 
 /** Process clusters need Linux, because they track processes through `/proc`. */
-async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: string): Promise<ChosenCluster> {
+async function inProcesses(
+  { cmd, directory, mutant, variant }: NodeChoice,
+  reason?: string,
+): Promise<ChosenCluster> {
   if (process.platform !== 'linux') {
     const system = `On ${platformNames[process.platform] ?? process.platform}`;
     if (cmd !== undefined) throw needsImage('environment', system, cmd);
@@ -115,17 +121,20 @@ async function inProcesses({ cmd, directory, mutant }: NodeChoice, reason?: stri
     const place = directory === undefined ? {} : { directory };
     return { ...base, source: { kind: 'command', argv: argvOf(cmd), ...place }, name: 'cmd' };
   }
-  const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant);
-  return forReferenceNode({ ...base, source: { kind: 'command', argv } }, mutant);
+  const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant, variant);
+  return forReferenceNode({ ...base, source: { kind: 'command', argv } }, { mutant, variant });
 }
 
 /**
  * Sets up a cluster for the reference node, with message capture turned on. The node then uses the peer
  * protocol of `docs/rpc.md`, because the lab cannot parse its default protocol.
  */
-function forReferenceNode(cluster: Omit<ChosenCluster, 'name'>, mutant: string | undefined): ChosenCluster {
+function forReferenceNode(
+  cluster: Omit<ChosenCluster, 'name'>,
+  { mutant, variant }: Pick<NodeChoice, 'mutant' | 'variant'>,
+): ChosenCluster {
   const create: CreateCluster = (options) => cluster.create({ ...options, strikesMessages: true });
-  return { ...cluster, create, name: mutant ?? 'reference' };
+  return { ...cluster, create, name: mutant ?? (variant === undefined ? 'reference' : 'variants') };
 }
 
 const platformNames: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' };
@@ -141,10 +150,10 @@ function needsImage(code: 'usage' | 'environment', where: string, cmd: Command):
 }
 
 async function inContainers(
-  { cmd, directory, image, mutant, isUntrusted = false }: NodeChoice,
+  { cmd, directory, image, mutant, variant, isUntrusted = false }: NodeChoice,
   progress: (line: string) => void,
 ): Promise<ChosenCluster> {
-  const command = referenceCommand('node', 'node', mutant);
+  const command = referenceCommand('node', 'node', mutant, variant);
   // dockerode is slow to load, and process clusters do not need it.
   const { requireEngine } = await import('./docker/engine.ts');
   const { requireIsolation } = await import('./docker/isolation.ts');
@@ -166,7 +175,10 @@ async function inContainers(
   // an installed package, it should fail here, before spending time on pulling other images.
   const reference = await prepareNodeImage(engine, progress);
   await prepareProxyImage(engine, progress);
-  return forReferenceNode({ ...base, source: { kind: 'image', image: reference, command } }, mutant);
+  return forReferenceNode(
+    { ...base, source: { kind: 'image', image: reference, command } },
+    { mutant, variant },
+  );
 }
 
 /** Splits a command line as a shell would, quotes included, but without running a shell. */

@@ -7,9 +7,10 @@ import { bundleNode } from './reference-node.ts';
 let checkout: string;
 beforeEach(async () => {
   checkout = await mkdtemp(join(tmpdir(), 'raft-lab-checkout-'));
-  await mkdir(join(checkout, 'node/mutants'), { recursive: true });
+  for (const folder of ['mutants', 'variants'])
+    await mkdir(join(checkout, 'node', folder), { recursive: true });
   await writeFile(join(checkout, 'package-lock.json'), '{}');
-  for (const name of ['main.ts', 'mutants/run.ts'])
+  for (const name of ['main.ts', 'mutants/run.ts', 'variants/run.ts'])
     await writeFile(join(checkout, 'node', name), `console.log(${JSON.stringify(name)});\n`);
 });
 afterEach(() => rm(checkout, { recursive: true }));

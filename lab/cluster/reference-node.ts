@@ -2,11 +2,15 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hash } from 'node:crypto';
 import { mutantNamed } from '../support/mutants.ts';
+import { variantsNamed } from '../support/variants.ts';
 import { bundle } from './bundle.ts';
 import { ownTemporaryFolder } from './process/work-folder.ts';
 
 const isSource = import.meta.url.endsWith('.ts');
 const extension = isSource ? '.cjs' : '.js';
+
+/** The entry points of the reference node's package, without their extension. */
+export const nodePrograms = ['main', 'mutants/run', 'variants/run'];
 
 /**
  * Returns the folder with the programs of the reference node, the Raft implementation that ships with the
@@ -18,16 +22,20 @@ export async function referenceNodeDirectory(): Promise<string> {
 }
 
 /**
- * Returns the command that starts the reference node or one of its mutants.
+ * Returns the command that starts the reference node, one of its mutants, or a combination of its variants.
  * @param node the path of the Node.js executable
  * @param directory the folder that contains the scripts of the reference node and its mutants
- * @throws LabError `usage` for an unknown mutant
+ * @param variant the names of variants, separated by commas
+ * @throws LabError `usage` for an unknown mutant or variant
  */
 export function referenceCommand(
   node: string,
   directory: string,
   mutant: string | undefined,
+  variant?: string,
 ): [string, ...string[]] {
+  if (variant !== undefined)
+    return [node, join(directory, `variants/run${extension}`), variantsNamed(variant).join(',')];
   if (mutant === undefined) return [node, join(directory, `main${extension}`)];
   return [node, join(directory, `mutants/run${extension}`), mutantNamed(mutant).name];
 }
@@ -39,7 +47,7 @@ export function referenceCommand(
  * @param directory the folder of the node's package
  */
 export async function bundleNode(directory: string): Promise<string> {
-  const programs = { main: join(directory, 'main.ts'), 'mutants/run': join(directory, 'mutants/run.ts') };
+  const programs = Object.fromEntries(nodePrograms.map((name) => [name, join(directory, `${name}.ts`)]));
   const bundledIn = async (parent: string): Promise<string> => {
     const folder = join(parent, 'reference-node');
     await bundle(programs, directory, folder);

@@ -74,8 +74,9 @@ export function requireReadable({ unread }: Pick<ChosenNode, 'unread'>): void {
   );
 }
 
-function rejectOtherNodeFlags({ cmd, mutant, adapter }: NodeChoice): void {
-  const [other] = Object.entries({ cmd, mutant, adapter }).find(([, value]) => value !== undefined) ?? [];
+function rejectOtherNodeFlags({ cmd, mutant, variant, adapter }: NodeChoice): void {
+  const [other] =
+    Object.entries({ cmd, mutant, variant, adapter }).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined)
     throw usage(`--course and --${other} both select the node under test. Pass only one of them.`);
 }

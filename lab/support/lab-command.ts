@@ -35,10 +35,11 @@ export function nodeFlags({
   cmd,
   image,
   mutant,
+  variant,
   adapter,
   course,
   hint,
-}: Readonly<Partial<Record<'image' | 'mutant' | 'course' | 'hint', string | undefined>>> & {
+}: Readonly<Partial<Record<'image' | 'mutant' | 'variant' | 'course' | 'hint', string | undefined>>> & {
   readonly cmd?: string | readonly string[] | undefined;
   readonly adapter?: unknown;
 }): string[] {
@@ -48,6 +49,7 @@ export function nodeFlags({
     ...flag('--cmd', typeof cmd === 'object' ? cmd.map(shellWord).join(' ') : cmd),
     ...flag('--image', image),
     ...flag('--mutant', mutant),
+    ...flag('--variant', variant),
     ...flag('--adapter', typeof adapter === 'string' ? adapter : undefined),
   ];
 }

@@ -5,6 +5,7 @@
 import { formerMutants, removedMutants } from './former-names.ts';
 import { usage } from './lab-error.ts';
 import listed from './mutants.json' with { type: 'json' };
+import { similarNames } from './similar-names.ts';
 
 export interface NamedMutant {
   readonly name: string;
@@ -20,9 +21,6 @@ export const mutants: readonly NamedMutant[] = Object.entries(listed).flatMap(([
   Object.entries(mutations).map(([name, { does, source }]) => ({ name, theme, does, source })),
 );
 
-/** How many similar names to suggest in the error for an unknown mutant name. */
-const suggestionsMax = 4;
-
 /** @throws LabError `usage` if there is no mutant of this name */
 export function mutantNamed(name: string): NamedMutant {
   const nameNow = formerMutants.get(name) ?? name;
@@ -32,17 +30,8 @@ export function mutantNamed(name: string): NamedMutant {
     throw usage(
       `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. docs/mutants.md lists all mutants.`,
     );
-  const suggestions = mutants
-    .map((mutant) => mutant.name)
-    .toSorted((a, b) => similarity(b, name) - similarity(a, name))
-    .slice(0, suggestionsMax);
+  const suggestions = similarNames(name, mutants);
   throw usage(
     `Unknown mutant "${name}". Similar names: ${suggestions.join(', ')}. docs/mutants.md lists all mutants.`,
   );
-}
-
-/** Returns the number of letter trigrams of `name` that also occur in `other`. */
-function similarity(name: string, other: string): number {
-  const trigrams = Array.from(name, (_, at) => name.slice(at, at + 3));
-  return trigrams.filter((trigram) => /^[a-z]{3}$/.test(trigram) && other.includes(trigram)).length;
 }

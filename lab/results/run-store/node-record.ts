@@ -17,7 +17,11 @@ export const nodeRecordSchema = z.strictObject({
   version: z.literal(1),
   cluster: z.enum(['docker', 'process']),
   node: z.discriminatedUnion('kind', [
-    z.strictObject({ kind: z.literal('reference'), mutant: z.string().optional() }),
+    z.strictObject({
+      kind: z.literal('reference'),
+      mutant: z.string().optional(),
+      variant: z.string().optional(),
+    }),
     z.strictObject({
       kind: z.literal('command'),
       argv: z.tuple([z.string()], z.string()),
@@ -79,7 +83,7 @@ function adapterReference(speaks: string): string {
 }
 
 function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {
-  const { cmd, directory, image, mutant, course, hint } = choice;
+  const { cmd, directory, image, mutant, variant, course, hint } = choice;
   if (course !== undefined)
     return {
       ...{ kind: 'course', folder: resolve(course) },
@@ -92,14 +96,18 @@ function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {
     return { kind: 'command', argv: [program, ...args], directory: directory ?? process.cwd(), ...inside };
   }
   if (image !== undefined) return { kind: 'image', image };
-  return { kind: 'reference', ...(mutant === undefined ? {} : { mutant }) };
+  return {
+    kind: 'reference',
+    ...(mutant === undefined ? {} : { mutant }),
+    ...(variant !== undefined && { variant }),
+  };
 }
 
 /** Returns a short description of the node under test. */
 export function testedNode({ node }: NodeRecord): string {
   switch (node.kind) {
     case 'reference':
-      return node.mutant ?? 'reference';
+      return node.mutant ?? node.variant ?? 'reference';
     case 'command':
       return [node.argv.join(' '), ...(node.image === undefined ? [] : [node.image])].join(' in ');
     case 'image':
@@ -119,7 +127,7 @@ export function choiceOf({ speaks, ...record }: NodeRecord): NodeChoice {
 function nodeChoiceOf({ cluster, node }: Pick<NodeRecord, 'cluster' | 'node'>): NodeChoice {
   switch (node.kind) {
     case 'reference':
-      return { cluster, mutant: node.mutant };
+      return { cluster, mutant: node.mutant, variant: node.variant };
     case 'command':
       return { cluster, cmd: node.argv, directory: node.directory, image: node.image };
     case 'image':

@@ -19,11 +19,11 @@ const progressEveryMs = 2_000;
 
 /** @param replay returns the command that replays a seed */
 export async function runCampaign(runs: CampaignOptions, replay: (seed: number) => string) {
-  const { firstSeed, seeds, durationMs, mutant, logLine } = runs;
+  const { firstSeed, seeds, durationMs, mutant, variant, logLine } = runs;
   const startMs = performance.now();
   const progress = { runs: 0, failed: 0, loggedMs: startMs };
   await using workers = new Workers(runs, seeds);
-  const tasks = withConsecutiveSeeds({ seed: firstSeed, mutant }, seeds);
+  const tasks = withConsecutiveSeeds({ seed: firstSeed, mutant, variant }, seeds);
   const summaries = await workers.run(tasks, ({ seed, verdict, finding }) => {
     progress.runs += 1;
     if (verdict !== 'pass') {

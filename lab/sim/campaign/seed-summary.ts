@@ -5,7 +5,7 @@
 import { hintFrom } from '../../check/diagnosis/cause.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
-import { mutantNamed } from '../../support/mutants.ts';
+import { changedNode } from '../changed-node.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import type { WorldEvent } from '../world/world-event.ts';
@@ -13,20 +13,21 @@ import type { WorldEvent } from '../world/world-event.ts';
 export type SeedSummary = Awaited<ReturnType<typeof runSeed>>;
 
 /**
- * The options of one run. They are sent to a worker thread, which cannot receive functions, so the mutant is
- * given by name.
+ * The options of one run. They are sent to a worker thread, which cannot receive functions, so the mutant and
+ * the variants are given by name.
  */
 export interface SeedTask extends SimRunOptions {
   readonly mutant: string | undefined;
+  readonly variant?: string | undefined;
 }
 
-export async function runSeed({ mutant, ...options }: SeedTask) {
+export async function runSeed({ mutant, variant, ...options }: SeedTask) {
   assertions.areOn = options.blackBox !== true;
   const violationsNs: number[] = [];
   const violatedRules = new Set<InvariantName>();
   const outcome = await simulate(
     options,
-    mutant === undefined ? undefined : mutantNamed(mutant),
+    changedNode({ mutant, variant }),
     options.keepGoing === true ? (cluster) => cluster.onEvent(recordViolation) : undefined,
   );
   const { seed, verdict, exitCode, finding, counts, virtualSeconds, digest, history, judgement } = outcome;

@@ -16,6 +16,8 @@ export interface CampaignOptions extends Pick<SimRunOptions, 'nodes' | 'duration
   readonly firstSeed: number;
   readonly seeds: number;
   readonly mutant: string | undefined;
+  /** Variants of the reference node, separated by commas. */
+  readonly variant?: string | undefined;
   /** Number of worker threads. */
   readonly workers: number;
   /** No new run starts after this signal is aborted. */

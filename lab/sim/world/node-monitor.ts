@@ -89,7 +89,7 @@ export class NodeMonitor {
   }
 
   #watchCore(core: Core, timing: Timing, appliedIndex: () => number): Core {
-    const { invariants } = this.#world;
+    const { invariants, mutant, report } = this.#world;
     const checker = new TurnChecker({
       node: this.#node,
       timing,
@@ -99,7 +99,10 @@ export class NodeMonitor {
         payload.kind === 'configuration' ? [index] : [],
       ),
       configurationAt: (index) => invariants.configurationAt(index),
-      report: this.#world.report,
+      report: (violation) => {
+        if (violation !== undefined && mutant?.waivedRules?.includes(violation.rule) !== true)
+          report(violation);
+      },
     });
     this.#status = core.status;
     return {

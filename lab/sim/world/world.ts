@@ -3,10 +3,17 @@ import type { Rules } from '@raft-lab/node/core/rules.ts';
 import type { NodeOptions } from '@raft-lab/node/runtime/node.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { SimInvariants } from '../invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { PeerNetwork } from './peer-network.ts';
 import type { SimContext } from './sim-context.ts';
+
+/** A mutant, or a combination of variants (`lab/sim/changed-node.ts`). */
+export interface ChangedNode extends Mutant {
+  /** Rules that describe the reference node's own design, and that are not checked turn by turn for this node. */
+  readonly waivedRules?: readonly RaftRuleName[];
+}
 
 export interface World extends SimContext {
   readonly invariants: SimInvariants;
@@ -21,7 +28,7 @@ export interface World extends SimContext {
   readonly tickMs: number;
   /** Time that new voters get to catch up before a membership change is abandoned. */
   readonly catchUpTicks: number;
-  readonly mutant: Mutant | undefined;
+  readonly mutant: ChangedNode | undefined;
   /** Whether the invariants are checked after every step. */
   readonly checksInvariants: boolean;
   /** Whether the nodes print their traces. */

@@ -9,7 +9,7 @@ import { tolerate } from '../engine.ts';
 import { prepareBaseImage, requireWorkspace } from './base-image.ts';
 import { buildImage } from './build-image.ts';
 import { hasImage, type ShowLine } from './pull-image.ts';
-import { referenceNodeDirectory } from '../../reference-node.ts';
+import { referenceNodeDirectory, nodePrograms } from '../../reference-node.ts';
 
 const imagesKept = 4;
 
@@ -26,7 +26,7 @@ export async function prepareNodeImage(engine: Docker, progress: ShowLine): Prom
     programs,
   );
   const folder = relative(workspace, programs);
-  const files = ['main.cjs', 'mutants/run.cjs'].map((name) => join(folder, name));
+  const files = nodePrograms.map((name) => join(folder, `${name}.cjs`));
   const dockerfile = 'docker/node.Dockerfile';
   const image = { repository: 'raft-lab/node', workspace, dockerfile, files };
   return prepareCheckoutImage(engine, image, progress);

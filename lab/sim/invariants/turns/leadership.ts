@@ -112,6 +112,9 @@ export class LeaderChecker {
     this.#lastResponseTicks.set(from, this.#ticks);
     this.#hasProgress = true;
     if ('matched' in message) raise(this.matchIndexes, from, message.matched);
+    // A hint that points beyond the rejected append reports entries that the follower has committed.
+    if ('hint' in message && message.hint.index > message.rejected)
+      raise(this.matchIndexes, from, message.hint.index);
     if ('round' in message) raise(this.#ackedRounds, from, message.round);
   }
 

@@ -1,0 +1,35 @@
+/**
+ * The names and descriptions of the variants: legal behaviours of the reference node that can be switched on
+ * in any combination. Their code is in `node/variants`.
+ */
+import { usage } from './lab-error.ts';
+import { similarNames } from './similar-names.ts';
+import listed from './variants.json' with { type: 'json' };
+
+interface NamedVariant {
+  readonly name: string;
+  /** What the node does, as a verb phrase that completes "The node …". */
+  readonly does: string;
+  /** Why Raft allows the behaviour. */
+  readonly legal: string;
+  /** The implementations that have the behaviour. */
+  readonly occursIn: string;
+}
+
+export const variants: readonly NamedVariant[] = Object.entries(listed).map(([name, described]) => ({
+  name,
+  ...described,
+}));
+
+/**
+ * Splits the value of `--variant` into names.
+ * @throws LabError `usage` if a name is unknown
+ */
+export function variantsNamed(list: string): readonly string[] {
+  const names = list.split(',').map((name) => name.trim());
+  const unknown = names.find((name) => !Object.hasOwn(listed, name));
+  if (unknown === undefined) return names;
+  throw usage(
+    `Unknown variant "${unknown}". Similar names: ${similarNames(unknown, variants).join(', ')}. Separate several names with commas. docs/variants.md lists all variants.`,
+  );
+}
