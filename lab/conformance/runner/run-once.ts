@@ -65,7 +65,7 @@ async function outcomeOf<Rule extends CheckName>(
       ? await harness.checkResponses().catch((found: unknown) => found)
       : undefined;
     const cause = harness.judge.causeOf(explanation ?? error);
-    if (cause instanceof ViolationError) return failure(testCase, cause, harness.stepNumber, ownResult);
+    if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive) return inconclusive(harness, cause);
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
     if (isUnmapped(cause))
@@ -99,7 +99,7 @@ function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {
 function failure<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   { violation }: ViolationError,
-  stepsRun: number,
+  { stepNumber, judge }: Harness,
   ownResult: PassedOrSkipped | undefined,
 ): TestOutcome<Rule> {
   const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
@@ -112,7 +112,9 @@ function failure<Rule extends CheckName>(
     // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is
     // reported under the rule that the test case targets, but may be unrelated to that rule.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
-    stepsRun,
+    stepsRun: stepNumber,
+    ...(violation.rule === 'runs-on' && { isCrash: true }),
+    ...(judge.hasRestored && { hasRestored: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };
 }

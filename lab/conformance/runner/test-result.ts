@@ -34,6 +34,10 @@ interface Failed<Rule> {
    * last step, the value is the number of steps plus one.
    */
   readonly stepsRun: number;
+  /** Set if the node exited. A handwritten test case then fails under its own rule, whatever the cause. */
+  readonly isCrash?: true;
+  /** Set if the node had restarted, or had been sent a snapshot, before the violation. */
+  readonly hasRestored?: true;
   /**
    * The result for the rule that the test case itself tests: passed or skipped. Set only if the test case
    * finished, and the runner's final checks then found a violation of a different rule.
