@@ -5,6 +5,7 @@
  */
 import { isQuorum } from '../formats/history/configurations.ts';
 import { loadDuring } from '../formats/history/delays.ts';
+import { isScripted } from '../formats/history/operations.ts';
 import { wasOverloaded } from '../support/overload.ts';
 import { impairsNodes } from '../formats/plan/plan.ts';
 import { graceNs } from './facts/fault-free.ts';
@@ -36,7 +37,7 @@ export function responseTimesDuringFaults({ operations, phases }: Facts): number
 }
 
 export function starvation(facts: Facts): Finding | undefined {
-  const phase = facts.phases.get('faults');
+  const phase = workloadSpan(facts);
   if (phase === undefined) return undefined;
   const shortfall = shortfallIn(facts, phase);
   if (shortfall === undefined) return undefined;
@@ -52,8 +53,19 @@ export function starvation(facts: Facts): Finding | undefined {
       );
 }
 
+/**
+ * Returns the part of the fault phase in which random clients ran. A scripted test can begin the phase without
+ * them, and is free to send no requests for a long time.
+ */
+export function workloadSpan({ phases, operations }: Facts): Span | undefined {
+  const phase = phases.get('faults');
+  if (phase === undefined || !operations.some(({ invoke }) => isScripted(invoke))) return phase;
+  const fromNs = operations.find(({ invoke }) => !isScripted(invoke))?.startNs ?? Infinity;
+  return fromNs < phase.toNs ? { fromNs, toNs: phase.toNs } : undefined;
+}
+
 function shortfallIn(facts: Facts, phase: Span): string | undefined {
-  const times = responseTimesDuringFaults(facts);
+  const times = responseTimesDuringFaults(facts).filter((timeNs) => timeNs >= phase.fromNs);
   const outageNs = [...times, phase.toNs]
     .map((toNs, at) => ({ fromNs: times[at - 1] ?? phase.fromNs, toNs }))
     .filter((gap) => lengthOf(gap) > graceNs(facts) && lengthOf(gap) > graceNs(facts) + plannedNs(facts, gap))

@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
+import { isScripted } from '../formats/history/operations.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { pinsOf, hasReplayableFaults, type Pins } from '../run/nemesis/pins.ts';
@@ -116,6 +117,10 @@ async function readRecorded(run: string): Promise<RecordedRun> {
   if (rest !== undefined)
     throw usage(
       `${run} needs more memory to be replayed. Set NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
+    );
+  if (events.some(isScripted))
+    throw usage(
+      `${run} cannot be replayed, because a test chose its operations while it ran. Run that test again.`,
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;

@@ -9,6 +9,7 @@ import {
 } from '../testkit/history-checks.ts';
 import { ReproducerResult } from '../testkit/replay-reproducer.ts';
 import { ConformanceResults } from '../testkit/run-conformance-tests.ts';
+import { ScenarioResult } from '../testkit/run-scenario.ts';
 
 /** Every matcher fails on an inconclusive result, also under `.not`, because such a result proves nothing. */
 export interface RunMatchers<R> {
@@ -21,6 +22,8 @@ export interface RunMatchers<R> {
    * was lifted.
    */
   toRecoverWithin(ms: number): R;
+  /** Asserts that the node passed the scenario of `runScenario`. A skipped scenario does not pass. */
+  toPassScenario(): R;
   /** Asserts that no test case of `runConformanceTests` failed, and that the result is not inconclusive. */
   toPassConformanceTests(): R;
   /** Asserts that `replayReproducer` did not reproduce the bug on the node. */
@@ -50,6 +53,11 @@ expect.extend({
   toRecoverWithin(this: MatcherContext, received: unknown, ms: number) {
     return match(this, 'history', `toRecoverWithin(${ms})`, checkRecoversWithin(received, ms));
   },
+  toPassScenario(this: MatcherContext, received: unknown) {
+    if (!(received instanceof ScenarioResult))
+      throw usage('toPassScenario expects the awaited result of runScenario.');
+    return match(this, 'result', 'toPassScenario()', received);
+  },
   toPassConformanceTests,
   toPassReproducer,
   toAnswerEveryRule: toPassConformanceTests,
@@ -74,7 +82,7 @@ function match(
   name: string,
   result: TestOutcome,
 ): MatcherResult {
-  // Jest inverts `pass` under `.not`, so `isNot` fails an inconclusive test in both cases.
-  const pass = result.outcome === 'inconclusive' ? isNot : result.outcome === 'passed';
+  // Jest inverts `pass` under `.not`, so `isNot` fails an inconclusive or skipped test in both cases.
+  const pass = result.outcome === 'passed' || (result.outcome !== 'failed' && isNot);
   return { pass, message: () => `expect(${subject})${isNot ? '.not' : ''}.${name}\n\n${result.toString()}` };
 }

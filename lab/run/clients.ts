@@ -10,7 +10,7 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import type { RegisterResult } from './client/outcome.ts';
+import type { Outcome, RegisterResult } from './client/outcome.ts';
 import {
   registerClient,
   type RetryPolicy,
@@ -50,7 +50,11 @@ const loyaltyAfterLoss = 2 / 3;
 export class Clients implements ClientControl {
   readonly #stage: Stage;
   readonly #client: RegisterClient;
-  readonly #burstOperations: Promise<unknown>[] = [];
+  /** Bursts and scripted operations. The run waits for them when the workload ends. */
+  readonly #extraOperations: Promise<unknown>[] = [];
+  readonly #scriptedKeys = new Set<string>();
+  /** The process numbers that the next scripted operation can reuse. */
+  readonly #idleProcesses: number[] = [];
   /**
    * Nodes that the workload must not send requests to. If several plan steps exclude the same node at once,
    * the node is listed once per plan step.
@@ -76,7 +80,7 @@ export class Clients implements ClientControl {
 
   /** The names of all registers. */
   get keys(): readonly string[] {
-    return registerKeys(this.#workload.keys);
+    return [...new Set([...registerKeys(this.#workload.keys), ...this.#scriptedKeys])];
   }
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */
@@ -90,7 +94,7 @@ export class Clients implements ClientControl {
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
-    await Promise.all(this.#burstOperations);
+    await Promise.all(this.#extraOperations);
   }
 
   sendBurst(node: NodeId, f: 'read' | 'write', count: number, name: string): void {
@@ -98,7 +102,7 @@ export class Clients implements ClientControl {
     for (let n = 0; n < count; n += 1) {
       const key = keys[n % keys.length] ?? '';
       const request = f === 'read' ? { f, key } : { f, key, value: `${name}-${node}-${n}` };
-      this.#burstOperations.push(this.#perform(this.#newProcess(), request, this.#once(node)));
+      this.#extraOperations.push(this.#perform(this.#newProcess(), request, this.#once(node)));
     }
   }
 
@@ -121,6 +125,25 @@ export class Clients implements ClientControl {
       if (performed.outcome.type === 'info') process = this.#newProcess();
       return performed;
     };
+  }
+
+  /**
+   * Performs an operation that a user's test chose. It is sent once, and only to `node`. Calls may overlap,
+   * because each operation in flight has its own process number.
+   */
+  async performScripted(request: RegisterRequest, node: NodeId, timeoutMs: number): Promise<Outcome> {
+    const process = this.#idleProcesses.pop() ?? this.#newProcess();
+    this.#scriptedKeys.add(request.key);
+    const performing = this.#perform(
+      process,
+      request,
+      { ...this.#once(node), timeoutMs },
+      { scripted: true },
+    );
+    this.#extraOperations.push(performing);
+    const { outcome } = await performing;
+    if (outcome.type !== 'info') this.#idleProcesses.push(process);
+    return outcome;
   }
 
   #once(first: NodeId): RetryPolicy {
@@ -201,11 +224,16 @@ export class Clients implements ClientControl {
     return keeper.nodes.includes(node) && keeper.isThere(node);
   }
 
-  async #perform(process: number, request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult> {
+  async #perform(
+    process: number,
+    request: RegisterRequest,
+    policy: RetryPolicy,
+    origin?: { readonly scripted: true },
+  ): Promise<OperationResult> {
     const { key } = request;
     const { recorder } = this.#stage;
     const invoked = invocation(request);
-    recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first });
+    recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });
     const performed = await this.#client.perform(request, policy);
     const { outcome, node, attempts } = performed;
     const about = { process, key, node, ...(attempts.length > 1 ? { attempts: [...attempts] } : {}) };

@@ -1,7 +1,8 @@
 /**
- * Lets a test or a user inject and heal faults while a run is in progress. The faults are recorded as the
+ * Lets a test or a user send operations, and inject and heal faults, while a run is in progress. The faults are recorded as the
  * run's plan, so that the run can be replayed.
  */
+import type { RegisterRequest } from '@raft-lab/workloads';
 import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
@@ -14,9 +15,12 @@ import {
   type Step,
 } from '../formats/plan/plan.ts';
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
+import type { Outcome } from './client/outcome.ts';
+import type { Clients } from './clients.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { RunDriver } from './phases.ts';
+import { PreconditionError } from './precondition-error.ts';
 import type { Stage } from './stage.ts';
 import { RunOver } from './run-over.ts';
 
@@ -35,6 +39,11 @@ interface ManualStep {
   readonly lift: () => Promise<void>;
 }
 
+interface Actors {
+  readonly nemesis: NemesisRunner;
+  readonly clients: Clients;
+}
+
 /** A fault that has been injected and not yet healed. */
 export type ActiveFault = Pick<ManualStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
@@ -49,7 +58,8 @@ export class ManualDriver implements RunDriver {
    * Every fault injection that was started, including injections that are still waiting for a target node.
    */
   readonly #steps: { readonly ending: AbortController; readonly over: Promise<void> }[] = [];
-  #nemesis: NemesisRunner | undefined;
+  #actors: Actors | undefined;
+  #hasWorkload = false;
   #chosen: Plan['workload'];
   /** The reason why the run accepts no more manual actions. Undefined while it still accepts them. */
   #ended: string | undefined;
@@ -66,18 +76,18 @@ export class ManualDriver implements RunDriver {
     return this.#staged.promise;
   }
 
-  async begin(nemesis: NemesisRunner): Promise<Plan['workload']> {
+  async begin(nemesis: NemesisRunner, clients: Clients): Promise<Plan['workload']> {
     const { stage } = nemesis;
-    this.#nemesis = nemesis;
+    this.#actors = { nemesis, clients };
     this.#staged.resolve(stage);
     await isDoneBefore(stage.signal, this.#wanted.promise);
     return this.#chosen;
   }
 
   async drive(): Promise<void> {
-    const { clock, signal } = this.#requireNemesis().stage;
-    const phase: { readonly from: number; to?: number } = { from: clock.nowNs() };
-    this.#phaseNs = phase;
+    const { clock, signal } = this.#requireActors().nemesis.stage;
+    const phase = (this.#phaseNs ??= { from: clock.nowNs() });
+    this.#hasWorkload = true;
     this.#working.resolve(undefined);
     await isDoneBefore(signal, this.#finished.promise);
     await this.liftAll(() => true);
@@ -102,27 +112,35 @@ export class ManualDriver implements RunDriver {
   /** @throws RunOver if the run accepts no more actions */
   get stage(): Stage {
     this.requireStage();
-    return this.#requireNemesis().stage;
+    return this.#requireActors().nemesis.stage;
   }
 
   /** @throws RunOver if the run accepts no more actions */
   requireStage(): void {
-    const { signal } = this.#requireNemesis().stage;
+    const { signal } = this.#requireActors().nemesis.stage;
     if (signal.aborted) throw new RunOver(signal.reason);
     if (this.#ended !== undefined) throw new RunOver(this.#ended);
   }
 
-  #requireNemesis(): NemesisRunner {
-    if (this.#nemesis === undefined)
+  #requireActors(): Actors {
+    if (this.#actors === undefined)
       throw new Error('the manual driver cannot be used before its cluster is up');
-    return this.#nemesis;
+    return this.#actors;
+  }
+
+  /** Sends one operation to `node`, and records it. The first such operation starts the fault phase. */
+  perform(request: RegisterRequest, node: NodeId, timeoutMs = this.#plan.requestTimeoutMs): Promise<Outcome> {
+    const { clock, recorder } = this.stage;
+    this.#phaseNs ??= { from: clock.nowNs() };
+    recorder.enter('faults');
+    return this.#requireActors().clients.performScripted(request, node, timeoutMs);
   }
 
   /**
    * Injects a fault, and resolves when the fault is active.
    * @throws LabError `usage` if the fault is invalid
    * @throws LabError `environment` if the cluster does not support the fault
-   * @throws Error if no node matches the fault's target
+   * @throws PreconditionError if no node matches the fault's target
    */
   async injectFault(wanted: Fault): Promise<ActiveFault> {
     const { clock, recorder, signal } = this.stage;
@@ -141,10 +159,17 @@ export class ManualDriver implements RunDriver {
       const { stage, nodes, reason = '' } = event.value;
       if (stage === 'in-force') injected.resolve(nodes);
       if (stage === 'skipped')
-        injected.reject(new Error(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`));
+        injected.reject(
+          new PreconditionError(`${step.fault.kind} of ${step.fault.target} was not injected: ${reason}.`),
+        );
     });
     const beganNs = clock.nowNs();
-    const over = this.#requireNemesis().runStep(step, beganNs, AbortSignal.any([signal, ending.signal]));
+    const over = this.#requireActors().nemesis.runStep(
+      step,
+      beganNs,
+      AbortSignal.any([signal, ending.signal]),
+      this.#hasWorkload,
+    );
     this.#steps.push({ ending, over });
     // If the plan step finishes before its fault became active, the whole run must have ended. Once the fault
     // is active, `injected` has already resolved, and rejecting it has no effect.

@@ -99,14 +99,15 @@ export class NemesisRunner {
    * Executes one plan step, starting `step.afterMs` after the time `beganNs` on the cluster's clock. Resolves
    * when the step has finished; aborting the signal finishes it immediately. Rejects with a `LabError` if the
    * fault could not be injected or healed.
+   * @param hasWorkload whether clients are running. If so, the fault waits for an operation to be in flight.
    */
-  async runStep(step: Step, beganNs: number, signal: AbortSignal): Promise<void> {
+  async runStep(step: Step, beganNs: number, signal: AbortSignal, hasWorkload = true): Promise<void> {
     const { cluster, plan } = this.stage;
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
     await this.#untilDue(step, beganNs, signal);
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
     if (signal.aborted) return;
-    const resolution = await this.#resolve(step, beganNs, random, signal);
+    const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
     const pin = this.#pins.get(step.id);
     const fault = pin === undefined ? step.fault : pinnedFault(step.fault, pin);
     if (resolution.kind === 'skipped') {
@@ -230,7 +231,13 @@ export class NemesisRunner {
     }
   }
 
-  async #resolve(step: Step, runBeganNs: number, random: Random, signal: AbortSignal): Promise<Resolution> {
+  async #resolve(
+    step: Step,
+    runBeganNs: number,
+    random: Random,
+    signal: AbortSignal,
+    hasWorkload: boolean,
+  ): Promise<Resolution> {
     const { clock, plan, recorder } = this.stage;
     const beganNs = clock.nowNs();
     const waitedMs = () => (clock.nowNs() - beganNs) / 1e6;
@@ -241,7 +248,7 @@ export class NemesisRunner {
     for (;;) {
       const resolution = this.#targetOf(step.id, step.fault, random);
       const resolved = resolution.kind === 'resolved';
-      const isReady = resolved && (recorder.openOperations > 0 || waitedMs() >= openWithinMs);
+      const isReady = resolved && (!hasWorkload || recorder.openOperations > 0 || waitedMs() >= openWithinMs);
       const isHopeless = resolution.kind === 'skipped' && resolution.isFinal === true;
       if (isReady || isHopeless || waitedMs() >= withinMs || signal.aborted) return resolution;
       await this.stage.sleep(resolved ? openEveryMs : pollIntervalMs, signal);

@@ -33,7 +33,7 @@ export interface RunDriver {
    * Called once every node is up. Resolves with the workload to start. It must resolve at once if the run's
    * signal aborts.
    */
-  begin(nemesis: NemesisRunner): Promise<Plan['workload']>;
+  begin(nemesis: NemesisRunner, clients: Clients): Promise<Plan['workload']>;
   /**
    * Called while the clients are running, to inject faults. Resolves once all these faults are healed. The
    * run then waits for the cluster to recover.
@@ -82,7 +82,7 @@ export async function runPhases(
   try {
     await stage.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
-    const workload = (await driver?.begin(nemesis)) ?? plan.workload;
+    const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
     if (isStuck !== undefined && driver === undefined)
       stopWhenStuck(stage, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));

@@ -30,6 +30,7 @@ export class Recorder {
   #events: HistoryEvent[] = [];
   #count = 0;
   #openOperations = 0;
+  #phase: Phase | undefined;
   readonly #listeners: ((event: HistoryEvent) => void)[] = [];
   readonly #sink: HistorySink;
   readonly #clockNs: () => number;
@@ -80,7 +81,10 @@ export class Recorder {
     this.record({ process: 'observer', type: 'info', ...observation });
   }
 
+  /** Records the start of a phase, unless the run is already in that phase. */
   enter(phase: Phase): void {
+    if (phase === this.#phase) return;
+    this.#phase = phase;
     this.observe({ f: 'phase', value: phase });
   }
 

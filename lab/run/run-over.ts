@@ -5,12 +5,15 @@ import { LabError } from '../support/lab-error.ts';
  * or when its workload is complete.
  */
 export class RunOver extends LabError {
-  constructor(reason: unknown) {
+  readonly why: string;
+
+  constructor(
+    reason: unknown,
+    details = 'For details, pass the result of runWorkload to expect(history).toBeLinearizable().',
+  ) {
     const why =
       reason instanceof Error ? reason.message : typeof reason === 'string' ? reason : 'it was stopped';
-    super(
-      'interrupted',
-      `The run is over: ${why}. For details, pass the result of runWorkload to expect(history).toBeLinearizable().`,
-    );
+    super('interrupted', `The run is over: ${why}. ${details}`);
+    this.why = why;
   }
 }

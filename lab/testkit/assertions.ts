@@ -13,6 +13,7 @@ import {
 import { ReproducerResult } from './replay-reproducer.ts';
 import { ConformanceResults } from './run-conformance-tests.ts';
 import type { RunHistory } from './run-history.ts';
+import { ScenarioResult } from './run-scenario.ts';
 
 /** Asserts that the history is linearizable: each key behaves like a single register. */
 export function assertLinearizable(history: RunHistory): void {
@@ -32,10 +33,12 @@ export function assertRecoversWithin(history: RunHistory, ms: number): void {
   requirePassed(checkRecoversWithin(history, ms), assertRecoversWithin);
 }
 
-/** Asserts that the node passed the conformance tests or the reproducer. */
-export function assertPassed(result: ConformanceResults | ReproducerResult): void {
-  if (!(result instanceof ConformanceResults || result instanceof ReproducerResult))
-    throw usage('assertPassed expects the awaited result of runConformanceTests or replayReproducer.');
+/** Asserts that the node passed the scenario, the conformance tests or the reproducer. */
+export function assertPassed(result: ScenarioResult | ConformanceResults | ReproducerResult): void {
+  if (![ScenarioResult, ConformanceResults, ReproducerResult].some((kind) => result instanceof kind))
+    throw usage(
+      'assertPassed expects the awaited result of runScenario, runConformanceTests or replayReproducer.',
+    );
   requirePassed(result, assertPassed);
 }
 

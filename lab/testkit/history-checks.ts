@@ -1,14 +1,21 @@
 /** The checks of a history that the assertions and the Jest matchers share. */
-import { inconclusive, requiredProperty, type PropertyResult } from '../check/property.ts';
+import { nsPerMs, seconds } from '../check/format.ts';
+import {
+  inconclusive,
+  requiredProperty,
+  type PropertyOutcome,
+  type PropertyResult,
+} from '../check/property.ts';
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
+import { isScripted } from '../formats/history/operations.ts';
 import { usage } from '../support/lab-error.ts';
 import { describeFailure } from './describe-failure.ts';
 import { RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */
 export interface TestOutcome {
-  readonly outcome: 'passed' | 'failed' | 'inconclusive';
+  readonly outcome: 'passed' | 'failed' | 'inconclusive' | 'skipped';
   toString(): string;
 }
 
@@ -76,11 +83,27 @@ const recoversWithin = (withinMs: number) =>
     const healed = facts.history.findLast(
       (event) => event.process === 'nemesis' && event.value.stage === 'over',
     );
-    if (healed !== undefined) return recoversFrom(facts, healed.time, healed.index, withinMs);
+    if (healed === undefined)
+      return [
+        inconclusive(
+          'liveness',
+          'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
+        ),
+      ];
+    const recovery = recoversFrom(facts, healed.time, healed.index, withinMs);
+    // If the random clients started only after the heal, a late write may just have been sent late. The node is
+    // to blame only if it also exceeds the limit from the start of these clients.
+    const first = facts.operations.find(({ invoke }) => !isScripted(invoke))?.invoke;
+    if (first === undefined || first.time <= healed.time || !isLate(recovery)) return recovery;
+    if (isLate(recoversFrom(facts, first.time, first.index, withinMs))) return recovery;
     return [
       inconclusive(
         'liveness',
-        'No fault was injected, so there was nothing to recover from. Inject a fault during the workload.',
+        `No write succeeded within ${seconds(withinMs * nsPerMs)} of the last heal, but no clients were running then. Leave the fault active until cluster.history(), or inject it during runWorkload.`,
       ),
     ];
   });
+
+function isLate(outcome: PropertyOutcome): boolean {
+  return 'length' in outcome && outcome.some(({ verdict }) => verdict === 'fail');
+}

@@ -10,7 +10,7 @@ export {
   assertPassed,
   assertRecoversWithin,
 } from './assertions.ts';
-export type { HistoryEvent } from '../formats/history/history.ts';
+export type { HistoryEvent, Status } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
 export type { PropertyResult } from '../check/property.ts';
@@ -21,6 +21,11 @@ export {
 } from './run-conformance-tests.ts';
 export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';
+export { runScenario, type ScenarioResult } from './run-scenario.ts';
+export { PreconditionError, type Scenario } from './scenario.ts';
+export { scenarios } from './scenarios/index.ts';
+export type { CasResult, ClientOptions, ReadResult, TestClient, WriteResult } from './test-client.ts';
+export type { WaitOptions } from './wait-for.ts';
 export type { RunHistory } from './run-history.ts';
 export { runPlan, type PlanSettings } from './run-plan.ts';
 export { runWorkload, type WorkloadSettings } from './run-workload.ts';

@@ -5,6 +5,7 @@ import { nodeRecord } from '../results/run-store/node-record.ts';
 import { createRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
 import { judgeAndReport, runInto } from '../results/run-store/stored-run.ts';
 import { pinsOf, hasReplayableFaults } from '../run/nemesis/pins.ts';
+import { isScripted } from '../formats/history/operations.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { skipLines } from '../results/report/skips.ts';
 import type { RunDriver } from '../run/phases.ts';
@@ -56,7 +57,8 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
         directory,
         durationsMs,
         command: labCommand,
-        replay: `${labCommand} ${replayArguments}`,
+        // A replay cannot repeat scripted operations, because the test chose them from the nodes' responses.
+        ...(!history.some(isScripted) && { replay: `${labCommand} ${replayArguments}` }),
       });
       warnOfSkips(judgement.skipped);
       return new RunHistory(recorded, judgement, info);

@@ -1,10 +1,8 @@
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunHistory } from './run-history.ts';
-import { RunOver } from '../run/run-over.ts';
-import { internalsOf } from './start-cluster.ts';
+import { runOf } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
-import { outOfTime, requireTime } from './test-time.ts';
-import { usage } from '../support/lab-error.ts';
+import { requireTime } from './test-time.ts';
 
 export interface WorkloadSettings {
   /**
@@ -34,40 +32,14 @@ export async function runWorkload(
   cluster: TestCluster,
   settings: WorkloadSettings = {},
 ): Promise<RunHistory> {
-  const internals = internalsOf(cluster);
-  const { driver, opened, outcome, plan, stop } = internals;
-  if (internals.used)
-    throw usage('A cluster can run only one workload. Call startCluster again for another one.');
-  internals.used = true;
+  const run = runOf(cluster);
   const { during } = settings;
   const durationMs = settings.durationMs ?? (during === undefined ? durationMsDefault : 0);
   requireTime(durationMs);
-  using time = outOfTime();
-
-  const work = async (): Promise<void> => {
-    const started = driver.work(workloadOf(settings, plan)).then(() => true);
-    // If no leader is ever elected, or the nodes crash, the run ends before the clients start.
-    if (!(await Promise.race([started, outcome.then(() => false)]))) return;
-    const ended = await Promise.allSettled([cluster.sleep(durationMs), Promise.resolve().then(during)]);
-    driver.finish();
-    const failed = ended.find(
-      // `RunOver` is not a test failure. It means that a violation stopped the run early, and the returned
-      // history contains the evidence.
-      (result): result is PromiseRejectedResult =>
-        result.status === 'rejected' && !(result.reason instanceof RunOver),
-    );
-    if (failed === undefined) return;
-    stop('the test failed');
-    await outcome;
-    throw failed.reason;
-  };
-  time.signal.addEventListener('abort', () => stop(time.signal.reason));
-  const finished = (async () => {
-    await work();
-    return opened.finish(await outcome, driver.executedPlan());
-  })();
-  // Without `await`, the function would return at once and dispose of `time` before the run ends.
-  return await Promise.race([finished, time.expired]);
+  return run.work(workloadOf(settings, run.plan), () => [
+    cluster.sleep(durationMs),
+    Promise.resolve().then(during),
+  ]);
 }
 
 function workloadOf({ rate, concurrency, keys }: WorkloadSettings, { workload }: Plan): Plan['workload'] {

@@ -1,8 +1,12 @@
 import type { CutKind } from '../cluster/network/links.ts';
-import type { NodeId } from '../formats/history/history.ts';
+import type { NodeId, Status } from '../formats/history/history.ts';
 import type { Fault } from '../formats/plan/plan.ts';
-import type { ManualDriver, ActiveFault } from '../run/manual-driver.ts';
+import type { ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
+import type { RunHistory } from './run-history.ts';
+import { TestClient, type ClientOptions } from './test-client.ts';
+import type { TestRun } from './test-run.ts';
+import { nextStatus, waitFor, type Condition, type WaitOptions } from './wait-for.ts';
 
 /**
  * The nodes that a fault targets: a selector from docs/plan.md, such as `leader`, `followers:1` or `n2`, or a
@@ -18,6 +22,12 @@ export interface PartitionOptions {
   readonly cut?: CutKind;
   /** Cuts only one direction: the target cannot send (`outbound`), or cannot receive (`inbound`). */
   readonly direction?: 'inbound' | 'outbound';
+  /** Cuts only the links between the target and these nodes. By default, all links of the target are cut. */
+  readonly others?: Targets;
+}
+
+interface LeaderOptions {
+  readonly except?: NodeId | undefined;
 }
 
 type MemberChange = Extract<Fault, { kind: 'membership' }>['change'];
@@ -35,55 +45,113 @@ const nodeFaults: ReadonlySet<Fault['kind']> = new Set([
   'burst',
   'rest',
 ]);
-const leaderTimeoutMs = 10_000;
-const pollIntervalMs = 20;
 
-/** A cluster that a test controls directly. The history records its faults just like the faults of a plan. */
+/** A cluster that a test controls directly. The history records its operations and faults, as in any other run. */
 export class TestCluster implements AsyncDisposable {
   readonly nodes: readonly NodeId[];
   /** The run's folder. */
   readonly directory: string;
-  readonly #driver: ManualDriver;
-  readonly #dispose: () => Promise<void>;
+  /** The nodes' longest election timeout. Use multiples of it for waits that must suit slow systems too. */
+  readonly electionTimeoutMs: number;
+  readonly #run: TestRun;
+  #writes = 0;
 
-  constructor(
-    nodes: readonly NodeId[],
-    directory: string,
-    driver: ManualDriver,
-    dispose: () => Promise<void>,
-  ) {
-    this.nodes = nodes;
-    this.directory = directory;
-    this.#driver = driver;
-    this.#dispose = dispose;
+  constructor(run: TestRun) {
+    this.nodes = run.plan.nodes;
+    this.directory = run.directory;
+    this.electionTimeoutMs = run.plan.electionMs[1];
+    this.#run = run;
   }
 
   /**
-   * Returns the node that claims to be leader in the highest term, waiting up to 10 s for such a node. An
+   * Returns the node that claims to be leader in the highest term, and waits for such a node like `waitFor`. An
    * isolated leader can go on claiming leadership for a while. To wait for its successor, pass the isolated
    * node as `except`.
    */
-  async leader({ except }: { readonly except?: NodeId | undefined } = {}): Promise<NodeId> {
-    const { clock, signal } = this.#driver.stage;
-    const untilNs = clock.nowNs() + leaderTimeoutMs * 1e6;
-    for (;;) {
-      const { leader } = this.#driver.stage.observer;
-      if (leader !== null && leader !== except) return leader;
-      if (clock.nowNs() > untilNs)
-        throw new Error(
-          `No ${except === undefined ? 'node' : `node except ${except}`} claimed to be leader within ${leaderTimeoutMs / 1_000} s. ${this.#roles()}`,
-        );
-      await clock.sleep(pollIntervalMs, signal).catch(() => undefined);
-    }
+  leader({ except }: LeaderOptions = {}): Promise<NodeId> {
+    const description = `a leader${except === undefined ? '' : ` other than ${except}`}`;
+    return this.waitFor(description, () => this.#leaderExcept(except));
   }
 
-  /** Isolates the target from all other nodes. */
-  partition(target: Targets, { cut = 'black-hole', direction }: PartitionOptions = {}): Promise<ActiveFault> {
-    const names = targetOf(target);
+  /** Returns a client that sends its operations to `node` and to no other node. */
+  client(node: NodeId, options?: ClientOptions): TestClient {
+    return new TestClient(this.#run, this.#known(node), options);
+  }
+
+  /**
+   * Writes to `key` at the current leader, and retries like `waitFor` until a write is acknowledged. Every attempt
+   * writes a new value, so that an attempt with an unknown outcome cannot hide a later stale read.
+   */
+  writeAtLeader(key: string, { except }: LeaderOptions = {}): Promise<{ node: NodeId; value: string }> {
+    return this.waitFor(`a successful write to ${key}`, async () => {
+      const node = this.#leaderExcept(except);
+      if (node === undefined) return undefined;
+      this.#writes += 1;
+      const value = `${key}-${this.#writes}`;
+      const { outcome } = await this.client(node).write(key, value);
+      return outcome === 'ok' && { node, value };
+    });
+  }
+
+  /**
+   * Ends the test's run, and returns its checked history. Before that, the lab lifts all faults, runs random
+   * clients until the cluster has recovered, and reads every key again.
+   */
+  history(): Promise<RunHistory> {
+    return this.#run.history();
+  }
+
+  /**
+   * Returns the base URL of the node's client port. Requests that the test sends there are not recorded, so they
+   * must not write to a key that the history contains.
+   */
+  address(node: NodeId): string {
+    const { origin } = this.#run.driver.stage.cluster.endpoint(this.#known(node), 'clients');
+    if (origin === undefined) throw usage('The nodes of this cluster have no network addresses.');
+    return origin;
+  }
+
+  /** Returns the node's next status response, or undefined if the node is down or does not respond. */
+  status(node: NodeId): Promise<Status | undefined> {
+    return this.#run.act(({ stage }) => nextStatus(stage, this.#known(node)));
+  }
+
+  /** Returns all that the node has printed so far, with timestamps. */
+  output(node: NodeId): Promise<string> {
+    return this.#run.act(({ stage }) => stage.cluster.log(this.#known(node)));
+  }
+
+  /** Returns the number of bytes that the node has sent to its peers so far. */
+  bytesSent(node: NodeId): Promise<number> {
+    return this.#run.act(
+      async ({ stage }) => (await stage.cluster.peerBytesSent()).get(this.#known(node)) ?? 0,
+    );
+  }
+
+  /**
+   * Calls `condition` repeatedly until it returns something other than `false`, `null` or `undefined`, and returns
+   * that value.
+   * @param description what the test waits for, such as "n2 to catch up"
+   * @throws PreconditionError after the timeout, with the nodes' latest statuses
+   */
+  waitFor<Value>(description: string, condition: Condition<Value>, options?: WaitOptions): Promise<Value> {
+    return this.#run.act((driver) => waitFor(driver, description, condition, options));
+  }
+
+  /** Cuts the links between the target and the other nodes. */
+  partition(
+    target: Targets,
+    { cut = 'black-hole', direction, others }: PartitionOptions = {},
+  ): Promise<ActiveFault> {
+    const links = {
+      target: targetOf(target),
+      cut,
+      ...(others !== undefined && { others: targetOf(others) }),
+    };
     return this.injectFault(
       direction === undefined
-        ? { kind: 'partition', shape: 'isolate', target: names, cut }
-        : { kind: 'partition', shape: 'one-way', target: names, cut, direction },
+        ? { kind: 'partition', shape: 'isolate', ...links }
+        : { kind: 'partition', shape: 'one-way', ...links, direction },
     );
   }
 
@@ -123,7 +191,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
   injectFault(fault: Fault): Promise<ActiveFault> {
-    return this.#driver.injectFault(fault);
+    return this.#run.act((driver) => driver.injectFault(fault));
   }
 
   /** @deprecated Use `injectFault`. */
@@ -147,9 +215,10 @@ export class TestCluster implements AsyncDisposable {
 
   /** Waits while the clients keep running. Rejects if the run ends meanwhile. */
   async sleep(ms: number): Promise<void> {
-    const { clock, signal } = this.#driver.stage;
-    await clock.sleep(ms, signal).catch(() => undefined);
-    this.#driver.requireStage();
+    await this.#run.act(async (driver) => {
+      await driver.stage.sleep(ms);
+      driver.requireStage();
+    });
   }
 
   /**
@@ -157,7 +226,7 @@ export class TestCluster implements AsyncDisposable {
    * removed.
    */
   async stop(): Promise<void> {
-    await this.#dispose();
+    await this.#run.dispose();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -165,12 +234,11 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #lift(which: (fault: ActiveFault) => boolean): Promise<void> {
-    this.#driver.requireStage();
-    await this.#driver.liftAll(which);
+    await this.#run.act((driver) => driver.liftAll(which));
   }
 
   async #liftOf(kinds: readonly Fault['kind'][], verb: string, node: NodeId | undefined): Promise<void> {
-    const active = this.#driver.activeFaults.filter(({ fault }) => kinds.includes(fault.kind));
+    const active = this.#run.driver.activeFaults.filter(({ fault }) => kinds.includes(fault.kind));
     const concerned = node === undefined ? active : active.filter(({ nodes }) => nodes.includes(node));
     if (node !== undefined && concerned.length === 0)
       throw usage(`${node} is not currently ${verb} by this test.`);
@@ -183,15 +251,15 @@ export class TestCluster implements AsyncDisposable {
     await this.#lift((fault) => concerned.includes(fault));
   }
 
-  #roles(): string {
-    const { observer } = this.#driver.stage;
-    const roles = this.nodes.map((node) => {
-      const status = observer.status(node);
-      return status === undefined
-        ? `${node} does not respond`
-        : `${node}: ${status.role} in term ${status.term}`;
-    });
-    return `${roles.join(', ')}.`;
+  #leaderExcept(except: NodeId | undefined): NodeId | undefined {
+    const { leader } = this.#run.driver.stage.observer;
+    return leader === null || leader === except ? undefined : leader;
+  }
+
+  #known(node: NodeId): NodeId {
+    if (this.nodes.includes(node)) return node;
+    const given = typeof node === 'string' ? node : 'the argument (is an await missing?)';
+    throw usage(`${given} is not one of the nodes ${this.nodes.join(', ')}.`);
   }
 }
 

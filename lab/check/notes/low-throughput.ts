@@ -7,6 +7,7 @@ import type { Operation } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { nsPerMs } from '../format.ts';
+import { workloadSpan } from '../starvation.ts';
 
 /** Throughput is low if it is below this fraction of the plan's request rate. */
 const shareMin = 1 / 3;
@@ -49,10 +50,10 @@ function likelyCause(latenciesMs: readonly number[]): string {
   return `${took}, and almost no response took less than 40 ms. This is typical of Nagle’s algorithm combined with delayed ACKs. Set TCP_NODELAY, or send the headers and the body of a response in one write.`;
 }
 
-function measuredIntervals({ calm, phases }: Facts): Span[] {
-  const working = phases.get('faults');
+function measuredIntervals(facts: Facts): Span[] {
+  const working = workloadSpan(facts);
   if (working === undefined) return [];
-  return calm
+  return facts.calm
     .map(({ fromNs, toNs }) => ({
       fromNs: Math.max(fromNs, working.fromNs),
       toNs: Math.min(toNs, working.toNs),

@@ -6,7 +6,7 @@
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Operation } from '../../formats/history/operations.ts';
+import { isScripted, type Operation } from '../../formats/history/operations.ts';
 import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
@@ -130,7 +130,7 @@ function outagesOf(interval: Span, served: readonly number[], graceNs: number): 
 /**
  * Returns whether every voter received a request during the outage. Requests early in the outage do not
  * count, because an election may still be running. Nor do requests at its very end, which had no time for a
- * response.
+ * response. Scripted operations do not count either: they are too sparse to show that an outage lasted.
  */
 function everyVoterGotRequest(
   { voters }: ServingInterval,
@@ -142,6 +142,7 @@ function everyVoterGotRequest(
   const toNs = Math.max(outage.fromNs + graceNs, outage.toNs - graceNs / 2);
   const targets = new Set<NodeId>(
     operations
+      .filter(({ invoke }) => !isScripted(invoke))
       .flatMap(requestTargets)
       .filter(({ time }) => time >= fromNs && time <= toNs)
       .map(({ node }) => node),

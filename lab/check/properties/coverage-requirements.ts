@@ -13,6 +13,7 @@ import { withoutFeature, withoutStatusFields } from './skips.ts';
 const meanings = new Map([
   ...Object.entries({
     'operations-ok': 'successful operations',
+    'scripted-writes': 'a successful write by the test itself',
     elections: 'leader changes under load',
     'deposed-leaders': 'a read at a deposed leader after its successor has written',
     'snapshot-installs': 'a node catches up through a snapshot',
@@ -45,6 +46,13 @@ export function meaningOfRequirement(need: string): string | undefined {
 export function describeRequirement(need: string): string {
   const meaning = meaningOfRequirement(need);
   return meaning === undefined ? need : `${need} (${meaning})`;
+}
+
+/** Returns what the user can do about an unmet requirement. */
+export function adviceOn(need: string): string {
+  return need === 'scripted-writes'
+    ? 'Let the test write a value, for example with cluster.writeAtLeader, or run random clients with runWorkload.'
+    : 'Run longer, or with another seed.';
 }
 
 /** The node features that a coverage requirement needs, by the prefix of the requirement's name. */

@@ -4,6 +4,7 @@
  * | requirement | counts |
  * | --- | --- |
  * | `operations-ok` | successful operations |
+ * | `scripted-writes` | successful writes that a user's test chose |
  * | `elections` | leader changes (a leader in a higher term) observed while operations were in flight |
  * | `deposed-leaders` | leaders that received a read of a key after their successor had acknowledged a write to it |
  * | `fault:<kind>` | steps of this kind whose fault was active while operations were open |
@@ -16,13 +17,18 @@
  */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { hasWritten, type Operation } from '../../formats/history/operations.ts';
+import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
 import { needsOfFault } from '../../formats/plan/needs-of-fault.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts, type Run } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
-import { describeRequirement, skipOfRequirement, skippedDiskRequirements } from './coverage-requirements.ts';
+import {
+  adviceOn,
+  describeRequirement,
+  skipOfRequirement,
+  skippedDiskRequirements,
+} from './coverage-requirements.ts';
 import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import { listed } from '../format.ts';
@@ -54,7 +60,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
     );
     return inconclusive(
       'coverage',
-      `Expected to see ${describeRequirement(name)} at least ${times(needed)}, but ${seen === 0 ? 'never saw it' : `saw it only ${times(seen)}`}.${because.join('')} Run longer, or with another seed.`,
+      `Expected to see ${describeRequirement(name)} at least ${times(needed)}, but ${seen === 0 ? 'never saw it' : `saw it only ${times(seen)}`}.${because.join('')} ${adviceOn(name)}`,
       skipped.map(({ index }) => index),
     );
   });
@@ -124,6 +130,10 @@ export function seenCounts(facts: Facts): ReadonlyMap<string, number> {
   const ofJoiners = installs.filter(({ node }) => !plan.voters.includes(node));
   const counts = new Map<string, number>([
     ['operations-ok', operations.filter(({ outcome }) => outcome === 'ok').length],
+    [
+      'scripted-writes',
+      operations.filter(({ invoke, completion }) => isScripted(invoke) && hasWritten(completion)).length,
+    ],
     ['elections', electionsUnderLoad(facts)],
     ['deposed-leaders', deposedLeaders(facts)],
     ['snapshot-installs', sum(installs.map(({ count }) => count))],

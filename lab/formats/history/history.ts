@@ -34,6 +34,8 @@ const client = {
   node,
   error: z.string().optional(),
   attempts: z.array(attempt).optional(),
+  /** Set on the invocation of an operation that a user's test chose, as opposed to a random client. */
+  scripted: z.literal(true).optional(),
 };
 const casArguments = z.strictObject({ from: value.nullable(), to: value });
 const casResult = z.strictObject({ swapped: z.boolean(), value: value.nullable().optional() });

@@ -21,6 +21,11 @@ export function isClientEvent(event: HistoryEvent): event is ClientEvent {
   return typeof event.process === 'number';
 }
 
+/** Returns whether the event invokes an operation that a user's test chose. */
+export function isScripted(event: HistoryEvent): boolean {
+  return isClientEvent(event) && event.scripted === true;
+}
+
 /**
  * Returns whether the event completes a successful write. A compare-and-set that did not match writes
  * nothing.

@@ -1,0 +1,78 @@
+/** Runs a scenario on a cluster of its own, and derives the scenario's outcome. */
+import { describeSkip, type Skip } from '../support/check-outcome.ts';
+import { usage } from '../support/lab-error.ts';
+import { withoutFeature } from '../check/properties/skips.ts';
+import { PreconditionError } from '../run/precondition-error.ts';
+import { RunOver } from '../run/run-over.ts';
+import { describeFailure } from './describe-failure.ts';
+import type { RunHistory } from './run-history.ts';
+import type { Scenario } from './scenario.ts';
+import type { NodeSettings } from './settings.ts';
+import { startCluster } from './start-cluster.ts';
+import type { TestCluster } from './test-cluster.ts';
+
+/** The result of `runScenario`, for `assertPassed` and `toPassScenario`. Only `passed` satisfies them. */
+export class ScenarioResult {
+  readonly outcome: 'passed' | 'failed' | 'inconclusive' | 'skipped';
+  /** Undefined if the scenario was skipped. */
+  readonly history: RunHistory | undefined;
+  readonly #message: string;
+
+  constructor(outcome: ScenarioResult['outcome'], message: string, history?: RunHistory) {
+    this.outcome = outcome;
+    this.history = history;
+    this.#message = message;
+  }
+
+  toString(): string {
+    return this.#message;
+  }
+}
+
+/**
+ * Starts a cluster, runs the scenario, and checks every property of the history. The scenario is skipped if the
+ * node lacks a feature that it needs, and inconclusive if it throws a `PreconditionError` and no property failed.
+ */
+export async function runScenario(scenario: Scenario, settings: NodeSettings = {}): Promise<ScenarioResult> {
+  if (typeof (scenario as Partial<Scenario> | undefined)?.run !== 'function')
+    throw usage('runScenario expects a scenario, such as scenarios.isolatedLeader, and then the settings.');
+  await using cluster = await startCluster({ ...settings, nodes: scenario.nodes });
+  return await runScenarioOn(cluster, scenario);
+}
+
+export async function runScenarioOn(cluster: TestCluster, scenario: Scenario): Promise<ScenarioResult> {
+  const { name } = scenario;
+  let unreached: Error | undefined;
+  try {
+    const skip = await skipOf(cluster, scenario);
+    if (skip !== undefined)
+      return new ScenarioResult('skipped', `${name} was skipped: ${describeSkip(skip)}`);
+    await scenario.run(cluster);
+  } catch (error) {
+    if (!(error instanceof PreconditionError || error instanceof RunOver)) throw error;
+    unreached = error;
+  }
+  const history = await cluster.history();
+  const { properties } = history.judgement;
+  if (history.verdict === 'fail') {
+    const failed = properties.filter(({ verdict }) => verdict === 'fail');
+    return new ScenarioResult('failed', `${name} failed.\n\n${describeFailure(history, failed)}`, history);
+  }
+  if (history.verdict === 'pass' && unreached === undefined)
+    return new ScenarioResult('passed', `${name} passed.\n\n${describeFailure(history, [])}`, history);
+  const reason = unreached instanceof PreconditionError ? `: ${unreached.message}` : '.';
+  return new ScenarioResult(
+    'inconclusive',
+    `${name} is inconclusive${reason}\n\n${describeFailure(history, properties)}`,
+    history,
+  );
+}
+
+async function skipOf(cluster: TestCluster, { features = [] }: Scenario): Promise<Skip | undefined> {
+  if (features.length === 0) return undefined;
+  const status = await cluster.waitFor('the status of the leader', async () =>
+    cluster.status(await cluster.leader()),
+  );
+  const missing = features.find((feature) => !status.features.includes(feature));
+  return missing === undefined ? undefined : withoutFeature(missing);
+}

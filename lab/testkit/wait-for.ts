@@ -1,0 +1,74 @@
+/** Lets a test wait for a state of the cluster instead of sleeping. */
+import { inspect } from 'node:util';
+import type { NodeId, Status } from '../formats/history/history.ts';
+import { isClientEvent } from '../formats/history/operations.ts';
+import type { ManualDriver } from '../run/manual-driver.ts';
+import { PreconditionError } from '../run/precondition-error.ts';
+import type { Stage } from '../run/stage.ts';
+import { usage } from '../support/lab-error.ts';
+
+type Unmet = false | null | undefined;
+export type Condition<Value> = () => Value | Unmet | Promise<Value | Unmet>;
+
+export interface WaitOptions {
+  /** Default 10,000, or twenty election timeouts if that is longer. */
+  readonly timeoutMs?: number;
+}
+
+const pollIntervalMs = 20;
+/** Long enough for a status poll that is in flight to time out, and for the next one to get its response. */
+const statusWithinMs = 2_500;
+
+export async function waitFor<Value>(
+  driver: ManualDriver,
+  description: string,
+  condition: Condition<Value>,
+  { timeoutMs = 2 * driver.stage.plan.recoverWithinMs }: WaitOptions = {},
+): Promise<Value> {
+  if (typeof condition !== 'function')
+    throw usage("waitFor needs a description and a function: waitFor('n2 to catch up', async () => …).");
+  const { stage } = driver;
+  const untilNs = stage.clock.nowNs() + timeoutMs * 1e6;
+  for (;;) {
+    driver.requireStage();
+    const value = await condition();
+    if (value !== false && value !== null && value !== undefined) return value;
+    if (!(stage.clock.nowNs() < untilNs))
+      throw new PreconditionError(
+        [
+          `Timed out after ${timeoutMs / 1_000} s waiting for ${description}. The nodes' latest statuses:`,
+          ...stage.plan.nodes.map((node) => `    ${node}: ${describeNode(stage, node)}`),
+          ...lastOperation(stage),
+        ].join('\n'),
+      );
+    await stage.sleep(pollIntervalMs);
+  }
+}
+
+/**
+ * Returns the response to the first status request that is sent after this call. The observer's regular polls
+ * supply it, because the checks of the history assume that a node's polls do not overlap.
+ */
+export async function nextStatus(stage: Stage, node: NodeId): Promise<Status | undefined> {
+  const { observer, keeper, recorder } = stage;
+  const sinceNs = recorder.timeNs();
+  const status = (): Status | undefined => observer.statusSince(node, sinceNs);
+  await stage.until(() => status() !== undefined || keeper.state(node) !== 'up', statusWithinMs);
+  return status();
+}
+
+function describeNode({ keeper, observer }: Stage, node: NodeId): string {
+  const state = keeper.state(node);
+  if (state !== 'up') return state === 'lost' ? 'crashed or failed to start' : state;
+  const status = observer.status(node);
+  if (status === undefined) return 'does not respond';
+  const { id: _id, features: _features, appliedHash: _hash, ...shown } = status;
+  return inspect(shown, { breakLength: Infinity, compact: true });
+}
+
+function lastOperation({ recorder }: Stage): string[] {
+  const last = recorder.events.filter(isClientEvent).findLast(({ type }) => type !== 'invoke');
+  return last === undefined
+    ? []
+    : [`The latest operation: ${last.f} of ${last.key} at ${last.node}, ${last.error ?? 'ok'}.`];
+}
