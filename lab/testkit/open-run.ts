@@ -47,6 +47,7 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
       await removed.catch(() => undefined);
       if (executed !== plan) await writePlanFile(path, executed);
       const recorded = { plan: executed, history, rest };
+      const hasScript = history.some(isScripted);
       const replayArguments = hasReplayableFaults(pinsOf(history))
         ? `replay ${directory}`
         : `test --plan ${join(directory, 'plan.json')}`;
@@ -58,9 +59,9 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
         durationsMs,
         command: labCommand,
         // A replay cannot repeat scripted operations, because the test chose them from the nodes' responses.
-        ...(!history.some(isScripted) && { replay: `${labCommand} ${replayArguments}` }),
+        ...(!hasScript && { replay: `${labCommand} ${replayArguments}` }),
       });
-      warnOfSkips(judgement.skipped);
+      warnOnce(hasScript ? briefSkipLines(judgement.skipped) : skipLines(judgement.skipped));
       return new RunHistory(recorded, judgement, info);
     },
   };
@@ -69,14 +70,20 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
 const warned = new Set<string>();
 
 /**
- * Prints each skipped check on standard error, once per test file. Otherwise the user would not notice it,
+ * Prints each line about skipped checks on standard error, once per test file. Otherwise the user would not notice it,
  * because a test runner shows no message for a passing test.
  */
-function warnOfSkips(skipped: RunHistory['skipped']): void {
-  for (const line of skipLines(skipped)) {
+function warnOnce(lines: readonly string[]): void {
+  for (const line of lines) {
     if (!warned.has(line)) process.stderr.write(`raft-lab: ${line}\n`);
     warned.add(line);
   }
+}
+
+/** A scripted test exercises few checks on purpose, so the others are only named. */
+function briefSkipLines(skipped: RunHistory['skipped']): string[] {
+  const names = skipped.map(({ name }) => name).filter((name) => !name.includes('/'));
+  return names.length === 0 ? [] : [`skipped ${names.join(', ')}: history.skipped has the reasons.`];
 }
 
 const nameCharactersMax = 60;

@@ -15,7 +15,7 @@ import { outOfTime } from './test-time.ts';
 
 export interface ConformanceSettings extends Pick<
   NodeSettings,
-  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'adapter' | 'speaks' | 'env'
+  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'variant' | 'adapter' | 'speaks' | 'env'
 > {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;

@@ -31,6 +31,8 @@ export interface NodeSettings {
    * The name of a deliberate bug to enable in the reference node, such as `stale-reads`, to see a test fail.
    */
   readonly mutant?: string;
+  /** Legal behaviours to enable in the reference node, such as `no-pre-vote,lease-reads`. A good test passes them. */
+  readonly variant?: string;
   /**
    * For a node with its own client API: the name of a built-in adapter (`etcd`), the file of an adapter, or the
    * adapter itself (docs/adapter.md).
@@ -59,7 +61,7 @@ export function adapterOf(
 
 /** @throws LabError `usage` if the settings contradict each other */
 export function choiceFrom(settings: NodeSettings): NodeChoice {
-  const { cluster = 'auto', command, course, hint, image, mutant } = settings;
+  const { cluster = 'auto', command, course, hint, image, mutant, variant } = settings;
   if (mutant !== undefined && (command ?? image) !== undefined)
     throw usage(
       `mutant and ${command === undefined ? 'image' : 'command'} both select the node. Set only one of them.`,
@@ -68,5 +70,5 @@ export function choiceFrom(settings: NodeSettings): NodeChoice {
     throw usage('In containers, a command needs an image to run in. Set image as well.');
   if (image !== undefined && cluster === 'process')
     throw usage("image needs containers. Set cluster: 'docker', or use command instead.");
-  return { cluster, cmd: command, course, hint, image, mutant, adapter: adapterOf(settings) };
+  return { cluster, cmd: command, course, hint, image, mutant, variant, adapter: adapterOf(settings) };
 }

@@ -17,30 +17,37 @@ export const partitionDuringSnapshotInstall: Scenario = {
   async run(cluster) {
     const { node: leader } = await cluster.writeAtLeader('x');
     const [behind = '', other = ''] = cluster.nodes.filter((node) => node !== leader);
-    const hasSnapshot = async (node: string) =>
-      ((await cluster.status(node))?.snapshotIndex ?? 0) >= entriesMissed;
+    const installs = async () => (await cluster.status(behind))?.snapshotsInstalled ?? 0;
     const bytesSent = async () => (await cluster.bytesSent(leader)) + (await cluster.bytesSent(other));
 
+    // These values make a snapshot of 120 KB, which takes three seconds on the slow link below.
+    const client = cluster.client(leader);
+    await Promise.all(keys.map((key) => client.write(`large-${key}`, randomBytes(4_500).toString('base64'))));
+
     const isolation = await cluster.partition(behind, { cut: 'close' });
+    await cluster.writeAtLeader('x');
     for (let written = 0; written < entriesMissed; written += keys.length)
       await Promise.all(keys.map((key) => cluster.writeAtLeader(key)));
-    // These values make a snapshot of 120 KB, which takes three seconds on the slow link below.
-    const client = cluster.client((await cluster.writeAtLeader('x')).node);
-    await Promise.all(keys.map((key) => client.write(key, randomBytes(4_500).toString('base64'))));
     await cluster.injectFault({ kind: 'snapshot', target: `${leader}+${other}` });
     for (const node of [leader, other])
-      await cluster.waitFor(`${node} to compact its log`, () => hasSnapshot(node));
+      await cluster.waitFor(
+        `${node} to compact its log`,
+        async () => ((await cluster.status(node))?.snapshotIndex ?? 0) >= entriesMissed,
+      );
 
     await cluster.injectFault({ kind: 'bandwidth', target: behind, kilobytesPerSecond: 40 });
-    const before = await bytesSent();
+    const [installsBefore, bytesBefore] = [await installs(), await bytesSent()];
     await isolation.lift();
-    await cluster.waitFor('the transfer to start', async () => (await bytesSent()) > before + 20_000);
+    await cluster.waitFor('the transfer to start', async () => (await bytesSent()) > bytesBefore + 20_000);
     await cluster.partition(behind, { cut: 'close' });
-    if (await hasSnapshot(behind))
-      throw new PreconditionError(`${behind} had the snapshot before the second cut.`);
+    if ((await installs()) > installsBefore)
+      throw new PreconditionError(`${behind} installed the snapshot before the cut.`);
 
     await cluster.heal();
-    await cluster.waitFor(`${behind} to install the snapshot`, () => hasSnapshot(behind));
+    await cluster.waitFor(
+      `${behind} to report the snapshot in snapshotsInstalled`,
+      async () => (await installs()) > installsBefore,
+    );
     await cluster.client(behind).read('x');
   },
 };

@@ -2,6 +2,7 @@
 import { judge } from '../../check/verdict.ts';
 import { smallRunInfo } from '../../results/report/testdata/small-run.ts';
 import { run } from '../../run/run.ts';
+import { changedNode } from '../../sim/changed-node.ts';
 import { realConditions } from '../../sim/world/conditions.ts';
 import { SimCluster } from '../../sim/world/sim-cluster.ts';
 import type { openRun } from '../open-run.ts';
@@ -10,7 +11,7 @@ import { startClusterWith, type ClusterSettings } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 
 /** The simulator's own invariants are off, so that only what a real run can observe decides the verdict. */
-const openSimulated: typeof openRun = ({ mutant, keepGoing = false }, plan) =>
+const openSimulated: typeof openRun = ({ mutant, variant, keepGoing = false }, plan) =>
   Promise.resolve({
     directory: smallRunInfo.directory,
     start(signal, driver) {
@@ -18,7 +19,7 @@ const openSimulated: typeof openRun = ({ mutant, keepGoing = false }, plan) =>
         ...plan,
         conditions: realConditions,
         checksInvariants: false,
-        mutant: mutant === undefined ? undefined : { name: mutant },
+        mutant: changedNode({ mutant, variant }),
       });
       return run({
         plan,

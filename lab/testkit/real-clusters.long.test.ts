@@ -1,0 +1,80 @@
+/** Scripted tests and the ready-made scenarios with real processes, with containers and with an adapter. */
+import { spawnSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { retryTest } from '../support/testing/retry-test.ts';
+import {
+  assertLinearizable,
+  assertPassed,
+  runScenario,
+  scenarios,
+  startCluster,
+  type NodeSettings,
+} from './index.ts';
+
+const describeContainers = await describeWithEngine();
+const describeEtcd = spawnSync('etcd', ['--version']).status === 0 ? describe : describe.skip;
+/** A stall of the machine can depose a leader between two steps, so that a scenario misses its precondition. */
+const attemptsMax = 3;
+
+let out: string;
+beforeAll(async () => {
+  out = await mkdtemp(join(tmpdir(), 'raft-lab-testkit-'));
+});
+afterAll(() => rm(out, { recursive: true, force: true }));
+
+test.each(Object.values(scenarios))(
+  '$name passes with the reference node, and fails with $catches',
+  async (scenario) => {
+    const settings = { cluster: 'process', out } as const;
+    const result = await retryTest(attemptsMax, async () => {
+      const mutant = await runScenario(scenario, { ...settings, mutant: scenario.catches ?? '' });
+      expect(mutant.outcome).toBe('failed');
+      const reference = await runScenario(scenario, settings);
+      expect(reference.outcome).not.toBe('inconclusive');
+      return reference;
+    });
+    assertPassed(result);
+  },
+);
+
+/** Uses every call that depends on the kind of cluster or on the adapter. Returns the run's folder. */
+async function runScript(settings: NodeSettings, statusPath: string): Promise<string> {
+  await using cluster = await startCluster({ ...settings, out });
+  const { node } = await cluster.writeAtLeader('x');
+  expect((await fetch(`${cluster.address(node)}${statusPath}`)).status).toBe(200);
+  expect(await cluster.waitFor('a status', () => cluster.status(node))).toMatchObject({ id: node });
+  expect(await cluster.output(node)).toContain(node);
+  await cluster.waitFor('bytes', async () => (await cluster.bytesSent(node)) > 0);
+  await cluster.waitFor(
+    'a compare-and-set',
+    async () => (await cluster.client(node).cas('y', null, '1')).outcome === 'ok',
+  );
+  await scenarios.isolatedLeader.run(cluster);
+  const history = await cluster.history();
+  assertLinearizable(history);
+  expect(history.info.replay).toBeUndefined();
+  return history.directory;
+}
+
+test('a script runs with processes, and its run can be checked again but not replayed', async () => {
+  const directory = await runScript({ cluster: 'process' }, '/status');
+  const lab = (command: string) =>
+    spawnSync(join(import.meta.dirname, '../../raft-lab'), [command, directory]).status;
+  expect([lab('check'), lab('replay')]).toEqual([0, 64]);
+});
+
+describeContainers('in containers', () => {
+  test('a script runs', async () => {
+    await runScript({ cluster: 'docker' }, '/status');
+  });
+});
+
+describeEtcd('with the adapter for etcd', () => {
+  test('a script runs', async () => {
+    await runScript({ command: 'etcd', adapter: 'etcd' }, '/version');
+  });
+});
