@@ -80,6 +80,7 @@ if (import.meta.main) {
     console.error('usage: remove-labelled.ts RUN-ID');
     process.exitCode = 64;
   } else {
-    await removeLabelled(runId, 4);
+    // The CommonJS build cannot contain a top-level await. A rejection still ends the process with an error.
+    void removeLabelled(runId, 4);
   }
 }
