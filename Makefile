@@ -8,7 +8,9 @@ export RAFT_LAB_STOP_WITH_PARENT := 1
 # Node's compile cache halves the startup time of the lab and of every node that it starts.
 export NODE_COMPILE_CACHE ?= $(CURDIR)/.cache/node
 
-INSTALLED := node_modules/.installed
+# Stamp files. RUNTIME marks the packages that run the lab. TOOLS marks those and the tools for tests, checks and the site.
+RUNTIME := node_modules/.installed-runtime
+TOOLS := node_modules/.installed
 RAFT_LAB := ./raft-lab
 JEST := NODE_OPTIONS="--experimental-vm-modules --disable-warning=ExperimentalWarning" jest
 
@@ -38,54 +40,54 @@ help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## [^#]' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ sub(/ # .*/, "", $$2); printf "  %-18s %s\n", $$1, $$2 }'
 
 .PHONY: install
-install: $(INSTALLED) ## install the dependencies; other targets do this automatically
+install: $(TOOLS) ## install all dependencies; every other target installs the ones that it needs
 	@echo 'Installed. Run it with ./raft-lab. To run it as raft-lab from any folder:'
 	@echo '  export PATH="$$PATH:$(CURDIR)"'
 
 .PHONY: jepsen
-jepsen: $(INSTALLED) ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT= are passed through
+jepsen: $(RUNTIME) ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT= are passed through
 	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim
-sim: $(INSTALLED) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT= are passed through
+sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT= are passed through
 	@$(RAFT_LAB) sim --seeds $(SEEDS) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim-mutants
-sim-mutants: $(INSTALLED) ## run each mutant in the simulator until it is caught, and write docs/mutants.md; MUTANT_SEEDS= RESUME=1
+sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write docs/mutants.md; MUTANT_SEEDS= RESUME=1
 	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table docs/mutants.md $(if $(RESUME),--resume)
 
 .PHONY: power
-power: $(INSTALLED) ## measure which mutants a default black-box run catches, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
+power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write docs/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
 	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table docs/power.md --figures lab/check/notes/measured-power.json $(if $(RESUME),--resume)
 
 .PHONY: rules-power
-rules-power: $(INSTALLED) ## run the conformance tests against every mutant, and write docs/rules-power.md
+rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write docs/rules-power.md
 	@$(RAFT_LAB) sim --rules --table docs/rules-power.md
 
 .PHONY: correct-nodes right-nodes
-correct-nodes: $(INSTALLED) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= RESUME=1
+correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= RESUME=1
 	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(RESUME),--resume)
 right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
 
 .PHONY: mine
-mine: $(INSTALLED) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
+mine: $(RUNTIME) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
 	@$(RAFT_LAB) sim --mine --time 12 --seeds $(MINE_SEEDS) $(if $(MUTANT),--mutant $(MUTANT)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
 
 .PHONY: playground
-playground: $(INSTALLED) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
+playground: $(TOOLS) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
 	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
 
 .PHONY: site
-site: $(INSTALLED) ## build the documentation as a static site in store/site; SITE= for another folder
+site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= for another folder
 	@node --conditions=raft-lab:source docs/.vitepress/make-parts.ts
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
 .PHONY: grade
-grade: $(INSTALLED) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER= are passed through
+grade: $(RUNTIME) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER= are passed through
 	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
 
 .PHONY: grade-hostile
-grade-hostile: $(INSTALLED) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
+grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
 	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
 	@node .cache/hostile/create-odd-folders.mjs .cache/hostile
 	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
@@ -96,15 +98,15 @@ slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); 
 	@.ci/slurm.sh $(if $(STOP),stop)
 
 .PHONY: released
-released: $(INSTALLED) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
+released: $(RUNTIME) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
 	@node --conditions=raft-lab:source examples/released/run.ts $(NAME) $(VERSION)
 
 .PHONY: test
-test: $(INSTALLED) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
+test: $(TOOLS) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
 	@$(JEST) $(TESTS)
 
 .PHONY: test-long
-test-long: $(INSTALLED) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
+test-long: $(TOOLS) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
 	@$(JEST) $(or $(TESTS),.long.test)
 
 .PHONY: python
@@ -117,15 +119,15 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 	@go test -C lab/course/bridge ./...
 
 .PHONY: java
-java: $(INSTALLED) ## drill the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
+java: $(TOOLS) ## drill the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test -t 'in java'
 
 .PHONY: starters
-starters: $(INSTALLED) ## drill every starter and its solution from examples/solved (needs Go, Rust, a JDK, python3)
+starters: $(TOOLS) ## drill every starter and its solution from examples/solved (needs Go, Rust, a JDK, python3)
 	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test
 
 .PHONY: check
-check: $(INSTALLED) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
+check: $(TOOLS) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
 	tsc --noEmit -p .
 	eslint .
 	prettier --check --log-level warn .
@@ -135,13 +137,13 @@ check: $(INSTALLED) ## check types, lint, formatting, import rules and unused co
 	tools/lint.sh
 
 .PHONY: fmt
-fmt: $(INSTALLED) ## format everything and apply the linters' fixes (needs python3 and Go)
+fmt: $(TOOLS) ## format everything and apply the linters' fixes (needs python3 and Go)
 	prettier --write --log-level warn .
 	eslint --fix .
 	tools/lint.sh --fix
 
 .PHONY: build
-build: $(INSTALLED) ## compile the published packages into dist/
+build: $(RUNTIME) ## compile the published packages into dist/
 	@node tools/build.mjs
 
 .PHONY: pack
@@ -154,34 +156,38 @@ checker-branch: pack ## create the branch porcupine-ts, which installs only the 
 	@tools/checker-branch.sh
 
 .PHONY: bench-checker
-bench-checker: $(INSTALLED) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
+bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
 	node --conditions=raft-lab:source bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
 
 .PHONY: fuzz-checker
-fuzz-checker: $(INSTALLED) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
+fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
 	@mkdir -p .cache/bin
 	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
 	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
 
 .PHONY: bench-node
-bench-node: $(INSTALLED) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
+bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
 	node --conditions=raft-lab:source bench/node/run.ts $(if $(QUICK),--quick)
 
 .PHONY: bench-logs
-bench-logs: $(INSTALLED) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
+bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	node --conditions=raft-lab:source bench/logs.ts
 
+.PHONY: bench-install
+bench-install: $(RUNTIME) ## compare the install times of HEAD and an earlier commit; fails unless HEAD takes at most half the time; BASE= ROUNDS=
+	node --conditions=raft-lab:source bench/install.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),3)
+
 .PHONY: bench-reproducers bench-small-tests
-bench-reproducers: $(INSTALLED) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
+bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
 	node --conditions=raft-lab:source bench/reproducers.ts
 bench-small-tests: bench-reproducers ## # former name
 
 .PHONY: golden
-golden: $(INSTALLED) ## rewrite the golden files; review every changed line before you commit
+golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
 	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
 
 .PHONY: offered
-offered: $(INSTALLED) ## add new public names to docs/released/offered.txt; names are never removed from it
+offered: $(TOOLS) ## add new public names to docs/released/offered.txt; names are never removed from it
 	@node --conditions=raft-lab:source docs/released/extend.ts
 
 .PHONY: toxiproxy
@@ -190,10 +196,17 @@ toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformanc
 
 .PHONY: clean
 clean: ## remove dependencies, build output and stored runs
-	rm -rf node_modules */node_modules dist */dist .cache coverage store
+	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
 
-$(INSTALLED): package-lock.json package.json $(wildcard */package.json)
-	@# Install scripts are disabled; no dependency needs one.
-	@# A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes.
-	npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --ignore-scripts --no-audit --no-fund --loglevel=error
+MANIFESTS := package-lock.json package.json $(wildcard */package.json tools/*/package.json)
+# A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
+# keeps the packages of the workspaces that are not named.
+NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --include=dev --no-audit --no-fund --loglevel=error
+
+$(RUNTIME): $(MANIFESTS)
+	$(NPM_INSTALL) --workspace tools/runtime
 	@touch $@
+
+$(TOOLS): $(MANIFESTS)
+	$(NPM_INSTALL)
+	@touch $(RUNTIME) $@

@@ -22,11 +22,13 @@ export default {
         'examples/own-api/*.ts',
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/node.ts',
-        'lab/cli/start.cjs',
+        'lab/cli/{start,start-command}.cjs',
         'lab/{results/report,sim/playground}/page/*.mjs',
         'lab/**/main.ts',
         'lab/**/testdata/*.{ts,mjs}',
       ],
+      // These projects have their own dependencies.
+      ignore: ['examples/runners/**'],
       // Only the packages in `node` and `workloads` import these. They are declared here too, because those
       // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],

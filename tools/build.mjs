@@ -1,12 +1,14 @@
 /**
- * Compiles the published packages into `dist/`: the lab, its data files, and in `dist/node_modules` the
- * workspace packages that it imports. Installing from git runs this script with only the root's dependencies.
+ * Compiles the published packages into `dist/`. Installing from git runs this script with only the root's
+ * dependencies, and possibly on Node 20. docs/adr/0008-the-package-contains-its-libraries.md explains the layout.
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildCommonJs } from './build/commonjs.mjs';
+import { copyLibraries } from './build/libraries.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
@@ -14,6 +16,8 @@ const packages = { checker: 'porcupine-ts', workloads: '@raft-lab/workloads', no
 /** Data files that the lab reads at run time. The compiler does not copy them. */
 const dataFiles = [
   'cli/start.cjs',
+  'cli/start-command.cjs',
+  'cli/start-node.cjs',
   'course/bridge',
   'grade/outputs/page',
   'grade/outputs/page.css',
@@ -22,13 +26,21 @@ const dataFiles = [
   'results/report/page',
   'results/serve/page',
 ];
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+/** The libraries that the lab imports at run time. The other development dependencies only build it. */
+const libraries = Object.keys(manifest.devDependencies).filter(
+  (name) => !/^(esbuild|typescript|@types\/.*)$/.test(name),
+);
 
 function run(...argv) {
   const { status } = spawnSync(process.execPath, argv, { cwd: root, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }
 
-run(compiler, '-b', 'tsconfig.build.json');
+const inner = join(root, 'dist/node_modules');
+for (const folder of [inner, join(root, 'dist/commonjs')]) rmSync(folder, { recursive: true, force: true });
+// `make check` checks the types. The declarations that this needs, such as Jest's, may not be installed here.
+run(compiler, '-b', 'tsconfig.build.json', '--noCheck');
 run('checker/build.mjs');
 // tsc does not rewrite `.ts` to `.js` in a dynamic import inside a function that has a `using` declaration.
 for (const file of readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })) {
@@ -40,10 +52,9 @@ for (const file of readdirSync(join(root, 'dist'), { recursive: true, encoding: 
 }
 for (const path of dataFiles) cpSync(join(root, 'lab', path), join(root, 'dist', path), { recursive: true });
 cpSync(join(root, 'examples/starters'), join(root, 'dist/starters'), { recursive: true });
-const inner = join(root, 'dist/node_modules');
-rmSync(inner, { recursive: true, force: true });
 for (const [folder, name] of Object.entries(packages))
   for (const part of ['package.json', 'dist'])
     cpSync(join(root, folder, part), join(inner, name, part), { recursive: true });
-for (const program of ['cli/start.cjs', 'node_modules/porcupine-ts/dist/cli/main.js'])
-  chmodSync(join(root, 'dist', program), 0o755);
+copyLibraries(root, libraries);
+await buildCommonJs(root, manifest, libraries);
+for (const program of Object.values(manifest.bin)) chmodSync(join(root, program), 0o755);

@@ -6,5 +6,5 @@ const oldestNode = 24;
 
 if (Number.parseInt(process.versions.node, 10) < oldestNode)
   throw new Error(
-    `raft-lab needs Node ${oldestNode} or newer, but this is ${process.version}. Run your tests with "npm test" or "npx jest", which use the Node installed with raft-lab, or use a newer Node.`,
+    `raft-lab needs Node ${oldestNode} or newer, but this is ${process.version}. Use a newer Node, or prefix your test command with "npx raft-lab-exec", as in "npx raft-lab-exec npm test", which runs it on Node ${oldestNode}.`,
   );

@@ -1,0 +1,89 @@
+/** Tests how the installed commands get a supported Node.js. The old Node.js and npm are fakes. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+
+const root = join(import.meta.dirname, '../..');
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'raft-lab-start-'));
+  for (const file of ['start.cjs', 'start-command.cjs', 'start-node.cjs'])
+    cpSync(join(import.meta.dirname, file), join(folder, 'lab/dist/cli', file));
+  cpSync(join(root, 'tools/runtime/package.json'), join(folder, 'lab/tools/runtime/package.json'));
+  writeFileSync(
+    join(folder, 'old.cjs'),
+    `Object.defineProperty(process.versions, 'node', { value: '20.0.0' });`,
+  );
+  for (const name of ['bin', 'package/bin']) mkdirSync(join(folder, name), { recursive: true });
+  publishNode('echo pinned "$@"');
+  writeScript('bin/npm', 'echo "$2" >> downloads && cp node.tgz "$4"');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function writeScript(path: string, line: string): void {
+  writeFileSync(join(folder, path), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+}
+
+function publishNode(line: string): void {
+  writeScript('package/bin/node', line);
+  execFileSync('tar', ['-czf', 'node.tgz', 'package'], { cwd: folder });
+}
+
+function start(age: 'old' | 'supported', file: string, ...args: string[]) {
+  const flags = age === 'old' ? ['--require', './old.cjs'] : [];
+  const env = { HOME: join(folder, 'home'), PATH: `${join(folder, 'bin')}:/usr/bin:/bin` };
+  const argv = [...flags, `lab/dist/cli/${file}`, ...args];
+  return spawnSync(process.execPath, argv, { cwd: folder, env, encoding: 'utf8' });
+}
+
+test('an old Node downloads the pinned one once, and both commands use it', () => {
+  expect(start('old', 'start.cjs', 'test').stdout).toMatch(/^pinned \S+start\.cjs test\n$/);
+  expect(start('old', 'start-command.cjs', 'sh', '-c', 'node x; exit 3')).toMatchObject({
+    stdout: 'pinned x\n',
+    stderr: '',
+    status: 3,
+  });
+  expect(readFileSync(join(folder, 'downloads'), 'utf8')).toMatch(/^node-\S+@24\.\d+\.\d+\n$/);
+});
+
+test('a supported Node downloads nothing', () => {
+  expect(start('supported', 'start-command.cjs', 'echo', 'a b')).toMatchObject({
+    stdout: 'a b\n',
+    status: 0,
+  });
+  expect(existsSync(join(folder, 'downloads'))).toBe(false);
+});
+
+test("the download goes to the user's cache if the package's cache cannot be created", () => {
+  writeFileSync(join(folder, 'lab/.cache'), '');
+  const { stdout } = start('old', 'start-command.cjs', 'sh', '-c', 'command -v node');
+  expect(stdout).toContain(join(folder, 'home/.cache/raft-lab'));
+});
+
+test("a failed download shows npm's error", () => {
+  writeScript('bin/npm', 'echo ECONNREFUSED >&2; exit 1');
+  expect(start('old', 'start.cjs')).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining('ECONNREFUSED'),
+  });
+});
+
+test('a downloaded Node that does not run is not kept', () => {
+  publishNode('exit 1');
+  expect(start('old', 'start.cjs').status).toBe(4);
+  publishNode('echo pinned');
+  expect(start('old', 'start.cjs')).toMatchObject({ status: 0, stdout: 'pinned\n' });
+});
+
+test.each([
+  [[], 64],
+  [['no-such-command'], 127],
+])('raft-lab-exec %j exits with %i', (args, status) => {
+  expect(start('supported', 'start-command.cjs', ...args)).toMatchObject({
+    status,
+    stderr: expect.stringMatching(/^(Usage|raft-lab):/),
+  });
+});
