@@ -19,7 +19,7 @@ const sentenceInMatcher = {
 };
 
 export default tseslint.config(
-  { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/'] },
+  { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/'] },
   ...tseslint.configs.strictTypeChecked,
   ...tseslint.configs.stylisticTypeChecked,
   {

@@ -32,6 +32,7 @@ export default {
     '/node_modules/',
     '<rootDir>/examples/ci/',
     '<rootDir>/examples/own-api/',
+    '<rootDir>/examples/runners/',
     ...(namesLongTests ? [] : ['\\.long\\.test\\.ts$']),
   ],
   modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/'],

@@ -36,6 +36,7 @@ const verdicts = [0, 1, 2, 3];
 const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
+  'lab/cli/installed.long.test.ts': /^npm install --save-dev "\$LAB" |^npx raft-lab-exec /,
   'lab/cli/slurm.long.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.long.test.ts': / --image /,

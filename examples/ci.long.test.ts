@@ -1,65 +1,87 @@
 /**
- * Runs examples/ci as a user would: with the lab installed from its npm tarball, not from this checkout's
- * source. The example's tests must pass with the reference node. With a mutant, they must fail and describe
- * the violation.
+ * Runs examples/ci and examples/runners as a user would: with the lab installed from its npm tarball, not from
+ * this checkout's source. The examples' tests must pass with the reference node. With a mutant, they must fail
+ * and describe the violation. Needs access to an npm registry.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readlinkSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
+import { failedPropertiesIn, run, runConclusively, succeed } from '../lab/cli/testdata/user-shell.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '..');
-const packs = join(root, '.cache/packs');
-let project: string;
+const runners = ['jest-esm', 'ts-jest', 'vitest', 'node-test'];
+/** The parent folder of all examples. They share one installation here, which saves time. */
+const directory = mkdtempSync(join(tmpdir(), 'raft-lab-example-'));
+const project = join(directory, 'ci');
+const installTimeoutMs = 1_800_000;
+
 beforeAll(() => {
-  run('make', ['--silent', '--directory', root, 'pack']);
-  project = mkdtempSync(join(tmpdir(), 'raft-lab-example-'));
-  cpSync(join(root, 'examples/ci'), project, {
-    recursive: true,
-    filter: (path) => !/node_modules|store/.test(path.slice(root.length)),
+  succeed('make --silent pack', { cwd: root });
+  const filter = (path: string): boolean => !/node_modules|store/.test(path.slice(root.length));
+  cpSync(join(root, 'examples/ci'), project, { recursive: true, filter });
+  cpSync(join(root, 'examples/runners'), directory, { recursive: true, filter });
+  const packages = ['ci', ...runners].flatMap((example) => {
+    const manifest = readFileSync(join(directory, example, 'package.json'), 'utf8');
+    const { devDependencies = {} } = JSON.parse(manifest) as { devDependencies?: Record<string, string> };
+    return Object.entries(devDependencies).map(([name, version]) => `${name}@${version}`);
   });
-  installAsPacked(join(project, 'node_modules'));
+  const tarball = join(root, '.cache/packs/raft-lab-0.1.0.tgz');
+  succeed(`npm install --prefix . --prefer-offline '${tarball}' ${packages.join(' ')}`, { cwd: directory });
+}, installTimeoutMs);
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+describe.each(runners)('the example for %s', (runner) => {
+  const cwd = join(directory, runner);
+
+  test('passes with the reference node', async () => {
+    expect(await runConclusively(() => run('npm test', { cwd }))).toMatchObject({ status: 0 });
+    expect(failedPropertiesIn(cwd)).toEqual([]);
+  });
+
+  test('fails with stale reads, and prints the path of the report', async () => {
+    const env = { RAFT_LAB_MUTANT: 'stale-reads' };
+    expect(await runConclusively(() => run('npm test', { cwd, env }))).toEqual({
+      status: 1,
+      output: expect.stringMatching(/store\/\S+\/report\.html/),
+    });
+    expect(failedPropertiesIn(cwd)).toContain('linearizable');
+  });
 });
-afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-/** Links this checkout's dependencies, and unpacks the lab's tarball as npm would. */
-function installAsPacked(modules: string): void {
-  mkdirSync(modules);
-  const workspaces = ['@raft-lab', 'porcupine-ts'];
-  for (const name of readdirSync(join(root, 'node_modules')))
-    if (!name.startsWith('.') && !workspaces.includes(name))
-      symlinkSync(join(root, 'node_modules', name), join(modules, name));
-  const [pack, ...others] = readdirSync(packs).filter((file) => file.startsWith('raft-lab-0'));
-  if (pack === undefined || others.length > 0) throw new Error(`expected one raft-lab-0… in ${packs}`);
-  const target = join(modules, 'raft-lab');
-  mkdirSync(target);
-  run('tar', ['-xzf', join(packs, pack), '-C', target, '--strip-components=1']);
-}
-
-function run(command: string, args: readonly string[]): void {
-  const { status, stderr, stdout } = spawnSync(command, args, { encoding: 'utf8' });
-  if (status !== 0)
-    throw new Error(`${command} ${args.join(' ')} exited with ${status}:\n${stdout}${stderr}`);
-}
+test('the CommonJS build loads an adapter from a file, and its entry points share their classes', () => {
+  const cwd = join(directory, 'ts-jest');
+  mkdirSync(join(cwd, 'modules'));
+  writeFileSync(
+    join(cwd, 'modules/adapter.ts'),
+    `export const adapter = (globalThis as { etcd?: unknown }).etcd;`,
+  );
+  writeFileSync(
+    join(cwd, 'modules/modules.check.ts'),
+    `import { expect, test } from '@jest/globals';
+    import * as lab from 'raft-lab';
+    import * as labJest from 'raft-lab/jest';
+    import * as testkit from 'raft-lab/testkit';
+    test('modules', async () => {
+      expect(labJest.startCluster).toBe(testkit.startCluster);
+      expect(lab.LabError).toBe(testkit.LabError);
+      const etcd = await lab.adapterFor('etcd');
+      Object.assign(globalThis, { etcd });
+      expect(await lab.adapterFor('./modules/adapter.ts')).toMatchObject({ name: etcd.name });
+    });`,
+  );
+  expect(succeed(`npm test -- --testMatch '**/*.check.ts'`, { cwd })).toContain('1 passed, 1 total');
+});
 
 /** Starts the equivalent of `npm test` with the current Node binary. */
 function startTests(env: Readonly<Record<string, string>>) {
-  return spawn(process.execPath, ['node_modules/jest/bin/jest.js', '--colors=false'], {
+  return spawn(process.execPath, [join(directory, 'node_modules/jest/bin/jest.js'), '--colors=false'], {
     cwd: project,
     env: {
       ...process.env,
@@ -95,7 +117,7 @@ test('the example and the samples of docs/jest.md compile against the packed typ
     include: ['tests', 'samples'],
   };
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(tsconfig));
-  run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', project]);
+  succeed(`node '${join(root, 'node_modules/typescript/bin/tsc')}'`, { cwd: project });
 });
 
 const attemptsMax = 3;

@@ -1,10 +1,9 @@
 /**
- * Installs Raft Lab into an empty folder, once from the tarball of `make pack` and once from a git URL. Each
- * installation is tested with the project's pinned Node.js version and with Node.js 20. Needs access to an
- * npm registry.
+ * Installs Raft Lab into an empty folder with the command in docs/jest.md, once from the tarball of `make pack`
+ * and once from a git URL. Each installation is tested with the project's pinned Node.js version and with
+ * Node.js 20. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { spawnSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -16,9 +15,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { fencesIn } from '../../docs/testing/markdown.ts';
 import { retryTest } from '../support/testing/retry-test.ts';
 import { nodes } from './testdata/nodes.ts';
+import { failedPropertiesIn, run, runConclusively, succeed } from './testdata/user-shell.ts';
 
 // Installing takes a minute, and several on a busy machine.
 jest.setTimeout(1_800_000);
@@ -33,81 +34,72 @@ const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/**
- * Returns an environment like a user's: the PATH starts with the folder of `node`, and has no `node_modules`
- * folder.
- */
-function environment(node: string): NodeJS.ProcessEnv {
-  const { PATH = '', HOME } = process.env;
-  const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
-  return { HOME, PATH: path.join(delimiter) };
-}
-
-function run(
-  command: string,
-  { cwd, node = process.execPath, env = {} }: { cwd: string; node?: string; env?: NodeJS.ProcessEnv },
-): { readonly status: number | null; readonly output: string } {
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', command], {
-    cwd,
-    encoding: 'utf8',
-    env: { ...environment(node), ...env },
-  });
-  return { status, output: stdout + stderr };
-}
-
-function succeed(...args: Parameters<typeof run>): string {
-  const { status, output } = run(...args);
-  if (status !== 0) throw new Error(`${args[0]} exited with ${status}:\n${output}`);
-  return output;
-}
-
-/**
- * Commits the working tree to a new repository, and returns its git URL. Also creates the branch from which
- * the checker (porcupine-ts) is installed on its own.
- */
-function repository(): string {
-  const cloned = join(directory, 'repository');
-  const files = succeed('git ls-files -z --cached --others --exclude-standard', { cwd: root });
-  for (const file of new Set(files.split('\0')))
-    if (file !== '') cpSync(join(root, file), join(cloned, file), { recursive: true, force: true });
-  const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
-  const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
-  succeed('git init -q . && git add -A && git commit -qm all', { cwd: cloned, env });
-  succeed('tools/checker-branch.sh', { cwd: root, env: { ...env, GIT_DIR: join(cloned, '.git') } });
-  return `git+file://${cloned}`;
-}
-
-const sources = [
-  {
-    source: 'the tarball',
-    addresses: () => ['raft-lab', 'porcupine-ts'].map((name) => join(root, `.cache/packs/${name}-0.1.0.tgz`)),
-  },
-  {
-    source: 'the git URL',
-    addresses: () => {
-      const address = repository();
-      return [address, `${address}#porcupine-ts`];
-    },
-  },
-];
+/** A copy of the working tree in a new repository, with only the packages that `make pack` installs. */
+const checkout = join(directory, 'repository');
+const oldestNode = nodes.at(-1)?.node ?? process.execPath;
 
 beforeAll(() => {
-  succeed('make --silent pack', { cwd: root });
+  const files = succeed('git ls-files -z --cached --others --exclude-standard', { cwd: root });
+  for (const file of new Set(files.split('\0')))
+    if (file !== '') cpSync(join(root, file), join(checkout, file), { recursive: true, force: true });
+  const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
+  const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
+  const commands = 'git init -q . && git add -A && git commit -qm all && make --silent checker-branch';
+  succeed(commands, { cwd: checkout, node: oldestNode, env });
 });
 
-describe.each(sources)('installed from $source', ({ source, addresses }) => {
+test('a checkout runs the lab without the tools for tests, checks and the site', () => {
+  succeed('./raft-lab rules --only one-vote', { cwd: checkout, node: oldestNode });
+  const tools = ['jest', '@jest', 'eslint', 'vitepress'];
+  expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
+});
+
+test('installing only the runtime removes no tools', () => {
+  const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
+  const [install] = commands.split('\n');
+  expect(JSON.parse(succeed(`${install} --dry-run --json`, { cwd: root }))).toMatchObject({ remove: [] });
+});
+
+/** Returns a code block of docs/jest.md, by its position among the blocks of that language. */
+function printed(language: string, position = 0): string {
+  const fence = fencesIn('jest.md').filter((each) => each.language === language)[position];
+  if (fence === undefined) throw new Error(`docs/jest.md has too few ${language} blocks.`);
+  return `${fence.text}\n`;
+}
+
+const importPattern = /(?:^(?:import|export) .*\bfrom |^import |\bimport\()['"]([^'"]+)['"]/gm;
+const isCopiedLibrary = (file: string): boolean => /^node_modules\/(?!@raft-lab|porcupine-ts)/.test(file);
+
+const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-0.1.0.tgz`);
+const sources = [
+  { source: 'the tarball', lab: tarball('raft-lab'), checker: tarball('porcupine-ts') },
+  { source: 'the git URL', lab: `git+file://${checkout}`, checker: `git+file://${checkout}#porcupine-ts` },
+];
+
+describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
   const project = join(directory, source.replaceAll(' ', '-'));
+  const built = join(project, 'node_modules/raft-lab/dist');
+  /** A project inside `project` that installs the checker on its own. */
+  const checkerProject = join(project, 'checker');
+  const python = join(directory, `python-for-${source.replaceAll(' ', '-')}`);
+  let installOutput: string;
   beforeAll(() => {
-    mkdirSync(project);
-    const packages = [...addresses(), 'jest@30', '@jest/globals@30']
-      .map((address) => `'${address}'`)
-      .join(' ');
-    succeed(`npm install --no-audit --no-fund ${packages}`, { cwd: project, node: nodes.at(-1)?.node ?? '' });
+    mkdirSync(checkerProject, { recursive: true });
+    // Every native build starts with node-gyp, and node-gyp starts with Python. This fake records the call.
+    writeFileSync(python, '#!/bin/sh\ntouch "$0.called"\nexit 1\n', { mode: 0o755 });
+    const env = { LAB: lab, NODE_GYP_FORCE_PYTHON: python };
+    installOutput = succeed(printed('sh'), { cwd: project, node: oldestNode, env });
+    succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject, node: oldestNode });
+  });
+
+  test('the installation compiles no native code, and has no warning about the version of Node', () => {
+    expect(existsSync(`${python}.called`)).toBe(false);
+    expect(installOutput).not.toContain('EBADENGINE');
   });
 
   test('the exports have type declarations', () => {
     writeFileSync(
-      join(project, 'types.mts'),
+      join(checkerProject, 'types.mts'),
       `import { generatePlan, type Plan } from 'raft-lab';
       import { startCluster, type TestCluster } from 'raft-lab/jest';
       import { checkOperations, register, type CheckResult } from 'porcupine-ts';
@@ -120,7 +112,7 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
       startCluster(1);`,
     );
     writeFileSync(
-      join(project, 'types.cts'),
+      join(checkerProject, 'types.cts'),
       `import porcupine = require('porcupine-ts');
       export const result: porcupine.CheckResult = porcupine.checkOperations(porcupine.register({ initial: '' }), []);
       // @ts-expect-error: without types, this would compile.
@@ -129,24 +121,47 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
     const types = `--typeRoots ${join(root, 'node_modules/@types')} --types node`;
     const options = `--noEmit --strict --skipLibCheck --module node20 --target es2024 --lib es2024,esnext.disposable ${types}`;
     const compiler = join(root, 'node_modules/typescript/bin/tsc');
-    expect(run(`node ${compiler} ${options} types.mts types.cts`, { cwd: project })).toEqual({
+    expect(run(`node ${compiler} ${options} types.mts types.cts`, { cwd: checkerProject })).toEqual({
       status: 0,
       output: '',
     });
   });
 
-  test('every relative import resolves to a file', () => {
-    const built = join(project, 'node_modules/raft-lab/dist');
-    const files = readdirSync(built, { recursive: true, encoding: 'utf8' });
-    const lost = files
-      .filter((file) => file.endsWith('.js'))
+  test.each(['commonjs', 'node16'])('TypeScript 5 finds the types with --module %s', (module) => {
+    writeFileSync(
+      join(project, 'types.ts'),
+      `import { expect } from '@jest/globals';
+      import { generatePlan } from 'raft-lab';
+      import { runWorkload } from 'raft-lab/jest';
+      import { startCluster } from 'raft-lab/testkit';
+      export async function check(): Promise<void> {
+        expect(await runWorkload(await startCluster())).toBeLinearizable();
+      }
+      // @ts-expect-error: without types, this would compile.
+      generatePlan(1);`,
+    );
+    const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
+    expect(run(`npx tsc ${options} types.ts`, { cwd: project })).toEqual({ status: 0, output: '' });
+  });
+
+  test('every import resolves to a file, or to a library that loads', () => {
+    const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.js') && !isCopiedLibrary(file))
       .flatMap((file) => {
-        const code = readFileSync(join(built, file), 'utf8');
-        const imports = [...code.matchAll(/\b(?:from|import) ?\(?'(\.[^']+)'/g)].map(([, path = '']) => path);
-        return imports.filter((path) => !existsSync(join(built, dirname(file), path)));
+        const found = readFileSync(join(built, file), 'utf8').matchAll(importPattern);
+        return [...found].map(([, path = '']) => ({ folder: join(built, dirname(file)), path }));
       });
-    expect(files.length).toBeGreaterThan(100);
-    expect(lost).toEqual([]);
+    const relative = imports.filter(({ path }) => path.startsWith('.'));
+    expect(relative.length).toBeGreaterThan(100);
+    expect(relative.filter(({ folder, path }) => !existsSync(join(folder, path)))).toEqual([]);
+
+    // Jest provides @jest/globals, and only a checkout uses esbuild.
+    const names = imports
+      .map(({ path }) => path)
+      .filter((path) => !/^(\.|@jest\/globals$|esbuild$)/.test(path));
+    expect(names).toEqual(expect.arrayContaining(['bullmq', 'testcontainers', 'pino']));
+    const code = [...new Set(names)].map((name) => `import '${name}';`).join('');
+    succeed(`node --input-type=module --eval "${code}"`, { cwd: built });
   });
 
   describe.each(nodes)('on $name', ({ name, node }) => {
@@ -170,27 +185,36 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
       expect(drill.status).toBe(1);
     });
 
-    test('a Jest test with raft-lab/jest passes', () => {
-      writeFileSync(
-        join(project, 'cluster.test.mjs'),
-        `import { expect, test } from '@jest/globals';
-        import { runWorkload, startCluster } from 'raft-lab/jest';
-        test('three nodes are linearizable', async () => {
-          const cluster = await startCluster({ nodes: 3 });
-          try {
-            expect(await runWorkload(cluster, { durationMs: 2_000 })).toBeLinearizable();
-          } finally {
-            await cluster[Symbol.asyncDispose]();
-          }
-        }, 120_000);`,
+    /** Runs the first example of docs/jest.md, with a program of the reference node as `./my-node`. */
+    function runFirstExample(program: string): ReturnType<typeof run> {
+      writeFileSync(join(project, 'jest.config.mjs'), printed('js'));
+      writeFileSync(join(project, 'raft.test.ts'), printed('ts'));
+      const script = `#!/bin/sh\nexec node ${built}/node_modules/@raft-lab/node/dist/${program}\n`;
+      writeFileSync(join(project, 'my-node'), script, { mode: 0o755 });
+      return run(printed('sh', 1), user);
+    }
+
+    test('the first example of docs/jest.md passes with the reference node', async () => {
+      const result = await runConclusively(() => runFirstExample('main.js'));
+      expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
+    });
+
+    test('the first example of docs/jest.md fails with stale reads', async () => {
+      const result = await runConclusively(() => runFirstExample('mutants/run.js stale-reads'));
+      expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
+      expect(failedPropertiesIn(project)).toContain('linearizable');
+    });
+
+    test("the project's own scripts keep their Node, also after the lab has run", () => {
+      succeed(`npx raft-lab --version && npm pkg set scripts.version-of-node='node --version'`, user);
+      expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
+    });
+
+    test.each(['import', 'require'])('%s loads the testkit, or names the fix for an old Node', (load) => {
+      const { status, output } = run(`node --eval "${load}('raft-lab/testkit')"`, user);
+      expect({ status, namesFix: output.includes('npx raft-lab-exec') }).toEqual(
+        node === process.execPath ? { status: 0, namesFix: false } : { status: 1, namesFix: true },
       );
-      const jestOptions = `--testMatch '**/*.test.mjs'`;
-      const { status, output } = run(`npx jest ${jestOptions}`, {
-        ...user,
-        env: { NODE_OPTIONS: '--experimental-vm-modules' },
-      });
-      expect(output).toContain('1 passed, 1 total');
-      expect(status).toBe(0);
     });
 
     test('porcupine-ts works with import, with require and as a command', () => {
@@ -201,8 +225,11 @@ describe.each(sources)('installed from $source', ({ source, addresses }) => {
         ['module', imported],
         ['commonjs', required],
       ] as const)
-        expect(succeed(`node --input-type=${type} --eval "${code}"`, user)).toBe('linearizable\n');
-      expect(succeed('npx porcupine-ts --help', user)).toMatch(/^porcupine-ts check FILE/);
+        expect(succeed(`node --input-type=${type} --eval "${code}"`, { cwd: checkerProject, node })).toBe(
+          'linearizable\n',
+        );
+      for (const cwd of [project, checkerProject])
+        expect(succeed('npx porcupine-ts --help', { cwd, node })).toMatch(/^porcupine-ts check FILE/);
     });
   });
 });

@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import { startCluster } from 'raft-lab/jest';
+
+test('an isolated leader serves no stale reads', async () => {
+  await using cluster = await startCluster({
+    nodes: 3,
+    cluster: 'process',
+    mutant: process.env.RAFT_LAB_MUTANT,
+  });
+  const old = await cluster.leader();
+  await cluster.client(old).write('x', '1');
+  await cluster.partition(old);
+  await cluster.client(await cluster.leader({ except: old })).write('x', '2');
+  await cluster.client(old).read('x');
+  expect(await cluster.history()).toBeLinearizable();
+});

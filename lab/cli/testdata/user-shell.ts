@@ -1,0 +1,61 @@
+/** Runs shell commands as a user of the installed package would, without this checkout's PATH and variables. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import type { PropertyResult } from '../../check/property.ts';
+import { retryTest } from '../../support/testing/retry-test.ts';
+
+const attemptsMax = 3;
+
+interface Shell {
+  readonly cwd: string;
+  /** The user's Node.js. Its folder comes first on the PATH. */
+  readonly node?: string;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+interface Result {
+  readonly status: number | null;
+  readonly output: string;
+}
+
+function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
+  const { PATH = '', HOME } = process.env;
+  const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
+  return { HOME, PATH: path.join(delimiter) };
+}
+
+export function run(
+  command: string,
+  { cwd, node, env }: Shell,
+): Result {
+  const { status, stdout, stderr } = spawnSync('bash', ['-c', command], {
+    cwd,
+    encoding: 'utf8',
+    env: { ...userEnvironment(node), ...env },
+  });
+  return { status, output: stdout + stderr };
+}
+
+/** Returns the command's output, and throws if the command fails. */
+export function succeed(command: string, shell: Shell): string {
+  const { status, output } = run(command, shell);
+  if (status !== 0) throw new Error(`${command} exited with ${status}:\n${output}`);
+  return output;
+}
+
+/** Repeats a user's tests if an overloaded machine made their run inconclusive. A violation is never retried. */
+export function runConclusively(runTests: () => Result): Promise<Result> {
+  return retryTest(attemptsMax, () => {
+    const result = runTests();
+    const [reason] = /inconclusive: .*/.exec(result.output) ?? [];
+    return reason === undefined ? Promise.resolve(result) : Promise.reject(new Error(`${reason}\n${result.output}`));
+  });
+}
+
+/** Returns the names of the properties that failed in the project's latest run. Throws if there is no run. */
+export function failedPropertiesIn(project: string): string[] {
+  const results = readFileSync(join(project, 'store/latest/results.json'), 'utf8');
+  const { properties } = JSON.parse(results) as { properties: readonly PropertyResult[] };
+  return properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+}
