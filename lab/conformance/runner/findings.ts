@@ -1,0 +1,167 @@
+/**
+ * Groups failed test cases into findings, so that one bug is reported once. Failures of the same rule form
+ * one finding. A finding is then merged into another one if that other bug can explain each of its failures.
+ */
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
+import { failedCases } from './suite-result.ts';
+import type { FailedResult, TestResult } from './test-result.ts';
+
+export interface SuiteFinding {
+  /** The test case that shows the bug most directly. Its rule is the rule of the finding. */
+  readonly evidence: FailedResult;
+  /** The other test cases that probably failed because of the same bug. */
+  readonly others: readonly FailedResult[];
+}
+
+/** What a failure shows. A crash does not show which rule was violated. */
+type Symptom = RaftRuleName | 'crash';
+
+interface Explanation {
+  readonly causes: readonly Symptom[];
+  readonly effects: readonly Symptom[];
+  /** Whether the bug can have been triggered in a failed test case. By default it can in every one. */
+  readonly when?: (failure: FailedResult) => boolean;
+}
+
+const hasRestored = (failure: FailedResult): boolean => failure.hasRestored === true;
+const hasSnapshot = ({ testCase, transcript }: FailedResult): boolean =>
+  testCase.needs?.includes('snapshot') === true || transcript.some(({ topic }) => topic === 'snapshot');
+
+const snapshots: readonly Symptom[] = ['snapshots-are-whole', 'installs-news', 'snapshot-remembered'];
+/** How a wrong state machine shows: as a wrong response to a client. */
+const wrongState: readonly Symptom[] = [
+  ...snapshots,
+  'applied-in-order',
+  'retries-once',
+  'leader-completeness',
+  'committed-never-changes',
+  'leader-serves',
+];
+/** How a log with missing or wrong entries shows. */
+const wrongLog: readonly Symptom[] = [
+  ...wrongState,
+  'log-matching',
+  'tells-its-log',
+  'votes-for-newer-logs',
+  'takes-entries',
+  'follower-commit',
+  'acknowledges-the-leaders',
+  'latest-configuration',
+  'crash',
+];
+/** How a commit without a majority shows. */
+const earlyCommit: readonly Symptom[] = [
+  'committed-on-quorum',
+  'answered-when-committed',
+  'commits-own-term',
+  'durable-before-said',
+  'one-change-at-a-time',
+  'changes-need-own-term',
+  'done-when-said',
+  'reads-need-own-term',
+  'leader-serves',
+  'crash',
+];
+
+/** Which bugs can cause which failures. If two bugs explain each other, the one listed first is reported. */
+const explanations: readonly Explanation[] = [
+  { causes: ['terms-grow'], effects: ['term-remembered'] },
+  { causes: ['one-vote-a-term', 'term-remembered'], effects: ['votes-remembered'] },
+  {
+    causes: ['term-remembered', 'votes-remembered', 'log-remembered'],
+    effects: ['durable-before-said'],
+    when: ({ testCase }) => testCase.failsDisk === true,
+  },
+  { causes: ['elected-by-quorum'], effects: ['one-leader-a-term'] },
+  {
+    causes: ['agrees-before-appending', 'truncates-conflicts-only'],
+    effects: [...wrongLog, 'truncates-conflicts-only', 'log-remembered'],
+  },
+  { causes: ['log-remembered'], effects: wrongLog, when: hasRestored },
+  {
+    causes: ['goes-back-to-agreement'],
+    effects: ['snapshot-sent', 'retries-calls', 'commits-what-quorum-holds', 'leader-serves'],
+  },
+  {
+    causes: ['committed-on-quorum'],
+    // A leader that overestimates a follower's log also stops sending it entries.
+    effects: [...earlyCommit, 'retries-calls', 'transfer-to-whole-log'],
+  },
+  { causes: ['answered-when-committed'], effects: earlyCommit },
+  { causes: ['applied-in-order'], effects: wrongState },
+  { causes: ['retries-once'], effects: ['snapshots-are-whole'] },
+  {
+    causes: ['reads-need-round', 'reads-wait-for-applying'],
+    effects: ['reads-need-round', 'reads-wait-for-applying', 'reads-need-own-term'],
+  },
+  { causes: snapshots, effects: wrongLog, when: hasSnapshot },
+  { causes: ['log-matching'], effects: wrongLog },
+];
+
+function symptomOf({ isCrash, rule }: FailedResult): Symptom {
+  return isCrash === true ? 'crash' : rule;
+}
+
+/** The failures with one symptom, and the failures that were merged into them. */
+interface Group {
+  readonly symptom: Symptom;
+  readonly own: readonly FailedResult[];
+  readonly merged: FailedResult[];
+}
+
+/** Returns the findings in the order of the suite. A finding that consists of crashes comes last. */
+export function findingsOf(results: readonly TestResult[]): readonly SuiteFinding[] {
+  const failed = failedCases(results);
+  const groups = new Set(
+    [...Map.groupBy(failed, symptomOf)].map(([symptom, own]): Group => ({ symptom, own, merged: [] })),
+  );
+  const likeliestCauseFirst = [...groups].toSorted((a, b) => rankOf(a.symptom) - rankOf(b.symptom));
+  for (const group of likeliestCauseFirst.toReversed()) {
+    const others = likeliestCauseFirst.filter((other) => other !== group && groups.has(other));
+    const causeOf = (failure: FailedResult) => others.find((other) => explains(other, failure));
+    const [first] = group.own;
+    const main = first && causeOf(first);
+    if (main === undefined || !group.own.every(causeOf)) continue;
+    for (const failure of [...group.own, ...group.merged]) (causeOf(failure) ?? main).merged.push(failure);
+    groups.delete(group);
+  }
+  return [...groups]
+    .toSorted((a, b) => Number(a.symptom === 'crash') - Number(b.symptom === 'crash'))
+    .map(({ own, merged }) => {
+      const evidence = own.reduce((best, failure) => (isClearer(failure, best) ? failure : best));
+      const isOther = (failure: FailedResult): boolean =>
+        failure !== evidence && (own.includes(failure) || merged.includes(failure));
+      return { evidence, others: failed.filter(isOther) };
+    });
+}
+
+const causes = explanations.flatMap((explanation) => explanation.causes);
+
+function rankOf(symptom: Symptom): number {
+  return causes.includes(symptom) ? causes.indexOf(symptom) : causes.length;
+}
+
+function explains({ symptom }: Group, failure: FailedResult): boolean {
+  // A crash is reported under the rule of its test case, which is the best guess if that rule failed too.
+  if (failure.isCrash === true && failure.rule === symptom) return true;
+  return explanations.some(
+    ({ causes: bugs, effects, when }) =>
+      bugs.includes(symptom) && effects.includes(symptomOf(failure)) && (when?.(failure) ?? true),
+  );
+}
+
+/**
+ * Compares two failures as evidence. A test case that targets the violated rule is best. After that, the
+ * fewer features, restarts and messages a test case involves, the better.
+ */
+function isClearer(failure: FailedResult, other: FailedResult): boolean {
+  const costsOf = (each: FailedResult): number[] => [
+    Number(each.rule !== each.testCase.rule),
+    each.testCase.needs?.length ?? 0,
+    Number(hasRestored(each)),
+    each.transcript.length,
+  ];
+  const otherCosts = costsOf(other);
+  const differences = costsOf(failure).map((cost, at) => cost - (otherCosts[at] ?? 0));
+  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
+}
