@@ -57,6 +57,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
       'docs/reproducer-format.md',
       'docs/rpc.md',
       'docs/ci.md',
+      'docs/expected-failures.md',
       'docs/jest.md',
       'examples/ci/README.md',
       'docs/plan.md',

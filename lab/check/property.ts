@@ -109,7 +109,7 @@ export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
  */
 export function property(name: string, concern: Concern, check: (facts: Facts) => PropertyOutcome): Property {
   return (facts) => {
-    const outcome = check(facts);
+    const outcome = withoutAccepted(name, check(facts), facts);
     if (!('examined' in outcome || 'skipped' in outcome)) return worstOf(name, outcome[0], outcome);
     const { findings = [], holds, events = [], skippedChecks = [], skipKind = 'not-checked' } = outcome;
     const parts = skippedChecks.length > 0 && {
@@ -120,6 +120,16 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
     const evidence = holds === undefined ? [] : [{ summary: holds, events }];
     return { name, verdict: 'pass', concern, evidence, examined: outcome.examined, ...parts };
   };
+}
+
+/** Removes the failures that the user has accepted, before they can displace other findings. */
+function withoutAccepted(name: string, outcome: PropertyOutcome, { accepts }: Facts): PropertyOutcome {
+  if (accepts === undefined) return outcome;
+  const isLeft = ({ verdict, evidence }: Finding): boolean => verdict !== 'fail' || !accepts(name, evidence);
+  if ('examined' in outcome || 'skipped' in outcome)
+    return { ...outcome, findings: (outcome.findings ?? []).filter(isLeft) };
+  const nothing = { reason: 'there was no finding', remedy: '' };
+  return { ...conclude({ findings: outcome.length }, nothing), findings: outcome.filter(isLeft) };
 }
 
 /**

@@ -14,6 +14,7 @@ import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
 import { messages } from './properties/messages.ts';
 import { membership } from './properties/membership/membership.ts';
+import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
 import { quorum } from './properties/quorum.ts';
@@ -47,6 +48,10 @@ export interface Judgement {
    * that a rule was violated without a visible effect.
    */
   readonly cause: ReturnType<typeof formatCause> | undefined;
+  /** Set if the user gave a file of expected failures. The other fields still include those failures. */
+  readonly comparison?: Comparison;
+  /** Set together with `comparison`: the judgement of the same run without the expected failures. */
+  readonly remaining?: Judgement;
 }
 
 /** The properties by name, each with a one-line description for reports. */

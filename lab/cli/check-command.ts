@@ -7,6 +7,11 @@ import { usage } from '../support/lab-error.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { report, storedInfo } from './report.ts';
+import {
+  addExpectedFailuresOptions,
+  openExpectedFailures,
+  type ExpectedFailuresOptions,
+} from './expected-failures.ts';
 
 /**
  * True if `--model` was passed to check another tool's history. The arguments are then forwarded to
@@ -14,20 +19,30 @@ import { report, storedInfo } from './report.ts';
  */
 const isForeign = process.argv.some((word) => /^--model\b/.test(word));
 
+interface CheckOptions extends ExpectedFailuresOptions {
+  readonly json: boolean;
+  readonly model?: string;
+}
+
 export function defineCheck(command: Command, finish: (exitCode: number) => void): void {
-  command
+  addExpectedFailuresOptions(command)
     .argument('<run>', 'the directory of a run, such as store/latest')
     .option('--json', 'print results.json on standard output', false)
     .option('--model <model>', 'check an external history; accepts all options of porcupine-ts check')
     .allowUnknownOption(isForeign)
     .allowExcessArguments(isForeign)
-    .action(async (path: string, { json, model }: { readonly json: boolean; readonly model?: string }) => {
+    .action(async (path: string, { json, model, ...options }: CheckOptions) => {
       if (model !== undefined) {
+        if (options.expectedFailures !== undefined)
+          throw usage(
+            '--expected-failures applies only to a run of the lab, so it cannot be combined with --model.',
+          );
         // The checker's command line parses process.argv itself, and sets process.exitCode.
         await import(import.meta.resolve('porcupine-ts').replace(/index(\.\w+)$/, 'cli/main$1'));
         finish(Number(process.exitCode));
         return;
       }
+      const expected = await openExpectedFailures(options);
       const directory = path.replace(/[/\\]history\.jsonl(\.gz)?$/, '');
       refusePacked(directory);
       refuseForeign(directory);
@@ -35,7 +50,7 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
       const { events, note, rest } = await readHistory(join(directory, 'history.jsonl'));
       const info = await storedInfo(directory, events);
       const notes = [...(info.notes ?? []), ...(note === undefined ? [] : [note])];
-      finish(await report({ plan, history: events, rest }, { json, info: { ...info, notes } }));
+      finish(await report({ plan, history: events, rest }, { json, expected, info: { ...info, notes } }));
     });
 }
 

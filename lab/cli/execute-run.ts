@@ -24,8 +24,14 @@ import { report } from './report.ts';
 import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
 import { logLine } from './log-line.ts';
+import { needsWholeRun } from '../check/expected/compare-run.ts';
+import {
+  openExpectedFailures,
+  sameExpectedFailures,
+  type ExpectedFailuresOptions,
+} from './expected-failures.ts';
 
-export interface ExecuteOptions extends RunOptions {
+export interface ExecuteOptions extends RunOptions, ExpectedFailuresOptions {
   readonly plan: Plan;
   readonly choice: NodeChoice;
   /**
@@ -50,6 +56,8 @@ export interface ExecuteOptions extends RunOptions {
 /** @returns the exit code */
 export async function executeRun(options: ExecuteOptions): Promise<number> {
   const { choice, env, out, json, driver } = options;
+  const expected = await openExpectedFailures(options);
+  const keepGoing = options.keepGoing || needsWholeRun(expected);
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
   const chosen = await chooseNode(choice, logLine, interrupt.signal);
@@ -57,7 +65,7 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
   const record = nodeRecord(choice, chosen, env);
   const directory = await createRunDirectory(out, chosen.name, options.plan, record);
   await showRun(options, directory);
-  const outcome = await runWithProgress(options, chosen, directory, interrupt.signal);
+  const outcome = await runWithProgress({ ...options, keepGoing }, chosen, directory, interrupt.signal);
   const plan = driver?.executedPlan() ?? options.plan;
   if (driver !== undefined) await writePlanFile(directory.path, plan);
   // A command that cannot be started is a usage error, and there is no run to report.
@@ -72,6 +80,7 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
     { plan, history: outcome.history, rest: outcome.rest },
     {
       json,
+      expected,
       ...(options.shrink && {
         shrink: async (judgement, onError) => {
           using shrinkInterrupt = interruptSignal();
@@ -90,7 +99,10 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
         node: testedNode(record),
         directory: folder,
         durationsMs: outcome.durationsMs,
-        replay: replayCommand(options, chosen.kind, directory, outcome),
+        replay: [
+          replayCommand(options, chosen.kind, directory, outcome),
+          ...sameExpectedFailures(expected),
+        ].join(' '),
         command: labCommand,
         notes: notesOf(options, outcome),
       },

@@ -15,6 +15,7 @@ import { chosenNode } from './chosen-node.ts';
 import { clusterKinds, type ClusterChoice } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { usage } from '../support/lab-error.ts';
+import { addExpectedFailuresOptions } from './expected-failures.ts';
 
 interface ReplayOptions extends RunOptions {
   readonly cluster?: ClusterChoice;
@@ -37,8 +38,8 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
         clusterKinds,
       ),
     );
-  addReproducerOptions(addRunOptions(command)).action(async (paths: Paths, options: ReplayOptions) =>
-    finish(await replay(command, paths, options)),
+  addReproducerOptions(addExpectedFailuresOptions(addRunOptions(command))).action(
+    async (paths: Paths, options: ReplayOptions) => finish(await replay(command, paths, options)),
   );
   for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a run:');
   for (const option of optionsNamed(command, reproducerFlags)) option.helpGroup('Options for reproducers:');

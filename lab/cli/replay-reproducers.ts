@@ -25,8 +25,16 @@ import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { comparisonLines } from '../results/report/comparison.ts';
+import {
+  openExpectedFailures,
+  updateIfRequested,
+  type ExpectedFailuresOptions,
+} from './expected-failures.ts';
 
-interface ReproducerOptions extends NodeOptions {
+interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly times: number;
   readonly junit?: string;
@@ -63,6 +71,7 @@ export async function replayReproducers(
 ): Promise<number> {
   // Validate all files first, so that an error in the last one is reported before any node starts.
   const prepared = await Promise.all(files.map((file) => prepare(file, options)));
+  const expected = await openExpectedFailures(options);
   const { junit } = options;
   if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
     throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
@@ -74,19 +83,25 @@ export async function replayReproducers(
     for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
     if (node.notice !== undefined) logLine(node.notice);
     const startMs = performance.now();
-    const result = await replayFile(reproducer, node, options, interrupt.signal);
+    const result = await replayFile(reproducer, node, options, { signal: interrupt.signal, expected });
     const ms = performance.now() - startMs;
     replays.push({ file, result, ms });
-    process.stdout.write(`${renderReplay(result, ms)}\n`);
+    process.stdout.write(`${renderReplay(result, ms, failsAsExpected(expected, result))}\n`);
     if (interrupt.signal.aborted) break;
   }
+  const comparison = compareReplays(
+    expected,
+    replays.map(({ result }) => result),
+  );
+  for (const line of comparisonLines(comparison)) process.stdout.write(`${line}\n`);
   if (junit !== undefined)
     await replaceFile(
       junit,
-      replaysToJunit(replays),
+      replaysToJunit(replays, comparison),
       'Free some disk space, or choose another path with --junit.',
     );
-  return exitCodeOfReplays(replays);
+  await updateIfRequested(expected, comparison);
+  return comparison?.exitCode ?? exitCodeOfReplays(replays);
 }
 
 async function prepare(file: string, options: ReproducerOptions) {
@@ -99,7 +114,7 @@ async function replayFile(
   reproducer: Reproducer,
   { choice, env }: NamedNode,
   { times, cluster }: ReproducerOptions,
-  signal: AbortSignal,
+  { signal, expected }: { readonly signal: AbortSignal; readonly expected: ExpectedFailures | undefined },
 ): Promise<TestResult<CheckName>> {
   const node = await chooseNode(
     { ...choice, cluster: clusterKindForSuite(choice.image, cluster) },
@@ -108,7 +123,7 @@ async function replayFile(
   );
   requireReadable(node);
   try {
-    return await replayReproducer(reproducer, { ...node, env }, { times, signal });
+    return await replayReproducer(reproducer, { ...node, env }, { times, signal, expected });
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     return resultWithoutRun(testCaseOf(reproducer), {

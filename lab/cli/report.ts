@@ -22,6 +22,9 @@ import { notesOn } from '../check/notes/notes.ts';
 import { isPowerEstimate } from '../check/notes/power-estimate.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { nsPerMs } from '../check/format.ts';
+import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
+import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import { updateIfRequested } from './expected-failures.ts';
 
 export interface ReportOptions {
   /** Print `results.json` instead of the summary. */
@@ -32,6 +35,7 @@ export interface ReportOptions {
    */
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
+  readonly expected?: ExpectedFailures | undefined;
   /**
    * Shrinks a failure to a reproducer. The reports are written before shrinking starts. Afterwards they are
    * rewritten to include the reproducer, or the error that stopped the shrinking.
@@ -43,9 +47,13 @@ export interface ReportOptions {
 }
 
 /** Checks a run, writes the reports into its folder, prints the verdict, and returns the exit code. */
-export async function report(run: Run, { json, info, shrink, ...given }: ReportOptions): Promise<number> {
+export async function report(
+  run: Run,
+  { json, info, shrink, expected, ...given }: ReportOptions,
+): Promise<number> {
   const beganMs = performance.now();
-  const judgement = given.judgement ?? (await judgeStored(run, info.directory));
+  const whole = withExpectedFailures(given.judgement ?? (await judgeStored(run, info.directory)), expected);
+  const judgement = reportedJudgement(whole);
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
   // The report normally warns about a weak run, such as one with low throughput. The warnings are omitted
   // after a failure, which matters more. They are also omitted for the simulator, whose network and disks are
@@ -56,14 +64,20 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   // Remove duplicates, because a stored run that is checked a second time already has these notes.
   const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(late))];
   const publicReports = judgement.cause && describeReports(reportsOfRule(judgement.cause.rule));
-  let fullInfo: RunInfo = { ...info, durationsMs, notes, ...(publicReports && { known: publicReports }) };
-  let results = await tryWriteReports(judgement, fullInfo);
+  let fullInfo: RunInfo = {
+    ...info,
+    durationsMs,
+    notes,
+    expectedFailures: expected?.file,
+    ...(publicReports && { known: publicReports }),
+  };
+  let results = await tryWriteReports(whole, fullInfo);
   const errors: string[] = [];
   const reproducer =
     judgement.verdict === 'fail' ? await shrink?.(judgement, (error) => errors.push(error)) : undefined;
   if (reproducer !== undefined || errors.length > 0) {
     fullInfo = { ...fullInfo, notes: [...notes, ...errors], ...(reproducer && { smallTest: reproducer }) };
-    results = await tryWriteReports(judgement, fullInfo);
+    results = await tryWriteReports(whole, fullInfo);
   }
   const { columns, isTTY } = process.stdout;
   // `hasColors` respects NO_COLOR.
@@ -71,12 +85,13 @@ export async function report(run: Run, { json, info, shrink, ...given }: ReportO
   process.stdout.write(
     json
       ? `${JSON.stringify(results, null, 2)}\n`
-      : renderSummary(judgement, results, fullInfo, {
+      : renderSummary(whole, results, fullInfo, {
           colour,
           language: process.env.RAFT_LAB_LANG?.startsWith('zh') === true ? 'zh' : 'en',
           ...(isTTY ? { columns } : {}),
         }),
   );
+  await updateIfRequested(expected, whole.comparison);
   return judgement.exitCode;
 }
 

@@ -35,8 +35,18 @@ import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import { compareSuite, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { suiteToMarkdown } from '../conformance/report/markdown-summary.ts';
+import { comparisonLines } from '../results/report/comparison.ts';
+import {
+  addExpectedFailuresOptions,
+  openExpectedFailures,
+  sameExpectedFailures,
+  updateIfRequested,
+  type ExpectedFailuresOptions,
+} from './expected-failures.ts';
 
-interface RulesOptions extends NodeOptions {
+interface RulesOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly only?: string;
   readonly list: boolean;
@@ -46,7 +56,7 @@ interface RulesOptions extends NodeOptions {
   readonly json: boolean;
 }
 
-const resultFiles = ['rules.html', 'rules.json', 'junit.xml'] as const;
+const resultFiles = ['rules.html', 'rules.json', 'junit.xml', 'summary.md'] as const;
 
 export function defineRules(command: Command, finish: (exitCode: number) => void): void {
   addAdapterOption(addNodeOptions(command, 'test'))
@@ -63,9 +73,10 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
       ),
     )
     .addOption(clusterOption())
-    .option('--out <directory>', 'where rules.html, rules.json and junit.xml are written', 'store/rules')
+    .option('--out <directory>', 'where the reports, such as rules.html, are written', 'store/rules')
     .option('--json', 'print the results as JSON on standard output', false)
     .action(async (options: RulesOptions) => finish(await rules(options)));
+  addExpectedFailuresOptions(command);
   addFlagAlias(command, '--fuzz', '--for');
 }
 
@@ -83,6 +94,7 @@ async function rules(options: RulesOptions): Promise<number> {
   // With --seed, fuzzing starts at once and no test cases run. If --only is also given, the selected test
   // cases run first.
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
+  const expected = await openExpectedFailures(options);
   await openOutput(options.out);
   for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
     await openOutputFile(join(options.out, name), '--out');
@@ -91,7 +103,13 @@ async function rules(options: RulesOptions): Promise<number> {
   const chosen = await chooseNode(choice, logLine, interrupt.signal);
   requireReadable(chosen);
   const cluster = options.cluster === 'auto' ? [] : ['--cluster', options.cluster];
-  const rerunCommand = [labCommand, 'rules', ...sameNode(options, options.env), ...cluster].join(' ');
+  const rerunCommand = [
+    labCommand,
+    'rules',
+    ...sameNode(options, options.env),
+    ...cluster,
+    ...sameExpectedFailures(expected),
+  ].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
   const record = nodeRecord(choice, chosen, options.env);
@@ -99,9 +117,10 @@ async function rules(options: RulesOptions): Promise<number> {
   let isTestable = true;
   try {
     if (cases.length > 0)
-      for await (const result of testNode(node, { cases, signal: interrupt.signal })) {
+      for await (const result of testNode(node, { cases, signal: interrupt.signal, expected })) {
         results.push(result);
-        print(renderCaseLine(result));
+        // The summary lists the skipped test cases, with the reasons.
+        if (result.outcome !== 'skipped') print(renderCaseLine(result, failsAsExpected(expected, result)));
       }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
@@ -112,36 +131,44 @@ async function rules(options: RulesOptions): Promise<number> {
   }
   if (interrupt.signal.aborted)
     throw new LabError('interrupted', 'interrupted before all test cases had run');
-  // Fuzzing is left out if a test case failed, because it would only find the same bug again.
+  // Fuzzing is left out if a test case failed unexpectedly, because it would only find the same bug again.
   const fuzzed =
-    options.fuzz === undefined || !isTestable || failedCases(results).length > 0
+    options.fuzz === undefined ||
+    !isTestable ||
+    failedCases(results).some((result) => !failsAsExpected(expected, result))
       ? undefined
       : await fuzzFor(node, options.fuzz, {
           firstSeed: options.seed ?? randomSeed(),
           record,
           interrupted: interrupt.signal,
+          expected,
         });
   const fuzzSummary = fuzzed?.summary;
+  const comparison = compareSuite(expected, results, fuzzSummary);
   const { cmd, course, image, mutant, variant } = options;
   const files = {
     'rules.html': resultsPage(
       results,
       cmd ?? course ?? image ?? mutant ?? variant ?? 'the reference node',
       fuzzSummary,
+      comparison,
     ),
-    'rules.json': suiteToJson(results, fuzzSummary, record),
-    'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary),
+    'rules.json': suiteToJson(results, fuzzSummary, record, comparison),
+    'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary, comparison),
+    'summary.md': suiteToMarkdown(results, rerunCommand, fuzzSummary, comparison),
   };
   for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);
   const reproducerFile = join(options.out, 'small-test.json');
   if (fuzzed?.reproducer !== undefined) await writeReproducer(reproducerFile, fuzzed.reproducer);
   if (options.json) process.stdout.write(files['rules.json']);
   else if (isTestable) {
-    if (results.length > 0) print(`\n${renderSuiteResult(results, rerunCommand)}`);
+    if (results.length > 0) print(`\n${renderSuiteResult(results, rerunCommand, comparison)}`);
+    else comparisonLines(comparison).forEach((line) => print(line));
     if (fuzzSummary !== undefined) print(`\n${renderFuzzResult(fuzzSummary, replayCommand(reproducerFile))}`);
     print(`Report: ${join(options.out, 'rules.html')}`);
   }
-  return exitCodeOf(results, fuzzSummary);
+  await updateIfRequested(expected, comparison);
+  return comparison?.exitCode ?? exitCodeOf(results, fuzzSummary);
 }
 
 /**

@@ -17,6 +17,7 @@ import {
 } from './option-values.ts';
 import { addRunOptions, type RunOptions } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import { addExpectedFailuresOptions } from './expected-failures.ts';
 
 interface TestOptions extends RunOptions {
   readonly cluster: ClusterChoice;
@@ -58,8 +59,9 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
     )
     .option('--plan <file>', 'run this plan (YAML or JSON) instead of a random one')
     .option('--thorough', 'repeat with new seeds while that is likely to find more bugs', false);
-  addRunOptions(command).action(async (options: Omit<TestOptions, 'hasTimeOption'>) =>
-    finish(await test({ ...options, hasTimeOption: command.getOptionValueSource('time') !== 'default' })),
+  addExpectedFailuresOptions(addRunOptions(command)).action(
+    async (options: Omit<TestOptions, 'hasTimeOption'>) =>
+      finish(await test({ ...options, hasTimeOption: command.getOptionValueSource('time') !== 'default' })),
   );
 }
 

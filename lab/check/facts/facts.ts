@@ -12,6 +12,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { RaftRuleName } from '../invariants/catalogue.ts';
 import type { InvariantName } from '../invariants/violation.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
@@ -42,6 +43,11 @@ export interface Run {
   readonly rest?: HistoryTail | undefined;
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
+  /** Selects the failures that the user has accepted. The properties leave them out. */
+  readonly accepts?: (
+    property: string,
+    evidence: { readonly summary: string; readonly rule?: RaftRuleName },
+  ) => boolean;
   /** The first violation that the simulator observed. `message` is a complete sentence. */
   readonly brokenLaw?:
     | { readonly law: InvariantName; readonly node: NodeId; readonly message: string; readonly atNs: number }

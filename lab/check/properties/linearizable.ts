@@ -1,8 +1,8 @@
 /**
  * Checks linearizability: each operation appears to take effect at one instant between request and response.
  */
-import { checkRegisters } from '@raft-lab/workloads';
-import type { PartitionResult, Wording } from 'porcupine-ts';
+import { checkRegisters, registersModel, toOperations } from '@raft-lab/workloads';
+import { checkOperations, type PartitionResult, type Wording } from 'porcupine-ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
 import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
@@ -15,7 +15,8 @@ export const linearizable = requiredProperty('linearizable', 'safety', (facts) =
   const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
   const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
   const later = facts.rest?.violation;
-  const { verdict, partitions } = checkRegisters(facts.history.filter(isClientEvent));
+  const { verdict, partitions: keys } = checkRegisters(facts.history.filter(isClientEvent));
+  const partitions = keys.map((first) => pastAccepted(first, operations, facts));
   if (verdict !== 'illegal' && later !== undefined)
     return [
       violation({
@@ -61,6 +62,44 @@ function missingEvidence(succeeded: readonly Operation[]): string | undefined {
 }
 
 type Operations = ReadonlyMap<number, Operation>;
+
+/** The number of accepted violations on one key after which the check of that key gives up. */
+const acceptedMax = 500;
+
+/**
+ * The checker stops at the first violation on a key. If the user has accepted that violation, this function
+ * treats the outcome of the offending operation as unknown, and checks the key again. An unknown outcome
+ * cannot make a history non-linearizable, so every further violation is real.
+ */
+function pastAccepted(first: PartitionResult, operations: Operations, facts: Facts): PartitionResult {
+  const { accepts, history } = facts;
+  if (accepts === undefined || first.violation === undefined) return first;
+  let left = toOperations(history.filter(isClientEvent).filter(({ key }) => key === first.key));
+  let result = first;
+  for (let count = 0; count < acceptedMax; count += 1) {
+    const [evidence] = violationEvidence(result, operations, facts);
+    if (evidence === undefined || !accepts('linearizable', evidence)) return result;
+    const id = offenderIn(result.violation?.core.flatMap((each) => operations.get(each) ?? []) ?? []);
+    left = left.map((operation) =>
+      operation.id === id
+        ? { ...operation, outcome: 'info', output: undefined, return: Infinity }
+        : operation,
+    );
+    result = checkOperations(registersModel, left).partitions[0] ?? result;
+  }
+  const reason = `it has more than ${acceptedMax} expected violations; shorten the run`;
+  return { key: first.key, engine: first.engine, verdict: 'undecided', reason };
+}
+
+/** Returns the id of the operation to blame: a rejected write that took effect, or else the last response. */
+function offenderIn(core: readonly Operation[]): number | undefined {
+  const latestFirst = core.filter(({ outcome }) => outcome !== 'info').toSorted((a, b) => b.endNs - a.endNs);
+  const offender =
+    latestFirst.find(({ outcome }) => outcome === 'fail') ??
+    latestFirst.find(({ completion }) => !hasWritten(completion)) ??
+    latestFirst[0];
+  return offender?.invoke.index;
+}
 
 function violationEvidence(
   { key, violation: found }: PartitionResult,

@@ -20,6 +20,8 @@ import { shrink } from '../shrink/shrink.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { generateSteps } from './generate-steps.ts';
+import type { ExpectedFailures, Failure } from '../../check/expected/expected-failures.ts';
+import { failsAsExpected, failureOf } from '../runner/expected-results.ts';
 
 export interface FuzzOptions {
   /** The seed of the first sequence. Each further sequence uses the next number. */
@@ -32,6 +34,8 @@ export interface FuzzOptions {
   readonly record: NodeRecord | undefined;
   /** Aborted on Ctrl-C. Unlike `signal`, it also stops the shrinking of a failing sequence. */
   readonly interrupted: AbortSignal;
+  /** The failures that the user has accepted. The search continues after them. */
+  readonly expected?: ExpectedFailures | undefined;
 }
 
 export interface FuzzResult {
@@ -40,7 +44,7 @@ export interface FuzzResult {
   readonly reproducer: Reproducer | undefined;
 }
 
-interface SearchResult extends Pick<FuzzSummary, 'inconclusive'> {
+interface SearchResult extends Pick<FuzzSummary, 'inconclusive' | 'expected'> {
   /** One element per sequence that passed: how many messages and faults the lab checked in that sequence. */
   readonly passed: readonly Readonly<Record<string, number>>[];
   /** The first sequence that failed. */
@@ -70,8 +74,12 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   if (failing === undefined) return { summary, reproducer: undefined };
   const { seed, voters } = failing;
   const first = { scenario: failing, result: failing.result };
+  // The steps must not shrink to an accepted violation, which would then take the place of the new one.
+  const violations = withCauses(failing.result.rule).filter(
+    (rule) => !failsAsExpected(options.expected, { ...failing.result, rule }),
+  );
   const shrunk = await shrink(first, {
-    ...replayWith(runner, withCauses(failing.result.rule), supply, atATime),
+    ...replayWith(runner, violations, supply, atATime),
     stop: withTimeLimit(interrupted, shrinkMs),
   });
   // `shrunk` is undefined if the sequence does not fail reliably. The node did fail once, so the original
@@ -79,7 +87,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const { scenario, result } = shrunk ?? first;
   const { steps } = scenario;
   const { rule, expected, seen, transcript } = result;
-  const failure = { seed, rule: raftRuleOf(rule), expected, seen, transcript };
+  const failure = { seed, rule: raftRuleOf(rule), check: rule, expected, seen, transcript };
   const doubt = shrunk === undefined && ({ isUnconfirmed: true } as const);
   return {
     summary: { ...summary, failure: { ...failure, steps: describeSteps(steps), ...doubt } },
@@ -88,18 +96,28 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
 }
 
 /** Summarizes a search in which no sequence failed. */
-export function summaryOf({ passed, inconclusive }: Omit<SearchResult, 'failing'>): FuzzSummary {
-  const [first] = inconclusive;
+export function summaryOf({
+  passed,
+  inconclusive,
+  expected = [],
+}: Omit<SearchResult, 'failing'>): FuzzSummary {
+  const first = expected[0]?.seen ?? inconclusive[0];
   const outcome = conclude(sumCounts(passed), {
     reason: `no sequence of steps ran to its end${first === undefined ? '' : ` (${first})`}`,
     remedy: 'Give --fuzz more time, on an idle machine, and fix failed test cases first.',
   });
-  return { passed: passed.length, inconclusive, failure: undefined, ...outcome };
+  return {
+    passed: passed.length,
+    inconclusive,
+    failure: undefined,
+    ...(expected.length > 0 && { expected }),
+    ...outcome,
+  };
 }
 
 async function search(
   runner: TestRunner,
-  { firstSeed, atATime, signal }: FuzzOptions,
+  { firstSeed, atATime, signal, expected: list }: FuzzOptions,
   hasDiskFaults: boolean,
 ): Promise<SearchResult> {
   const profileRequest = { voters: defaultHarnessSettings.voters, wantsSnapshot: false, supply };
@@ -115,6 +133,7 @@ async function search(
   };
   const inconclusive: string[] = [];
   const passed: SearchResult['passed'][number][] = [];
+  const expected: Failure[] = [];
   let started = 0;
   let failing: SearchResult['failing'];
   const isFinished = (): boolean => failing !== undefined || signal.aborted;
@@ -124,8 +143,11 @@ async function search(
     const options = { signal: stop, acceptsInconclusive: true, isProvisional };
     const result = await runner.run(stepsCase(scenario, supply), options);
     if (isProvisional && wasSpoiledByStall(result)) return true;
-    if (result.outcome === 'failed') failing ??= { ...scenario, seed, result };
-    else if (result.outcome === 'passed' && result.unconfirmed === undefined) passed.push(result.examined);
+    if (result.outcome === 'failed') {
+      const failure = { ...failureOf(result), seen: `seed ${seed}: ${result.seen}` };
+      if (!failsAsExpected(list, result)) failing ??= { ...scenario, seed, result };
+      else if (!expected.some(({ rule }) => rule === failure.rule)) expected.push(failure);
+    } else if (result.outcome === 'passed' && result.unconfirmed === undefined) passed.push(result.examined);
     else if (!stop.aborted) inconclusive.push(`seed ${seed}: ${describeDoubt(result)}`);
     return false;
   };
@@ -147,7 +169,7 @@ async function search(
     await Promise.all(Array.from({ length: atATime }, lane)).finally(() => paused.abort());
     for (const seed of suspects) if (!isFinished()) await runSeed(seed, signal, false);
   }
-  return { passed, inconclusive, failing };
+  return { passed, inconclusive, expected, failing };
 }
 
 function describeDoubt(result: Exclude<TestResult<CheckName>, { outcome: 'failed' }>): string {

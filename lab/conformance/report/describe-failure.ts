@@ -2,7 +2,7 @@
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { FuzzFailure } from '../runner/suite-result.ts';
-import type { FailedResult } from '../runner/test-result.ts';
+import type { SuiteFinding } from '../runner/findings.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
 /**
@@ -22,17 +22,41 @@ export interface FailureDescription {
   readonly transcript: readonly TranscriptEntry[];
 }
 
-export function describeCaseFailure({
-  testCase,
-  rule,
-  expected,
-  seen,
-  transcript,
-}: FailedResult): FailureDescription {
+const namesShown = 4;
+
+/** Lists the first few names, and counts the rest. */
+export function listNames(names: readonly string[], shown = namesShown): string {
+  const more = names.length - shown;
+  return `${names.slice(0, shown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+/** Returns a text such as "1 finding in 83 failed test cases". */
+export function countFindings(findings: readonly SuiteFinding[]): string {
+  const failed = findings.reduce((sum, { others }) => sum + 1 + others.length, 0);
+  return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
+}
+
+/** @param othersShown how many of the other failed test cases are named */
+export function describeFinding(
+  { evidence, others }: SuiteFinding,
+  othersShown?: number,
+): FailureDescription {
+  const { testCase, rule, expected, seen, transcript, isCrash } = evidence;
   const rows = Object.entries({ test: testCase.says, expected, seen });
-  const reports = reportsOf(testCase, rule);
+  const reports = isCrash === true ? [] : reportsOf(testCase, rule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
-  return { name: testCase.name, title: describeRule(rule), rows, transcript };
+  const names = others.map((other) => other.testCase.name);
+  if (names.length > 0)
+    rows.push([
+      'also',
+      `${names.length} more failed, probably from the same bug: ${listNames(names, othersShown)}`,
+    ]);
+  return {
+    name: testCase.name,
+    title: isCrash === true ? 'The node crashed.' : describeRule(rule),
+    rows,
+    transcript,
+  };
 }
 
 export function describeFuzzFailure({

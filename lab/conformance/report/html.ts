@@ -1,22 +1,20 @@
-/** Renders the conformance results as an HTML page. Each failure has its transcript, as a diagram and as text. */
+/** Renders the conformance results as an HTML page. Each finding has its transcript, as a diagram and as text. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
 import { escaped } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
-import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
+import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import {
-  describeCaseFailure,
-  describeFuzzFailure,
-  diskFuzzCaseName,
-  fuzzCaseName,
-  type FailureDescription,
-} from './describe-failure.ts';
+import { describeFinding, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
 import { renderTranscript } from './render-results.ts';
-import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
+import type { SkippedCases } from '../runner/skipped-cases.ts';
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
+import { expectedIn, newFindings } from '../runner/expected-results.ts';
+import { suiteHeadline, suiteSkips } from './suite-headline.ts';
 
 const css = [
   'main{max-width:60rem;margin:auto;padding:1rem}',
@@ -28,18 +26,21 @@ const css = [
   '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
-export function resultsPage(results: readonly TestResult[], node: string, fuzz?: FuzzSummary): string {
-  const failed = failedCases(results);
+export function resultsPage(
+  results: readonly TestResult[],
+  node: string,
+  fuzz?: FuzzSummary,
+  comparison?: Comparison,
+): string {
   const failure = fuzz?.failure;
   const failures = [
-    ...failed.map(describeCaseFailure),
+    ...newFindings(results, comparison).map((finding) => describeFinding(finding, Infinity)),
     ...(failure === undefined ? [] : [describeFuzzFailure(failure)]),
   ];
   const passed = results.filter(({ outcome }) => outcome === 'passed').length;
-  const skips = [...skippedCases(results), ...fuzzSkips(fuzz)];
-  return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css].join('\n'), [
+  return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css, comparisonCss].join('\n'), [
     '<main>',
-    `<h1>${headlineOf(results, fuzz, skips)}</h1>`,
+    `<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
     `<p class="soft">${escaped(node)}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
     ...(fuzz !== undefined && 'examined' in fuzz
       ? [
@@ -48,36 +49,13 @@ export function resultsPage(results: readonly TestResult[], node: string, fuzz?:
       : []),
     ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
     ...failures.map(failureSection),
-    ...skips.map(skipSection),
+    comparisonHtml(comparison),
+    ...suiteSkips(results, fuzz).map(skipSection),
     '<table>',
-    ...results.map(row),
+    ...results.map((result) => row(result, expectedIn(comparison, result) !== undefined)),
     '</table>',
     '</main>',
   ]);
-}
-
-function fuzzSkips(fuzz: FuzzSummary | undefined): readonly SkippedCases[] {
-  if (fuzz === undefined || fuzz.failure !== undefined) return [];
-  return [
-    ...('skipped' in fuzz ? [{ names: [fuzzCaseName], skipped: fuzz.skipped }] : []),
-    ...(fuzz.skippedDiskSteps === undefined
-      ? []
-      : [{ names: [diskFuzzCaseName], skipped: fuzz.skippedDiskSteps }]),
-  ];
-}
-
-function headlineOf(
-  results: readonly TestResult[],
-  fuzz: FuzzSummary | undefined,
-  skips: readonly SkippedCases[],
-): string {
-  const failed = failedCases(results).length;
-  if (failed > 0) return `${failed} ${failed === 1 ? 'test case' : 'test cases'} failed`;
-  if (fuzz?.failure !== undefined) return 'Fuzzing found a violation';
-  if (exitCodeOf(results, fuzz) !== 0)
-    return 'Inconclusive: no violation was found, but some test cases did not complete';
-  const skipped = skips.flatMap(({ names }) => names).length;
-  return skipped === 0 ? 'All test cases passed' : `No violation was found; ${skipped} skipped`;
 }
 
 function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): string {
@@ -89,17 +67,21 @@ function definitions(rows: FailureDescription['rows']): string {
   return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
-function row(result: TestResult): string {
+function row(result: TestResult, isExpected: boolean): string {
   const { name, source, says: description } = result.testCase;
-  const [style, label, detail] = cellsOf(result);
+  const [style, label, detail] = cellsOf(result, isExpected);
   return `<tr><td class="${style}">${label}</td><td class="soft">${escaped(source)}</td><td>${escaped(description)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
 }
 
-function cellsOf(result: TestResult): readonly [style: string, label: string, detail: string] {
+function cellsOf(
+  result: TestResult,
+  isExpected: boolean,
+): readonly [style: string, label: string, detail: string] {
   switch (result.outcome) {
     case 'passed':
       return ['soft', 'ok', `examined ${describeExamined(result.examined)}`];
     case 'failed':
+      if (isExpected) return ['open', 'expected', result.seen];
       return ['failed', result.testCase.isAdvice === true ? 'hint' : 'failed', result.seen];
     case 'inconclusive':
       return ['open', 'inconclusive', describeInconclusive(result)];

@@ -7,6 +7,9 @@ import type { Scenario } from '../steps/steps.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { describeSteps } from './describe-steps.ts';
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import { comparisonLines, expectedJunitCase } from '../../results/report/comparison.ts';
+import { expectedIn } from '../runner/expected-results.ts';
 
 const msPerSecond = 1_000;
 
@@ -17,12 +20,13 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
 }
 
 /** Formats the result of a replay for the terminal, where it is printed below the steps. */
-export function renderReplay(result: TestResult<CheckName>, ms: number): string {
+export function renderReplay(result: TestResult<CheckName>, ms: number, isExpected = false): string {
   const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (result.outcome) {
     case 'passed':
       return `ok    no violation ${duration}\n      examined ${describeExamined(result.examined)}`;
     case 'failed': {
+      if (isExpected) return `xfail ${result.seen} ${duration}`;
       const rule = raftRuleOf(result.rule);
       return [
         `FAIL  ${result.seen} ${duration}`,
@@ -53,7 +57,7 @@ export function exitCodeOfReplays(replays: readonly ReplayedFile[]): 0 | 1 | 3 {
   return has('failed') ? 1 : has('inconclusive') || has('skipped') ? 3 : 0;
 }
 
-export function replaysToJunit(replays: readonly ReplayedFile[]): string {
+export function replaysToJunit(replays: readonly ReplayedFile[], comparison?: Comparison): string {
   const ms = replays.reduce((sum, replay) => sum + replay.ms, 0);
   const cases = replays.map(({ file: name, result }): JunitCase => {
     if (result.outcome === 'passed') return { name, outcome: 'passed' };
@@ -61,8 +65,12 @@ export function replaysToJunit(replays: readonly ReplayedFile[]): string {
       return { name, outcome: 'skipped', message: describeSkip(result.skipped) };
     if (result.outcome === 'inconclusive')
       return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(result) };
+    const expected = expectedIn(comparison, result);
+    if (expected !== undefined) return expectedJunitCase(name, expected);
     const text = renderTranscript(result.transcript).join('\n');
     return { name, outcome: 'failure', type: result.rule, message: result.seen, text };
   });
-  return junitXml('raft-lab again', ms, [{ name: 'raft-lab again', ms, cases }]);
+  return junitXml('raft-lab again', ms, [
+    { name: 'raft-lab again', ms, cases, output: comparisonLines(comparison) },
+  ]);
 }

@@ -105,7 +105,7 @@ test('the wording of the terminal output', () => {
   ];
   const fuzzFailure = { ...violation, rule: undefined, seed: 1, steps: ['<step>'], transcript: [] };
   const sections = [
-    results.map(renderCaseLine).join('\n'),
+    results.map((result) => renderCaseLine(result)).join('\n'),
     renderSuiteResult(results, 'raft-lab rules'),
     renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }, '<command>'),
     renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),

@@ -3,13 +3,15 @@ import { describeExamined, describeSkip, type Skip } from '../../support/check-o
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
-import { toStoredCaseResult, toStoredFuzzSummary } from '../runner/stored-result.ts';
+import { toStoredCaseResult, toStoredFinding, toStoredFuzzSummary } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
 import {
-  describeCaseFailure,
+  countFindings,
+  describeFinding,
   describeFuzzFailure,
   diskFuzzCaseName,
   fuzzCaseName,
+  listNames,
   type FailureDescription,
 } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -19,6 +21,10 @@ import type { TestCase } from '../harness/test-case.ts';
 import { describeReports } from './bug-reports.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import { comparisonLines, expectedJunitCase } from '../../results/report/comparison.ts';
+import { expectedIn, newFindings } from '../runner/expected-results.ts';
+import { stepsCaseName } from '../steps/steps-case.ts';
 
 const linesShown = 14;
 const timeWidth = 9;
@@ -35,29 +41,33 @@ export function renderCaseList(testCases: readonly TestCase[]): string {
 }
 
 /** Returns the progress line for a finished test case. */
-export function renderCaseLine({ outcome, testCase }: TestResult): string {
+export function renderCaseLine({ outcome, testCase }: TestResult, isExpected = false): string {
   const isHint = outcome === 'failed' && testCase.isAdvice === true;
-  const mark = isHint ? 'hint' : marks[outcome];
-  return `${mark}  ${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
+  const mark = isExpected ? 'xfail' : isHint ? 'hint' : marks[outcome];
+  return `${mark.padEnd(markWidth)}${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
 }
 
-const marks = { passed: 'ok  ', failed: 'FAIL', inconclusive: '?   ', skipped: 'skip' } as const;
+const marks = { passed: 'ok', failed: 'FAIL', inconclusive: '?', skipped: 'skip' } as const;
+const markWidth = 6;
 const sourceWidth = 24;
 
+/** The number of findings whose transcripts are printed. The HTML page has all of them. */
+const transcriptsShown = 3;
+
 /**
- * Returns the final summary. It shows each violated rule once, and the transcript of the first violation.
+ * Returns the final summary, which shows each finding once.
  * @param command the command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'"
  */
-export function renderSuiteResult(results: readonly TestResult[], command: string): string {
-  const failed = failedCases(results);
-  const count = (outcome: TestResult['outcome']): number =>
-    results.filter((result) => result.outcome === outcome).length;
-  const firstOfEachRule = failed.filter(
-    ({ rule }, at) => failed.findIndex((other) => other.rule === rule) === at,
-  );
-  const blocks = firstOfEachRule.map((result, at) => {
-    const failure = describeCaseFailure(at === 0 ? result : { ...result, transcript: [] });
-    return renderFailure(failure, `${command} --only ${failure.name}`);
+export function renderSuiteResult(
+  results: readonly TestResult[],
+  command: string,
+  comparison?: Comparison,
+): string {
+  const findings = newFindings(results, comparison);
+  const blocks = findings.map((finding, at) => {
+    const failure = describeFinding(finding);
+    const shown = at < transcriptsShown ? failure : { ...failure, transcript: [] };
+    return renderFailure(shown, `${command} --only ${failure.name}`);
   });
   const advice = results
     .filter((result) => result.outcome === 'failed')
@@ -66,17 +76,33 @@ export function renderSuiteResult(results: readonly TestResult[], command: strin
   return [
     // Print the skipped test cases first, so that they do not scroll the failures off the screen.
     ...renderSkipped(results),
+    comparisonLines(comparison).join('\n'),
     ...blocks,
     ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
       ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
     ...advice.map(({ testCase, seen }) => `hint  ${testCase.says} ${seen}.`),
-    `${count('passed')} passed, ${failed.length} failed, ${inconclusive.length} inconclusive, ${count('skipped')} skipped`,
-  ].join('\n\n');
+    [countResults(results, comparison), ...(findings.length > 0 ? [countFindings(findings)] : [])].join('\n'),
+  ]
+    .filter((paragraph) => paragraph !== '')
+    .join('\n\n');
+}
+
+export function countResults(results: readonly TestResult[], comparison: Comparison | undefined): string {
+  const count = (outcome: TestResult['outcome']): number =>
+    results.filter((result) => result.outcome === outcome).length;
+  const failed = failedCases(results);
+  const expected = failed.filter((result) => expectedIn(comparison, result) !== undefined).length;
+  return [
+    `${count('passed')} passed`,
+    `${failed.length - expected} failed`,
+    ...(expected > 0 ? [`${expected} failed as expected`] : []),
+    `${count('inconclusive')} inconclusive`,
+    `${count('skipped')} skipped`,
+  ].join(', ');
 }
 
 const labelWidth = 10;
-const namesShown = 4;
 
 /**
  * Describes the skipped test cases. Test cases with the same remedy share one paragraph, which lists the
@@ -84,9 +110,7 @@ const namesShown = 4;
  */
 export function renderSkipped(results: readonly TestResult[]): readonly string[] {
   return [...Map.groupBy(skippedCases(results), ({ skipped }) => skipped.remedy)].map(([remedy, groups]) => {
-    const names = groups.flatMap((group) => group.names);
-    const more = names.length - namesShown;
-    const title = `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    const title = listNames(groups.flatMap((group) => group.names));
     const reasons = groups.map(({ skipped }) => skipped.reason);
     return renderSkip(title, { reason: reasons.join(`\n      ${''.padEnd(labelWidth)}`), remedy });
   });
@@ -172,12 +196,19 @@ export function caseToJson(testCase: TestCase): object {
 }
 
 /** @param node how the node was started; it is stored so that `raft-lab shrink` can start the node again */
-export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary, node?: NodeRecord): string {
+export function suiteToJson(
+  results: readonly TestResult[],
+  fuzz?: FuzzSummary,
+  node?: NodeRecord,
+  comparison?: Comparison,
+): string {
   const records = results
     .map(toStoredCaseResult)
     .map(({ question: testCase, ...rest }) => ({ ...caseToJson(testCase), ...rest }));
   const stored = {
     exitCode: exitCodeOf(results, fuzz),
+    findings: newFindings(results, comparison).map(toStoredFinding),
+    expectedFailures: comparison,
     answers: records,
     conversations: fuzz && toStoredFuzzSummary(fuzz),
     node,
@@ -185,7 +216,12 @@ export function suiteToJson(results: readonly TestResult[], fuzz?: FuzzSummary, 
   return `${JSON.stringify(stored, undefined, 2)}\n`;
 }
 
-export function suiteToJunit(results: readonly TestResult[], ms: number, fuzz?: FuzzSummary): string {
+export function suiteToJunit(
+  results: readonly TestResult[],
+  ms: number,
+  fuzz?: FuzzSummary,
+  comparison?: Comparison,
+): string {
   const cases = results.map((result): JunitCase => {
     const { name, isAdvice } = result.testCase;
     switch (result.outcome) {
@@ -194,6 +230,8 @@ export function suiteToJunit(results: readonly TestResult[], ms: number, fuzz?: 
       case 'failed': {
         const message = `${describeRule(result.rule)} Expected ${result.expected}; ${result.seen}`;
         if (isAdvice === true) return { name, outcome: 'skipped', message };
+        const expected = expectedIn(comparison, result);
+        if (expected !== undefined) return expectedJunitCase(name, expected);
         const text = renderTranscript(result.transcript).join('\n');
         return { name, outcome: 'failure', type: result.rule, message, text };
       }
@@ -204,9 +242,14 @@ export function suiteToJunit(results: readonly TestResult[], ms: number, fuzz?: 
     }
   });
   if (fuzz !== undefined) cases.push(fuzzToJunit(fuzz));
+  for (const failure of comparison?.expected ?? [])
+    if (failure.case === stepsCaseName)
+      cases.push(expectedJunitCase(`${fuzzCaseName}/${failure.rule}`, failure));
   if (fuzz?.skippedDiskSteps !== undefined)
     cases.push({ name: diskFuzzCaseName, outcome: 'skipped', message: describeSkip(fuzz.skippedDiskSteps) });
-  return junitXml('raft-lab rules', ms, [{ name: 'raft-lab rules', ms, cases }]);
+  return junitXml('raft-lab rules', ms, [
+    { name: 'raft-lab rules', ms, cases, output: comparisonLines(comparison) },
+  ]);
 }
 
 function fuzzToJunit(fuzz: FuzzSummary): JunitCase {

@@ -8,6 +8,8 @@ import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
 
 interface ReplayOptions {
   /**
@@ -16,6 +18,8 @@ interface ReplayOptions {
    */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;
+  /** The failures that the user has accepted. They do not abort the other replays. */
+  readonly expected?: ExpectedFailures | undefined;
 }
 
 /**
@@ -54,20 +58,25 @@ export async function replayReproducer(
 export async function replayOn(
   target: TestTarget,
   scenario: Scenario,
-  { times = defaultReplays, signal }: ReplayOptions = {},
+  { times = defaultReplays, signal, expected }: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
   const testCase = testCaseOf(scenario);
   await using runner = new TestRunner(target);
   const failed = new AbortController();
   const stop = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
+  const isNew = (result: TestResult<CheckName>): boolean =>
+    result.outcome === 'failed' && !failsAsExpected(expected, result);
   const results = await Promise.all(
     Array.from({ length: isHandwritten(scenario) ? 1 : times }, async () => {
-      const result = await runner.run(testCase, { signal: stop, confirms: isHandwritten(scenario) });
-      if (result.outcome === 'failed') failed.abort();
+      const result = await runPastExpected(expected, () =>
+        runner.run(testCase, { signal: stop, confirms: isHandwritten(scenario) }),
+      );
+      if (isNew(result)) failed.abort();
       return result;
     }),
   );
   const worst =
+    results.find(isNew) ??
     results.find(({ outcome }) => outcome === 'failed') ??
     results.find(({ outcome }) => outcome !== 'passed') ??
     results[0];

@@ -21,14 +21,9 @@ const format = 'raft-lab small test';
 const version = 1;
 export const votersMin = 3;
 
-const checkNames: readonly string[] = [
-  'answers',
-  'runs-on',
-  'messages',
-  ...raftRuleNames,
-] satisfies CheckName[];
+export const checkNames: readonly CheckName[] = ['answers', 'runs-on', 'messages', ...raftRuleNames];
 export const checkNameSchema = z.custom<CheckName>(
-  (name) => typeof name === 'string' && checkNames.includes(name),
+  (name) => checkNames.some((known) => known === name),
   'is not the name of a rule',
 );
 

@@ -3,12 +3,16 @@ import type { TestCase } from '../harness/test-case.ts';
 import { failIfRequired, wasSpoiledByStall } from './run-case.ts';
 import type { TestResult } from './test-result.ts';
 import { needsSnapshot, resultIfNotRunnable, type TestRunner } from './test-runner.ts';
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import { runPastExpected } from './expected-results.ts';
 
 export interface SuiteOptions {
   /** The number of test cases that run in parallel. Defaults to 1. */
   readonly atATime?: number;
   /** Stops the suite. Test cases that have not finished are not reported. */
   readonly signal?: AbortSignal | undefined;
+  /** The failures that the user has accepted. */
+  readonly expected?: ExpectedFailures | undefined;
 }
 
 /**
@@ -25,7 +29,7 @@ const rerunsMax = 5;
 export async function* runSuite(
   runner: TestRunner,
   cases: readonly TestCase[],
-  { atATime = 1, signal }: SuiteOptions = {},
+  { atATime = 1, signal, expected }: SuiteOptions = {},
 ): AsyncGenerator<TestResult> {
   const profile = await runner.profiles.standard(cases.some(needsSnapshot));
   const notRunnable = cases.flatMap((testCase) => resultIfNotRunnable(testCase, profile) ?? []);
@@ -34,7 +38,9 @@ export async function* runSuite(
     inParallel(lanes, async () => {
       const testCase = queue.shift();
       if (testCase === undefined) return undefined;
-      const result = await runner.run(testCase, { signal, isProvisional: lanes > 1 });
+      const result = await runPastExpected(expected, () =>
+        runner.run(testCase, { signal, isProvisional: lanes > 1 }),
+      );
       return signal?.aborted === true ? undefined : result;
     });
   const runnable = cases.filter((testCase) => resultIfNotRunnable(testCase, profile) === undefined);

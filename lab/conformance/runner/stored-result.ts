@@ -7,6 +7,7 @@ import type { Examined, Skip } from '../../support/check-outcome.ts';
 import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
+import type { SuiteFinding } from './findings.ts';
 import type { FuzzSummary } from './suite-result.ts';
 import type { PassedOrSkipped, TestResult } from './test-result.ts';
 
@@ -82,6 +83,12 @@ function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
   if (result.outcome === 'passed') return { outcome: 'kept', examined: result.examined };
   const { skipped, skipCause } = result;
   return { outcome: 'not-asked', why: skipped.reason, skipped, skipCause };
+}
+
+/** Converts a finding to the form in which `rules.json` stores it. Its test cases are given by name. */
+export function toStoredFinding({ evidence, others }: SuiteFinding): object {
+  const { rule, testCase, isCrash = false } = evidence;
+  return { rule, isCrash, evidence: testCase.name, others: others.map((other) => other.testCase.name) };
 }
 
 /** Converts the fuzzing summary to the form in which `rules.json` stores it, in the field `conversations`. */

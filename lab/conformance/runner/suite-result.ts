@@ -3,6 +3,8 @@ import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { CheckOutcome, Skip } from '../../support/check-outcome.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
+import type { Failure } from '../../check/expected/expected-failures.ts';
+import type { CheckName } from '../harness/outcome.ts';
 
 /**
  * The result of fuzzing. The field `examined` is set if at least one sequence of steps passed. If none
@@ -14,6 +16,8 @@ export type FuzzSummary = CheckOutcome & {
   /** One message per inconclusive sequence, giving the reason, such as an overloaded machine. */
   readonly inconclusive: readonly string[];
   readonly failure: FuzzFailure | undefined;
+  /** The first sequence for each rule whose violation the user has accepted. Fuzzing continued after them. */
+  readonly expected?: readonly Failure[];
   /** Set if fuzzing had to leave out power cuts and disk stalls. Explains why, and how to enable them. */
   readonly skippedDiskSteps?: Skip | undefined;
 };
@@ -23,6 +27,8 @@ export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 't
   readonly seed: number;
   /** The violated Raft rule, if the failure names one. */
   readonly rule: RaftRuleName | undefined;
+  /** The name of the failed check, which need not be a Raft rule. */
+  readonly check?: CheckName;
   /** A description of each step that remains after shrinking. */
   readonly steps: readonly string[];
   /**
@@ -50,7 +56,12 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
  * test case was inconclusive, if all test cases were skipped, or if fuzzing finished no sequence of steps.
  */
 export function exitCodeOf(results: readonly TestResult[], fuzz?: FuzzSummary): 0 | 1 | 3 {
-  if (failedCases(results).length > 0 || fuzz?.failure !== undefined) return 1;
+  const hasFuzzFailed = (fuzz?.failure ?? fuzz?.expected?.[0]) !== undefined;
+  return failedCases(results).length > 0 || hasFuzzFailed ? 1 : exitCodeIgnoringFailures(results, fuzz);
+}
+
+/** Returns the exit code if every failure is an expected one. */
+export function exitCodeIgnoringFailures(results: readonly TestResult[], fuzz?: FuzzSummary): 0 | 3 {
   if (results.some(({ outcome }) => outcome === 'inconclusive')) return 3;
   if (fuzz !== undefined && 'skipped' in fuzz) return 3;
   const hasRun = results.some(({ outcome }) => outcome !== 'skipped');

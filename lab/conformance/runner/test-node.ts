@@ -3,11 +3,11 @@ import { availableParallelism } from 'node:os';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher, type SingleNode } from './node-launcher.ts';
-import { runSuite } from './run-suite.ts';
+import { runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
 
-interface TestNodeOptions {
+interface TestNodeOptions extends Pick<SuiteOptions, 'expected'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[] | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -43,9 +43,9 @@ export function clusterKindForSuite(
  */
 export async function* testNode(
   node: SingleNode,
-  { cases = allCases, signal, readyTimeoutMs }: TestNodeOptions = {},
+  { cases = allCases, signal, readyTimeoutMs, expected }: TestNodeOptions = {},
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher);
-  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal });
+  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal, expected });
 }

@@ -6,6 +6,9 @@ import { checkLiveness } from './check-liveness.ts';
 import { StepExecutor } from './step-executor.ts';
 import { missingFeature, needsPowerCuts, type Scenario, type Step } from './steps.ts';
 
+/** The name of every test case that consists of steps, from the fuzzer or from a reproducer. */
+export const stepsCaseName = 'steps';
+
 /** The number of client requests that `checkLiveness` adds. */
 const finalRequests = 6;
 
@@ -18,7 +21,7 @@ export function stepsCase(
   supply = supplyFor(steps),
 ): TestCase<CheckName> {
   return {
-    name: 'steps',
+    name: stepsCaseName,
     // The default rule, for failures that do not name a rule themselves. Here the only such failure is a
     // malformed message.
     rule: 'messages',

@@ -6,9 +6,15 @@ import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 
-export function headline({ verdict, exitCode }: Pick<Judgement, 'verdict' | 'exitCode'>): Text {
+export function headline({
+  verdict,
+  exitCode,
+  comparison,
+}: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison'>): Text {
+  const hasExpected = comparison !== undefined && comparison.expected.length > 0;
   switch (verdict) {
     case 'pass':
+      if (hasExpected) return { en: 'Only expected failures were found.', zh: '只发现了预期中的失败。' };
       return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
     case 'fail':
       return exitCode === 2
@@ -19,8 +25,8 @@ export function headline({ verdict, exitCode }: Pick<Judgement, 'verdict' | 'exi
         : { en: 'A safety property was violated.', zh: '违反了一项安全性质。' };
     case 'undecided':
       return {
-        en: 'No violation was found, but some checks were inconclusive.',
-        zh: '没有发现违反，但部分检查无法判定。',
+        en: `No ${hasExpected ? 'new ' : ''}violation was found, but some checks were inconclusive.`,
+        zh: `没有发现${hasExpected ? '新的' : ''}违反，但部分检查无法判定。`,
       };
     case 'error':
       return {

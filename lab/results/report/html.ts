@@ -8,7 +8,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { escaped } from '../../support/escape.ts';
 import { ruleViolationNote, headline } from './headline.ts';
 import { bilingual, htmlPage, notationHelp, styleSheets } from './html-page.ts';
-import type { RunInfo } from './run-info.ts';
+import { checkCommand, type RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
@@ -17,12 +17,16 @@ import { storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { comparisonCss, comparisonHtml } from './comparison.ts';
 
 /** The style sheet and the script that are inlined into every report. */
 const pageCss = styleSheets('results/report/page/page.css', 'results/report/page/story.css');
 export const pageScript = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
-export function renderHtml(judgement: Judgement, results: Results, info: RunInfo): string {
+export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
+  const judgement = reportedJudgement(whole);
+  const compared = comparisonHtml(judgement.comparison);
   const { facts, properties } = judgement;
   const timeline = timelineData(facts, properties);
   const cards = propertyCards(judgement, info.cluster !== 'sim');
@@ -31,11 +35,11 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     pageHeader(judgement, results, info, story),
     '<main>',
     ...(story === undefined
-      ? [`<div class="column">${cards.first}</div>`]
+      ? [`<div class="column">${compared}${cards.first}</div>`]
       : [storySection(story, facts, info)]),
     timelineSection,
     '<div class="column">',
-    ...(story === undefined ? [] : [cards.first]),
+    ...(story === undefined ? [] : [cards.first, compared]),
     cards.rest,
     ...(story === undefined ? [] : [runFacts(results, info)]),
     '<div class="tables tiles">',
@@ -51,7 +55,7 @@ export function renderHtml(judgement: Judgement, results: Results, info: RunInfo
     `<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
     `<script type="module">${pageScript}</script>`,
   ];
-  return htmlPage(`${results.verdict}: ${info.runId}`, pageCss, body, 'scripts');
+  return htmlPage(`${judgement.verdict}: ${info.runId}`, `${pageCss}\n${comparisonCss}`, body, 'scripts');
 }
 
 /**
@@ -64,12 +68,12 @@ function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story
   const top =
     story === undefined
       ? [
-          `<div class="row"><h1>${results.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
+          `<div class="row"><h1>${judgement.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
           runFacts(results, info),
           ...(note === undefined ? [] : [bilingual('p', note, 'class="notes soft"')]),
         ]
       : [`<div class="row">${bilingual('h1', story.headline)}${theme}</div>`];
-  return [`<header class="${results.verdict}"><div>`, ...top, '</div></header>'].join('\n');
+  return [`<header class="${judgement.verdict}"><div>`, ...top, '</div></header>'].join('\n');
 }
 
 function runFacts(
@@ -129,6 +133,9 @@ const timelineSection = [
 ].join('\n');
 
 function footer(info: RunInfo): string {
-  const commands = [`raft-lab check ${info.directory}`, ...(info.replay === undefined ? [] : [info.replay])];
+  const commands = [
+    checkCommand({ ...info, command: 'raft-lab' }),
+    ...(info.replay === undefined ? [] : [info.replay]),
+  ];
   return `<footer class="small">${commands.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
 }

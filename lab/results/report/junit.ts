@@ -2,7 +2,7 @@
  * Renders `junit.xml`, with one test case per checked property. A violated property is a JUnit failure. An
  * inconclusive property or a failure of the lab is a JUnit error. If the run was stopped early at a
  * violation, inconclusive properties are reported as skipped instead. Every skipped fault, property and
- * sub-check is also a skipped test case.
+ * sub-check is also a skipped test case, and so is every expected failure.
  */
 import { describeSkip } from '../../support/check-outcome.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
@@ -10,6 +10,8 @@ import type { Judgement } from '../../check/verdict.ts';
 import { junitXml, type JunitCase } from './junit-xml.ts';
 import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { comparisonLines, expectedJunitCase } from './comparison.ts';
 
 /**
  * The suite name, also used as each test case's `classname`. It must be the same in every run, because GitLab
@@ -17,7 +19,8 @@ import { describeProxy } from './skips.ts';
  */
 const suite = 'raft-lab';
 
-export function renderJunit(judgement: Judgement, results: Results): string {
+export function renderJunit(whole: Judgement, results: Results): string {
+  const judgement = reportedJudgement(whole);
   const { run, verdict, seed, cluster, proxy, nodes, node, notes, durationsMs } = results;
   const skipped = judgement.skipped.map((check): JunitCase => ({
     name: check.name,
@@ -25,7 +28,14 @@ export function renderJunit(judgement: Judgement, results: Results): string {
     message: describeSkip(check),
   }));
   const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');
-  const cases = [...judgement.properties.map((property) => testCase(property, endedEarly)), ...skipped];
+  const expected = (judgement.comparison?.expected ?? []).map((failure) =>
+    expectedJunitCase(`${failure.property}/${failure.rule ?? 'expected'}`, failure),
+  );
+  const cases = [
+    ...judgement.properties.map((property) => testCase(property, endedEarly)),
+    ...expected,
+    ...skipped,
+  ];
   const properties = {
     run,
     verdict,
@@ -36,7 +46,9 @@ export function renderJunit(judgement: Judgement, results: Results): string {
     node,
   };
   const ms = durationsMs.start + durationsMs.run + durationsMs.check;
-  return junitXml(suite, ms, [{ name: suite, ms, cases, properties, output: notes }]);
+  return junitXml(suite, ms, [
+    { name: suite, ms, cases, properties, output: [...notes, ...comparisonLines(judgement.comparison)] },
+  ]);
 }
 
 function testCase(property: PropertyResult, endedEarly: boolean): JunitCase {

@@ -317,11 +317,16 @@ describe('report.html', () => {
 });
 
 describe('writeReports', () => {
-  test('writes the three report files', async () => {
+  test('writes the report files', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-report-'));
     try {
       await writeReports(judgement, { ...info, directory });
-      expect((await readdir(directory)).toSorted()).toEqual(['junit.xml', 'report.html', 'results.json']);
+      expect((await readdir(directory)).toSorted()).toEqual([
+        'junit.xml',
+        'report.html',
+        'results.json',
+        'summary.md',
+      ]);
       expect(JSON.parse(await readFile(join(directory, 'results.json'), 'utf8'))).toEqual(results);
     } finally {
       await rm(directory, { recursive: true });

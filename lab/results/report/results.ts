@@ -64,6 +64,8 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     replay: info.replay ?? null,
     /** The minimal steps that reproduce the failure on a single node, or null if none were found. */
     smallTest: info.smallTest ?? null,
+    /** How the failures compare with the user's file of expected failures, or null without such a file. */
+    expectedFailures: judgement.comparison ?? null,
   };
 }
 

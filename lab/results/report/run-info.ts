@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { flag } from '../../support/lab-command.ts';
 
 /** Information about a run that the reports need, but that is in neither the plan nor the history. */
 export interface RunInfo {
@@ -14,6 +15,8 @@ export interface RunInfo {
   readonly command: string;
   /** The command that replays the plan, if there is one. */
   readonly replay?: string;
+  /** The file of expected failures that the run was compared with. */
+  readonly expectedFailures?: string | undefined;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
   readonly notes?: readonly string[];
   /** For a simulated run, the link that opens the run in the playground, the simulator's web page. */
@@ -38,7 +41,13 @@ export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
  * Returns the command that the report suggests running after the bug is fixed. A simulated run has no user
  * code to fix, so the suggested command opens that run in the playground instead.
  */
-export function nextCommand({ replay, command, directory, playground }: RunInfo): string {
+export function nextCommand(info: RunInfo): string {
+  const { replay, playground } = info;
   if (playground !== undefined) return `make playground  # then open ${playground}`;
-  return replay ?? `${command} check ${directory}`;
+  return replay ?? checkCommand(info);
+}
+
+/** Returns the command that checks the stored run again. */
+export function checkCommand({ command, directory, expectedFailures }: RunInfo): string {
+  return [command, 'check', directory, ...flag('--expected-failures', expectedFailures)].join(' ');
 }

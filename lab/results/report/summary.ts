@@ -8,9 +8,11 @@ import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { ruleViolationNote, headline } from './headline.ts';
-import { nextCommand, type RunInfo } from './run-info.ts';
+import { checkCommand, nextCommand, type RunInfo } from './run-info.ts';
 import type { Results } from './results.ts';
 import { describeProxy, groupSkips } from './skips.ts';
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { comparisonLines } from './comparison.ts';
 
 export interface SummaryOptions {
   readonly colour: boolean;
@@ -41,11 +43,12 @@ const badges: Readonly<Record<Judgement['verdict'], { readonly word: string; rea
 };
 
 export function renderSummary(
-  judgement: Judgement,
+  whole: Judgement,
   results: Results,
   info: RunInfo,
   { colour, columns: given = columnsDefault, language = 'en' }: SummaryOptions,
 ): string {
+  const judgement = reportedJudgement(whole);
   const columns = Math.max(columnsMin, given);
   const paint = (style: Style, text: string): string =>
     colour ? styleText(style, text, { validateStream: false }) : text;
@@ -90,6 +93,9 @@ export function renderSummary(
   const notes = [...(info.notes ?? []), ruleViolationNote(judgement)?.[language] ?? ''].flatMap((note) =>
     fact('note', note),
   );
+  const compared = comparisonLines(judgement.comparison, (head, text) =>
+    wrapped(head, text, columns, head.length),
+  );
   const lines = [
     '',
     ...(story === undefined
@@ -116,12 +122,13 @@ export function renderSummary(
       wrapped(`  ${paint('yellow', '– skipped')} `, `${skippedNames}: ${why}`, columns, factWidth),
     ),
     '',
+    ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
     ...(story === undefined ? [] : notes),
     command('report', `${info.directory}/report.html`),
-    command('recheck', `${info.command} check ${info.directory}`),
+    command('recheck', checkCommand(info)),
     ...(info.replay === undefined || nextCommand(info) === info.replay
       ? []
       : [command('replay', info.replay)]),

@@ -18,6 +18,8 @@ import { messageOf } from '../../support/lab-error.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import { ifPresent } from './if-present.ts';
 import { simulatorViolationIn, readStoredResults } from './stored-results.ts';
+import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 
 type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'openHistory';
 
@@ -66,11 +68,12 @@ export async function judgeStored(recorded: Run, directory: string): Promise<Jud
 export async function judgeAndReport(
   recorded: Run,
   { durationsMs, ...info }: UnjudgedInfo,
+  expected?: ExpectedFailures,
 ): Promise<{ readonly judgement: Judgement; readonly info: RunInfo }> {
   const beganMs = performance.now();
-  const judgement = await judgeStored(recorded, info.directory);
+  const judgement = withExpectedFailures(await judgeStored(recorded, info.directory), expected);
   const check = Math.round(performance.now() - beganMs);
-  const whole = { ...info, durationsMs: { ...durationsMs, check } };
+  const whole = { ...info, expectedFailures: expected?.file, durationsMs: { ...durationsMs, check } };
   await writeReports(judgement, whole);
   return { judgement, info: whole };
 }

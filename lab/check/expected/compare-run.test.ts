@@ -1,0 +1,83 @@
+import { expect, test } from '@jest/globals';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import { smallRun } from '../../results/report/testdata/small-run.ts';
+import type { Run } from '../facts/facts.ts';
+import { evidenceMax } from '../property.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
+import { judge } from '../verdict.ts';
+import { reportedJudgement, withExpectedFailures } from './compare-run.ts';
+import type { ExpectedFailure, FailureId } from './expected-failures.ts';
+
+function compare(run: Run, ...entries: readonly (FailureId & Pick<ExpectedFailure, 'flaky'>)[]) {
+  const list = { file: 'known.yaml', entries: entries.map((entry) => ({ ...entry, reason: 'known' })) };
+  return withExpectedFailures(judge(run), list);
+}
+
+const stale = smallRun({ stale: true });
+const correct = smallRun({ stale: false });
+const staleRead = { property: 'linearizable' };
+
+test('an expected failure stays in the verdict, and leaves the exit code to the other properties', () => {
+  const judgement = compare(stale, staleRead);
+  expect(judgement).toMatchObject({ verdict: 'fail', exitCode: 1 });
+  expect(judgement.comparison).toMatchObject({
+    exitCode: judge(correct).exitCode,
+    expected: [{ ...staleRead, reason: 'known' }],
+    unexpected: [],
+    noLongerFailing: [],
+  });
+  expect(reportedJudgement(judgement).properties.map(({ name }) => name)).not.toContain('linearizable');
+});
+
+test('an entry for another rule or another property accepts nothing', () => {
+  const { comparison } = compare(stale, { ...staleRead, rule: 'retries-once' }, { property: 'quorum' });
+  expect(comparison).toMatchObject({ exitCode: 1, expected: [], unexpected: [staleRead] });
+});
+
+test('an entry is pointed out only if its property ran, and the entry is not flaky', () => {
+  const others = [{ property: 'messages' }, { property: 'alive', flaky: true }, { case: 'one-vote' }];
+  expect(compare(correct, staleRead, ...others).comparison?.noLongerFailing).toMatchObject([staleRead]);
+});
+
+const at = (process: number, from: number) => ({ process, from, to: from + 5 });
+
+test('an accepted violation does not hide another one on the same key', () => {
+  const run = new RunBuilder()
+    .allUp(0)
+    .write('a', at(0, 10))
+    .write('b', at(0, 20))
+    .read('a', at(1, 30))
+    .read('a', at(1, 40))
+    .write('rejected', { ...at(0, 50), outcome: 'fail' })
+    .read('rejected', at(1, 60))
+    .build();
+  expect(judge(run).properties[0]?.evidence.map(({ rule }) => rule)).toEqual(['no-means-never']);
+  const rejectedWrite = { ...staleRead, rule: 'no-means-never' } as const;
+  expect(compare(run, rejectedWrite).comparison).toMatchObject({
+    exitCode: 1,
+    unexpected: [{ rule: undefined }],
+  });
+  expect(compare(run, staleRead).comparison).toMatchObject({ exitCode: 1, unexpected: [rejectedWrite] });
+  expect(compare(run, staleRead, rejectedWrite).comparison?.unexpected).toEqual([]);
+});
+
+test('a new violation is found behind more accepted ones than a property shows', () => {
+  const voters = Array.from({ length: evidenceMax + 1 }, (_, index) => `n${index + 3}`);
+  const vote = { type: 'RequestVote', term: 5, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  const exchanges = [
+    ...voters.flatMap((to) => ['n1', 'n2'].map((from) => ({ from, to, term: 5, voteGranted: true }))),
+    { from: 'n1', to: 'n3', term: 4, voteGranted: false },
+  ];
+  const messages = exchanges.flatMap(({ from, to, ...answer }, id): MessageLine[] => [
+    { time: 2 * id, id, from, to, call: vote },
+    { time: 2 * id + 1, re: id, answer },
+  ]);
+  const facts = new RunBuilder({ nodes: ['n1', 'n2', ...voters] })
+    .status(1, 'n1', { features: ['rpc'] })
+    .build();
+  const judgement = compare({ ...facts, messages }, { property: 'messages', rule: 'one-vote-a-term' });
+  const shown = judgement.properties.flatMap(({ evidence }) => evidence.map(({ rule }) => rule));
+  expect(shown).not.toContain('terms-grow');
+  expect(judgement.comparison).toMatchObject({ exitCode: 1, unexpected: [{ rule: 'terms-grow' }] });
+  expect(reportedJudgement(judgement).cause?.rule).toBe('terms-grow');
+});

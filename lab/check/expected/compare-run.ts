@@ -1,0 +1,69 @@
+/** Compares the failed properties of a run with the user's expected failures. */
+import { hintFrom } from '../diagnosis/cause.ts';
+import { evidenceMax, type Evidence } from '../property.ts';
+import { judge, type Judgement } from '../verdict.ts';
+import { compareFailures, isExpected, type ExpectedFailures, type Failure } from './expected-failures.ts';
+
+/** The properties that check the lab and the plan. Their failures are not bugs of a node. */
+export const labProperties: readonly string[] = ['lab', 'coverage'];
+
+/**
+ * Adds the comparison with `list` to a judgement. A property reports only its first and most severe
+ * findings, so filtering its result could hide a new failure. A failed run is therefore checked a second time,
+ * with the expected findings left out.
+ */
+export function withExpectedFailures(judgement: Judgement, list: ExpectedFailures | undefined): Judgement {
+  if (list === undefined) return judgement;
+  const failedNames = new Set(failuresOf(judgement).map(({ property }) => property));
+  const accepted: Failure[] = [];
+  const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>): boolean => {
+    const failure = failureOf(property, evidence);
+    if (labProperties.includes(property) || !isExpected(list, failure)) return false;
+    if (failedNames.has(property)) accepted.push(failure);
+    return true;
+  };
+  const second =
+    failedNames.size === 0
+      ? { ...judgement, facts: { ...judgement.facts, accepts } }
+      : judge({ ...judgement.facts, accepts });
+  // The traces may blame an accepted bug, which would be the wrong explanation of a new failure.
+  const blamesAccepted = accepted.some(({ rule }) => rule !== undefined && rule === second.cause?.rule);
+  const remaining = blamesAccepted ? { ...second, cause: hintFrom(second.properties) } : second;
+  const isComplete = judgement.facts.phases.has('recover');
+  const comparison = compareFailures(
+    list,
+    [...accepted, ...failuresOf(remaining)],
+    ({ property }) =>
+      isComplete && remaining.properties.some(({ name, verdict }) => name === property && verdict === 'pass'),
+  );
+  return { ...judgement, remaining, comparison: { ...comparison, exitCode: remaining.exitCode } };
+}
+
+/**
+ * Returns the judgement that reports explain: the one without the expected failures. A property that had only
+ * expected failures is left out, because it did not pass.
+ */
+export function reportedJudgement(judgement: Judgement): Judgement {
+  const { remaining, comparison } = judgement;
+  if (remaining === undefined || comparison === undefined) return judgement;
+  const properties = remaining.properties.filter(
+    ({ name, verdict }) =>
+      verdict !== 'pass' || !comparison.expected.some(({ property }) => property === name),
+  );
+  return { ...remaining, properties, comparison };
+}
+
+/** Returns whether a run must continue after a violation, because that violation may be an expected one. */
+export function needsWholeRun(list: ExpectedFailures | undefined): boolean {
+  return list !== undefined && (list.isUpdating === true || list.entries.some((entry) => !entry.case));
+}
+
+function failuresOf({ properties }: Judgement): Failure[] {
+  return properties
+    .filter(({ name, verdict }) => verdict === 'fail' && !labProperties.includes(name))
+    .flatMap(({ name, evidence }) => evidence.slice(0, evidenceMax).map((item) => failureOf(name, item)));
+}
+
+function failureOf(property: string, { rule, summary }: Pick<Evidence, 'rule' | 'summary'>): Failure {
+  return { property, rule, seen: summary };
+}

@@ -1,0 +1,93 @@
+/**
+ * Expected failures are known failures that a user has accepted (docs/expected-failures.md). This file
+ * compares them with the failures of a run or of the conformance tests.
+ */
+import type { ViolatedCheck } from '../invariants/violation.ts';
+
+/** Identifies a failure by the test case or the property that found it, and by the violated rule. */
+export interface FailureId {
+  readonly case?: string | undefined;
+  readonly property?: string | undefined;
+  readonly rule?: ViolatedCheck;
+}
+
+export interface Failure extends FailureId {
+  /** What the node did. */
+  readonly seen: string;
+  /** Set if a violation of another rule stopped the test case before it had checked its own rule. */
+  readonly isCutShort?: true;
+}
+
+/** An entry of the user's file. An entry that has only a rule matches that rule wherever it is violated. */
+export interface ExpectedFailure extends FailureId {
+  readonly reason: string;
+  /** True if the failure does not occur in every run, so that a pass does not show a fix. */
+  readonly flaky?: boolean | undefined;
+}
+
+export interface ExpectedFailures {
+  readonly file: string;
+  readonly entries: readonly ExpectedFailure[];
+  /** True if the failures of this run will be added to the file. Every failure then counts as expected. */
+  readonly isUpdating?: boolean;
+}
+
+/** How the failures compare with the file. It is stored as `expectedFailures` in the JSON results. */
+export interface Comparison {
+  readonly file: string;
+  /** The exit code of the command, which ignores the expected failures. */
+  readonly exitCode: 0 | 1 | 2 | 3 | 4;
+  readonly expected: readonly (Failure & { readonly reason: string })[];
+  readonly unexpected: readonly Failure[];
+  /** The entries whose test case or property ran and did not fail. */
+  readonly noLongerFailing: readonly ExpectedFailure[];
+}
+
+const placeholderReason = 'TODO: explain why this failure is accepted';
+
+function matches(entry: ExpectedFailure, failure: Failure): boolean {
+  if (entry.rule !== failure.rule) return false;
+  // A test case that was cut short may have hidden another bug, so the user has to list it by name.
+  if (entry.case === undefined && entry.property === undefined) return failure.isCutShort !== true;
+  return entry.case === failure.case && entry.property === failure.property;
+}
+
+export function isListed({ entries }: ExpectedFailures, failure: Failure): boolean {
+  return entries.some((entry) => matches(entry, failure));
+}
+
+export function isExpected(list: ExpectedFailures | undefined, failure: Failure): boolean {
+  return list !== undefined && (list.isUpdating === true || isListed(list, failure));
+}
+
+/** Formats an id with the field names of the file: "property messages, rule terms-grow". */
+export function describeId({ case: name, property, rule }: FailureId): string {
+  return Object.entries({ case: name, property, rule })
+    .flatMap(([field, value]) => (value === undefined ? [] : `${field} ${value}`))
+    .join(', ');
+}
+
+/**
+ * Sorts failures into expected and unexpected ones. Of several failures with the same id, the first is kept.
+ * @param hasPassed whether the check that an entry names ran and found nothing unexpected
+ */
+export function compareFailures(
+  list: ExpectedFailures,
+  failures: readonly Failure[],
+  hasPassed: (entry: ExpectedFailure) => boolean,
+): Omit<Comparison, 'exitCode'> {
+  const distinct = [...Map.groupBy(failures, describeId).values()].flatMap((same) => same.slice(0, 1));
+  const reasonFor = (failure: Failure): string =>
+    list.entries.find((entry) => matches(entry, failure))?.reason ?? placeholderReason;
+  return {
+    file: list.file,
+    expected: distinct
+      .filter((failure) => isExpected(list, failure))
+      .map((failure) => ({ ...failure, reason: reasonFor(failure) })),
+    unexpected: distinct.filter((failure) => !isExpected(list, failure)),
+    noLongerFailing: list.entries.filter(
+      (entry) =>
+        entry.flaky !== true && !distinct.some((failure) => matches(entry, failure)) && hasPassed(entry),
+    ),
+  };
+}

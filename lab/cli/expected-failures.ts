@@ -1,0 +1,52 @@
+/** The flags for expected failures, which `rules`, `test`, `check` and `replay` share. */
+import type { Command } from 'commander';
+import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { updateExpectedFailures } from '../conformance/expected/update-file.ts';
+import { flag } from '../support/lab-command.ts';
+import { usage } from '../support/lab-error.ts';
+import { openOutputFile } from '../support/open-output-file.ts';
+import { logLine } from './log-line.ts';
+
+export interface ExpectedFailuresOptions {
+  readonly expectedFailures?: string;
+  readonly updateExpectedFailures?: boolean;
+}
+
+const fileFlag = '--expected-failures';
+
+export function addExpectedFailuresOptions(command: Command): Command {
+  return command
+    .option(`${fileFlag} <file>`, 'accept the failures that this file lists (docs/expected-failures.md)')
+    .option(
+      '--update-expected-failures',
+      'write the failures of this run to that file, and keep its reasons',
+    );
+}
+
+/** Reads the file that the flags name. Call this before any node starts, so that a bad file costs no time. */
+export async function openExpectedFailures({
+  expectedFailures: file,
+  updateExpectedFailures: isUpdating = false,
+}: ExpectedFailuresOptions): Promise<ExpectedFailures | undefined> {
+  if (isUpdating && file === undefined)
+    throw usage(`--update-expected-failures needs a file to write. Add ${fileFlag} expected-failures.yaml.`);
+  if (isUpdating && file !== undefined) await openOutputFile(file, fileFlag);
+  return readExpectedFailures(file, isUpdating);
+}
+
+/** Returns the flag that a printed command needs to accept the same failures. */
+export function sameExpectedFailures(list: ExpectedFailures | undefined): string[] {
+  return flag(fileFlag, list?.file);
+}
+
+/** Writes the file if the user asked for that. */
+export async function updateIfRequested(
+  list: ExpectedFailures | undefined,
+  comparison: Comparison | undefined,
+): Promise<void> {
+  if (list?.isUpdating !== true || comparison === undefined) return;
+  const { added, removed } = await updateExpectedFailures(comparison);
+  const next = added > 0 ? ' Replace each TODO in it with a reason.' : '';
+  logLine(`Updated ${list.file}: ${added} added, ${removed} removed.${next}`);
+}

@@ -1,0 +1,120 @@
+/** Renders the comparison with the expected failures, in the same words for every report. */
+import {
+  describeId,
+  type Comparison,
+  type Failure,
+  type FailureId,
+} from '../../check/expected/expected-failures.ts';
+import { escaped } from '../../support/escape.ts';
+import type { JunitCase } from './junit-xml.ts';
+import { markdownText } from './markdown.ts';
+
+interface Row {
+  readonly label: 'new' | 'expected' | 'passed';
+  readonly names: string;
+  readonly text: string;
+}
+
+const namesShown = 5;
+const labelWidth = 10;
+
+/** Returns one row for each group of failures that have the same rule and the same explanation. */
+function rowsOf({ expected, unexpected, noLongerFailing }: Comparison): Row[] {
+  const rows = <Item extends FailureId>(
+    label: Row['label'],
+    items: readonly Item[],
+    textOf: (item: Item) => string,
+  ): Row[] =>
+    [
+      ...Map.groupBy(items, (item) =>
+        [item.property, item.rule, !item.case, textOf(item)].join('\n'),
+      ).values(),
+    ].flatMap((group) =>
+      group.slice(0, 1).map((first) => ({ label, names: namesOf(first, group), text: textOf(first) })),
+    );
+  return [
+    ...rows('new', unexpected, adviceFor),
+    ...rows('expected', expected, ({ reason }) => reason.replaceAll(/\s+/g, ' ')),
+    ...rows(
+      'passed',
+      noLongerFailing,
+      () => 'Listed, but did not fail. Remove the entry if the bug is fixed, or mark it with "flaky: true".',
+    ),
+  ];
+}
+
+function adviceFor({ isCutShort }: Failure): string {
+  return isCutShort === true
+    ? 'Not listed by name. The violation stopped the test case before its own check.'
+    : 'Not listed.';
+}
+
+function namesOf(first: FailureId, group: readonly FailureId[]): string {
+  const cases = group.flatMap((id) => id.case ?? []);
+  if (cases.length < 2) return describeId(first);
+  const more = cases.length > namesShown ? ` and ${cases.length - namesShown} more` : '';
+  return `cases ${cases.slice(0, namesShown).join(', ')}${more}, rule ${first.rule}`;
+}
+
+function titleOf({ file }: Comparison): string {
+  return `Compared with ${file}`;
+}
+
+/**
+ * Returns no lines if there is nothing to report.
+ * @param wrap formats a text that follows `head`; by default the text stays on one line
+ */
+export function comparisonLines(
+  comparison: Comparison | undefined,
+  wrap = (head: string, text: string): string[] => [head + text],
+): string[] {
+  const rows = comparison === undefined ? [] : rowsOf(comparison);
+  if (comparison === undefined || rows.length === 0) return [];
+  return [
+    `${titleOf(comparison)}:`,
+    ...rows.flatMap(({ label, names, text }) => [
+      ...wrap(`  ${label.padEnd(labelWidth)}`, names),
+      ...wrap(`  ${''.padEnd(labelWidth)}`, text),
+    ]),
+  ];
+}
+
+export function comparisonMarkdown(comparison: Comparison | undefined): string[] {
+  const rows = comparison === undefined ? [] : rowsOf(comparison);
+  if (comparison === undefined || rows.length === 0) return [];
+  return [
+    `### ${markdownText(titleOf(comparison))}`,
+    rows.map(({ label, names, text }) => `- **${label}**: ${names}. ${markdownText(text)}`).join('\n'),
+  ];
+}
+
+export const comparisonCss = [
+  '.comparison{margin:1.5rem 0}.comparison td{padding:.3rem 1rem .3rem 0;vertical-align:top;overflow-wrap:anywhere}',
+  '.comparison td:first-child{width:6rem;color:var(--undecided);font-weight:600;white-space:nowrap}',
+  '.comparison .new td:first-child{color:var(--failed)}',
+].join('\n');
+
+export function comparisonHtml(comparison: Comparison | undefined): string {
+  const rows = comparison === undefined ? [] : rowsOf(comparison);
+  if (comparison === undefined || rows.length === 0) return '';
+  const evidence = comparison.expected.map(
+    (failure) => `<p><b>${describeId(failure)}</b><br><span class="soft">${escaped(failure.seen)}</span></p>`,
+  );
+  return [
+    `<div class="comparison"><h2>${escaped(titleOf(comparison))}</h2><table>`,
+    ...rows.map(
+      ({ label, names, text }) =>
+        `<tr class="${label}"><td>${label}</td><td>${names}<br><span class="soft">${escaped(text)}</span></td></tr>`,
+    ),
+    '</table>',
+    ...(evidence.length === 0
+      ? []
+      : [`<details><summary>Evidence of the expected failures</summary>${evidence.join('\n')}</details>`]),
+    '</div>',
+  ].join('\n');
+}
+
+/** JUnit has no outcome for an expected failure. Like pytest, the lab reports it as skipped. */
+export function expectedJunitCase(name: string, { reason, seen }: Comparison['expected'][number]): JunitCase {
+  return { name, outcome: 'skipped', message: `Expected failure: ${reason} Seen: ${seen}` };
+}
