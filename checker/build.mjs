@@ -1,7 +1,7 @@
 /**
- * Compiles the package into `dist/`, or into the folder given as argument. The output is ES modules with type
- * declarations, a CommonJS bundle for `require`, and a bundle of the CLI. Bundling cuts the CLI's start-up
- * time by a third.
+ * Compiles the package into `dist/`, or into the folder given as first argument. Further arguments go to tsc.
+ * The output is ES modules with type declarations, a CommonJS bundle for `require`, and a bundle of the CLI.
+ * Bundling cuts the CLI's start-up time by a third.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, writeFileSync } from 'node:fs';
@@ -11,10 +11,10 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 const home = fileURLToPath(new URL('.', import.meta.url));
-const out = process.argv[2] ?? join(home, 'dist');
+const [out = join(home, 'dist'), ...compilerFlags] = process.argv.slice(2);
 
 const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
-const argv = [compiler, '-p', join(home, 'tsconfig.build.json'), '--outDir', out];
+const argv = [compiler, '-p', join(home, 'tsconfig.build.json'), '--outDir', out, ...compilerFlags];
 const { status } = spawnSync(process.execPath, argv, { stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
 

@@ -41,7 +41,7 @@ const inner = join(root, 'dist/node_modules');
 for (const folder of [inner, join(root, 'dist/commonjs')]) rmSync(folder, { recursive: true, force: true });
 // `make check` checks the types. The declarations that this needs, such as Jest's, may not be installed here.
 run(compiler, '-b', 'tsconfig.build.json', '--noCheck');
-run('checker/build.mjs');
+run('checker/build.mjs', join(root, 'checker/dist'), '--noCheck');
 // tsc does not rewrite `.ts` to `.js` in a dynamic import inside a function that has a `using` declaration.
 for (const file of readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })) {
   if (!file.endsWith('.js')) continue;
@@ -54,7 +54,10 @@ for (const path of dataFiles) cpSync(join(root, 'lab', path), join(root, 'dist',
 cpSync(join(root, 'examples/starters'), join(root, 'dist/starters'), { recursive: true });
 for (const [folder, name] of Object.entries(packages))
   for (const part of ['package.json', 'dist'])
-    cpSync(join(root, folder, part), join(inner, name, part), { recursive: true });
+    cpSync(join(root, folder, part), join(inner, name, part), {
+      recursive: true,
+      filter: (path) => !/\.(map|tsbuildinfo)$/.test(path),
+    });
 copyLibraries(root, libraries);
 await buildCommonJs(root, manifest, libraries);
 for (const program of Object.values(manifest.bin)) chmodSync(join(root, program), 0o755);

@@ -2,7 +2,7 @@
  * Builds `dist/commonjs` from the ES modules in `dist/`, for module loaders that cannot `require` an ES module.
  * Jest's default loader is one. Node itself loads the ES modules, through the export condition `module-sync`.
  */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { manifestIn } from './libraries.mjs';
@@ -26,7 +26,8 @@ function importMetaOf(file) {
 export async function buildCommonJs(root, manifest, libraries) {
   const dist = join(root, 'dist');
   const out = join(dist, 'commonjs');
-  copyDeclarations(dist, out);
+  const declarations = Object.values(manifest.exports).map(({ types }) => join(root, types));
+  copyDeclarations(declarations, dist, out);
   writeFileSync(join(out, 'package.json'), '{ "type": "commonjs" }\n');
 
   // All entry points share one bundle, so that they share classes and state. Each is loaded on first use,
@@ -57,10 +58,19 @@ export async function buildCommonJs(root, manifest, libraries) {
   });
 }
 
-/** TypeScript takes a declaration file's module format from the nearest package.json, so it needs a copy. */
-function copyDeclarations(dist, out) {
-  for (const file of readdirSync(dist, { recursive: true }))
-    if (file.endsWith('.d.ts') && !file.startsWith('node_modules')) cpSync(join(dist, file), join(out, file));
+/**
+ * Copies the declarations of the entry points, and those that they import. TypeScript takes a declaration file's
+ * module format from the nearest package.json, so it cannot use the originals.
+ */
+function copyDeclarations(entries, dist, out) {
+  const files = new Set(entries);
+  for (const file of files) {
+    cpSync(file, join(out, relative(dist, file)));
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(
+      /\b(?:from |import[ (])['"](\.[^'"]+)\.ts['"]/g,
+    ))
+      files.add(join(dirname(file), `${path}.d.ts`));
+  }
 }
 
 function replaceImportMeta(dist) {

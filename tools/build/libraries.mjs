@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path';
 
 /** The paths in a library that Node never loads. Licence files are kept. */
 const unusedPath =
-  /^(node_modules|tests?|docs|examples|prebuilds|(readme|changelog|history)\.md)$|(^|\/)\.|\.(map|[cm]?ts|node)$/i;
+  /^(node_modules|tests?|docs|examples|prebuilds|(readme|changelog|history)\.md)$|(^|\/)\.|\.(map|[cm]?ts|tsbuildinfo|node)$/i;
 
 /** Copies the named libraries and their required dependencies, in the same layout as in `node_modules`. */
 export function copyLibraries(root, names) {
