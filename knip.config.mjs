@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 
-const { devDependencies } = JSON.parse(readFileSync(new URL('tools/package.json', import.meta.url), 'utf8'));
+const manifestIn = (folder) =>
+  JSON.parse(readFileSync(new URL(`${folder}/package.json`, import.meta.url), 'utf8'));
+const shared = { ...manifestIn('tools').devDependencies, ...manifestIn('tools/runtime').dependencies };
 const tests = '**/*.{test,conformance}.ts';
 
 /** @type {import('knip').KnipConfig} */
 export default {
-  // The development tools are declared once, in tools/package.json, and every workspace may use them.
-  ignoreDependencies: Object.keys(devDependencies).filter((name) => name !== 'knip'),
+  // The development tools and the links to our own packages are declared once, in tools/. Every workspace
+  // may use them.
+  ignoreDependencies: Object.keys(shared).filter((name) => name !== 'knip'),
   workspaces: {
     '.': {
       entry: [
@@ -32,7 +35,7 @@ export default {
       // Only the packages in `node` and `workloads` import these. They are declared here too, because those
       // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],
-      ignoreBinaries: ['go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
+      ignoreBinaries: ['etcd', 'go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
     },
     tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },
     checker: { entry: ['cli/main.ts', 'workers/thread.ts', tests] },
