@@ -30,6 +30,12 @@ export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => bo
   );
 }
 
+export function hasSameVoters(one: VoterConfig, other: VoterConfig): boolean {
+  const keyOf = ({ voters, outgoing }: VoterConfig): string =>
+    JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
+  return keyOf(one) === keyOf(other);
+}
+
 /** Returns "n1, n2, n3", or "(n1, n2) and (n2, n3)" for a joint configuration. */
 export function describeVoters({ voters, outgoing }: VoterConfig): string {
   const incoming = voters.join(', ');

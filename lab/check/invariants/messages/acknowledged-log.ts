@@ -42,6 +42,8 @@ export class AcknowledgedLog {
 
   /** Records that the node acknowledged a request up to `matchIndex`. */
   acknowledges(request: AppendEntries, matchIndex: number, incarnation: number): void {
+    // Some followers report success for any request without entries, and their leaders conclude nothing from it.
+    if (request.entries.length === 0) return;
     const lastIndex = request.prevLogIndex + request.entries.length;
     // Ignore a response that covers only some of the entries. Also ignore it if a later leader has already
     // contacted the node, because that leader may have overwritten the entries.

@@ -119,15 +119,57 @@ test('does not count a pre-vote as a vote', () => {
   expect(rulesIn(captureOf(vote('n1', 'n2', 1, true), pre))).toEqual([]);
 });
 
-test('counts a vote whose response has an earlier term than the request, but not such an acknowledgement', () => {
+test('counts a vote or an acknowledgement whose response has an earlier term than the request', () => {
   const early = { ...vote('n1', 'n2', 2, true), answer: { term: 1, voteGranted: true } };
   const later = { ...vote('n1', 'n2', 2, true), answer: { term: 3, voteGranted: true } };
   const sent = append('n1', 'n2', 2, [0, 0], [2], 0, { term: 1, success: true });
   expect(rulesIn(captureOf(early, sent))).toEqual([]);
   expect(rulesIn(captureOf(later, append('n1', 'n2', 2, [0, 0], [2], 0)))).toEqual(['elected-by-quorum']);
-  expect(rulesIn(captureOf(early, sent, append('n1', 'n2', 2, [1, 2], [], 1)))).toEqual([
-    'committed-on-quorum',
-  ]);
+  const commit = append('n1', 'n2', 2, [1, 2], [], 1);
+  expect(rulesIn(captureOf(early, sent, commit))).toEqual([]);
+  const fromLater = { ...sent, answer: { term: 3, success: true } };
+  expect(rulesIn(captureOf(early, fromLater, commit))).toEqual(['committed-on-quorum']);
+});
+
+test('a term that is unset or echoed in a response counts only if the node acted on the request', () => {
+  const after = (rpc: Rpc) => rulesIn(captureOf(vote('n1', 'n2', 5, true), rpc)).includes('terms-grow');
+  const stale = (answer: RpcResponse) => append('n3', 'n2', 3, [0, 0], [3], 0, answer);
+  expect(after(stale({ term: 0, success: false }))).toBe(false);
+  expect(after(stale({ term: 3, success: false }))).toBe(false);
+  expect(after(stale({ term: 3, success: true, matchIndex: 0 }))).toBe(false);
+  expect(after(stale({ term: 3, success: true }))).toBe(true);
+  expect(after(stale({ term: 4, success: false }))).toBe(true);
+});
+
+test('success for a request without entries does not show that the follower has an entry', () => {
+  const elected = [vote('n1', 'n3', 1, true), append('n1', 'n3', 1, [0, 0], [1], 0)];
+  const rulesAfter = (rpc: Rpc) => rulesIn(captureOf(...elected, rpc, vote('n2', 'n3', 2, false)));
+  const success = { term: 1, success: true };
+  expect(rulesAfter(append('n1', 'n2', 1, [1, 1], [], 0, success))).toEqual([]);
+  expect(rulesAfter(append('n1', 'n2', 1, [0, 0], [1], 0, success))).toEqual(['truncates-conflicts-only']);
+});
+
+test('a candidate may lose its own vote in a restart, unless it has led or responded in that term', () => {
+  const campaign = vote('n1', 'n2', 1, true);
+  const rulesAfter = (...before: readonly Rpc[]) => {
+    const restart = { node: 'n1', timeNs: captureOf(...before).length };
+    return rulesIn(captureOf(...before, vote('n3', 'n1', 1, true)), [restart]);
+  };
+  expect(rulesAfter(campaign)).toEqual([]);
+  expect(rulesAfter(campaign, append('n1', 'n2', 1, [0, 0], [], 0))).toEqual(['votes-remembered']);
+  expect(rulesAfter(campaign, vote('n3', 'n1', 1, false))).toEqual(['votes-remembered']);
+});
+
+test('a leader may commit an entry of an earlier term that every voter has', () => {
+  const before = [
+    vote('n1', 'n2', 1, true),
+    append('n1', 'n2', 1, [0, 0], [1], 0),
+    vote('n1', 'n2', 2, true),
+  ];
+  const copy = (to: string) => append('n1', to, 2, [0, 0], [1], 0, { term: 2, success: true });
+  const commit = append('n1', 'n2', 2, [1, 1], [], 1);
+  expect(rulesIn(captureOf(...before, copy('n2'), copy('n3'), commit))).toEqual([]);
+  expect(rulesIn(captureOf(...before, copy('n2'), commit))).toEqual(['commits-own-term']);
 });
 
 test('reports a leader without the votes of a majority', () => {

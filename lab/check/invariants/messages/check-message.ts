@@ -26,7 +26,7 @@ import type { Commits } from './commits.ts';
 import { hasSameCommand } from './entries.ts';
 import type { Exchange, IndexedMessage, MessageIndex } from './message-index.ts';
 import type { NodeState, RequestNews } from './node-state.ts';
-import { isBindingVoteRequest, positionsIn } from './rpc-facts.ts';
+import { isBindingVoteRequest, positionsIn, showsOwnTerm } from './rpc-facts.ts';
 
 type Results = readonly (Violation | undefined)[];
 
@@ -136,13 +136,17 @@ function checkNewCommit(
 ): Violation | undefined {
   const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
   const voterConfigs = leader.voterConfigs.toReversed();
+  // An entry that every voter has can never be overwritten, whatever its term (Raft §5.4.2).
+  const isOnAll = voterConfigs.some(({ voters, outgoing }) => [...voters, ...outgoing].every(hasEntry));
+  if (isOnAll) return undefined;
   return (
     checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
     checkCommitInOwnTerm(leader.name, term, { index })
   );
 }
 
-function checkCandidateLog(candidate: NodeState, request: RequestVote): Violation | undefined {
+/** Checks that a vote request reports a log with every entry that the candidate is known to have stored. */
+export function checkCandidateLog(candidate: NodeState, request: RequestVote): Violation | undefined {
   const {
     name,
     incarnation,
@@ -179,11 +183,9 @@ function checkResponse(
   // response was sent before or after the wipe.
   if (before.diskWipes !== responder.snapshot.diskWipes) return [];
   const hasRestarted = before.term.incarnation !== responder.incarnation;
-  const termResult = checkTermNeverDecreases(to, {
-    term: response.term,
-    previousTerm: before.term.value,
-    hasRestarted,
-  });
+  const termResult = showsOwnTerm(request, response)
+    ? checkTermNeverDecreases(to, { term: response.term, previousTerm: before.term.value, hasRestarted })
+    : undefined;
   if (request.type !== 'RequestVote' || !isBindingVoteRequest(request) || response.voteGranted !== true)
     return [termResult];
   return [

@@ -1,6 +1,6 @@
 /** The configurations that leaders sent in entries and snapshots. */
 import type { Call, Configuration } from '../../../formats/history/rpc.ts';
-import type { VoterConfig } from '../quorums.ts';
+import { hasSameVoters, type VoterConfig } from '../quorums.ts';
 
 interface LoggedVoterConfig extends VoterConfig {
   /** The log index of the configuration. */
@@ -74,10 +74,6 @@ export class UsableConfigurations {
     else if (existing.index < config.index) this.configs[position] = config;
     this.#indexes.add(config.index);
   }
-}
-
-function hasSameVoters(a: VoterConfig, b: VoterConfig): boolean {
-  return String([a.voters, ';', a.outgoing]) === String([b.voters, ';', b.outgoing]);
 }
 
 function configsIn(request: Call): readonly LoggedVoterConfig[] {

@@ -66,6 +66,12 @@ export class NodeState {
   readonly #commits: Commits;
   /** The node's first vote in each term. */
   readonly #votes = new Map<number, { readonly candidate: NodeId; readonly incarnation: number }>();
+  /**
+   * The terms in which the node's vote for itself may not be on disk yet. A candidate may request votes while
+   * it writes that vote, as etcd/raft does with asynchronous storage. It must finish before it leads or
+   * responds to another candidate.
+   */
+  readonly #unpersistedVotes = new Set<number>();
   readonly #ownTerms = new Map<number, OwnTerm>();
   #log = new AcknowledgedLog();
   #incarnation = 1;
@@ -115,6 +121,13 @@ export class NodeState {
   restarted(): void {
     this.#incarnation += 1;
     this.#configIndex = 0;
+    for (const term of this.#unpersistedVotes) this.#votes.delete(term);
+    this.#unpersistedVotes.clear();
+  }
+
+  /** Records that the node's vote for itself in `term` must be on disk by now. */
+  persistedOwnVote(term: number): void {
+    this.#unpersistedVotes.delete(term);
   }
 
   /**
@@ -141,10 +154,12 @@ export class NodeState {
       // Entries of term 0 are in every log from the start, so no leader needs to commit them.
       if (request.lastLogTerm === 0) this.#commits.advanceTo(request.lastLogIndex);
       if (!isBindingVoteRequest(request)) return {};
+      if (!this.#votes.has(term)) this.#unpersistedVotes.add(term);
       this.#voteFor(this.name, term);
       own.configIndexAsCandidate ??= this.#configIndex;
       return {};
     }
+    this.persistedOwnVote(term);
     const isFirstAsLeader = own.leaderIncarnation === undefined;
     own.leaderIncarnation = this.#incarnation;
     return { isFirstAsLeader, ...(type === 'AppendEntries' && this.#sendsEntries(request, own)) };
@@ -167,6 +182,7 @@ export class NodeState {
     if (before.diskWipes !== this.#diskWipes) return;
     if (response.isTermInferred !== true && response.term > this.#term.value)
       this.#term = { value: response.term, incarnation: this.#incarnation };
+    if (isBindingVoteRequest(request)) this.persistedOwnVote(response.term);
     if (isBindingVoteRequest(request) && response.voteGranted === true) this.#voteFor(peer, request.term);
     const matchIndex = matchIndexIn(request, response);
     if (request.type === 'AppendEntries' && matchIndex !== undefined)

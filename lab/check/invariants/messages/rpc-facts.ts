@@ -28,12 +28,24 @@ export function matchIndexIn(
   request: Call,
   { term, success, matchIndex, nextOffset }: RpcResponse,
 ): number | undefined {
-  if (term !== request.term) return undefined;
+  // Some followers respond with the term that they had before the request, or leave the term unset.
+  if (term > request.term) return undefined;
   if (request.type === 'AppendEntries' && success === true)
     return matchIndex ?? request.prevLogIndex + request.entries.length;
   if (request.type === 'InstallSnapshot' && request.done && nextOffset === undefined)
     return request.lastIncludedIndex;
   return undefined;
+}
+
+/**
+ * Returns whether the term in a response is certainly the responder's own. Some nodes leave the term unset, or
+ * echo the request's term, when they ignore a request. An echo therefore counts only if the node also acted on
+ * the request, by granting its vote or accepting entries.
+ */
+export function showsOwnTerm(request: Call, response: RpcResponse): boolean {
+  if (response.term !== request.term) return response.term > 0;
+  if (request.type !== 'AppendEntries') return isBindingVoteRequest(request) && response.voteGranted === true;
+  return request.entries.length > 0 && (matchIndexIn(request, response) ?? 0) > request.prevLogIndex;
 }
 
 /** Returns whether a request is for a real vote rather than a pre-vote, which does not bind the voter. */
