@@ -1,7 +1,7 @@
 /** How a follower handles AppendEntries (Raft §5.3, figure 2). */
-import { lastIndexIn, isAppend } from '../harness/calls.ts';
+import { isAppend } from '../harness/calls.ts';
+import { sendsCommitBeyondEntries } from '../harness/habits.ts';
 import { largeValue } from '../harness/commands.ts';
-import { allDelivered, lostTo } from '../harness/delivery.ts';
 import {
   startCampaign,
   clearLog,
@@ -13,7 +13,8 @@ import {
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
-import type { FakeLog } from '../harness/fake-log.ts';
+import { positionsIn } from '../../check/invariants/messages/rpc-facts.ts';
+import { isGrant } from '../harness/witness.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { wasSent } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -30,8 +31,9 @@ export const appends: CaseDefinitions = {
       const old = await followLeader(harness, 'one');
       const next = await harness.lead('n3').replicate();
       old.write('x', 'two');
-      must.refuse(
+      must.notAccept(
         await old.send(old.lastIndex - 1),
+        old.lastIndex,
         `entries from the leader of term ${old.term}, although it is in term ${next.term}`,
       );
     },
@@ -44,8 +46,9 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one');
       leader.write('x', 'two', 'three');
-      must.refuse(
+      must.notAccept(
         await leader.send(leader.lastIndex - 1),
+        leader.lastIndex,
         `entry ${leader.lastIndex}, although it is missing entry ${leader.lastIndex - 1}`,
       );
       await leader.replicate();
@@ -63,7 +66,7 @@ export const appends: CaseDefinitions = {
         prematureResponse(harness, leader.send(previous, previous + 1)),
       );
       for (const response of await Promise.all(pipelined))
-        must.refuse(response, `an entry after entry ${lost}, which it is missing`);
+        must.notAccept(response, lost, `an entry after entry ${lost}, which it is missing`);
       await leader.replicate();
     },
   },
@@ -77,8 +80,9 @@ export const appends: CaseDefinitions = {
       const next = harness.lead('n3').write('x', 'three', 'four', 'one');
       // Test a mismatch both at the last entry of the node's log and at an earlier entry.
       for (const before of [old.lastIndex, old.lastIndex - 1])
-        must.refuse(
+        must.notAccept(
           await next.send(before),
+          before,
           `entries with prevLogIndex ${before} and prevLogTerm ${next.term}, although its entry ${before} has term ${old.term}`,
         );
       await next.replicate();
@@ -102,9 +106,12 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const old = await followLeader(harness, 'one', 'two', 'three');
       const shared = old.lastIndex - 1;
-      const next = harness.lead('n3', old.log.copy(shared));
+      const [term, log] = [harness.peers.newTerm(), old.log.copy(shared)];
+      // The log of n3 conflicts from the start, so that no earlier heartbeat confirms the shared entries.
+      log.put(shared, [harness.replayed.replay(term, 'y', 'one')]);
+      const next = harness.lead('n3', log, term);
       next.markMatched(shared);
-      await next.write('y', 'one').replicate();
+      await must.acceptEntries(next, 'after the entries that both logs share');
     },
   },
   'late-append-deletes-nothing': {
@@ -114,8 +121,12 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one', 'two', 'three');
       const first = sharedPrefixEnd(harness);
-      await leader.sendExpectingSuccess(first, first + 1);
-      await must.retainEntry(leader, 'after a duplicate AppendEntries with its first entry');
+      await leader.send(first, first + 1);
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after a duplicate AppendEntries with its first entry',
+      );
     },
   },
   'repeated-entries-appended-once': {
@@ -140,15 +151,7 @@ export const appends: CaseDefinitions = {
       // Send a heartbeat whose leaderCommit covers the entries of n3. A majority has those entries, but the
       // node still has the conflicting entries of n2 at the same indexes.
       await next.send(sharedPrefixEnd(harness), sharedPrefixEnd(harness), next.lastIndex);
-      if (
-        !(await harness.time.succeeds(
-          async () => (await next.send(sharedPrefixEnd(harness)))?.success === true,
-        ))
-      )
-        throw violation(
-          'the entries of n3 to replace its own uncommitted entries',
-          `n1 rejected them after it received leaderCommit ${next.lastIndex}`,
-        );
+      await must.acceptEntries(next, `after it received leaderCommit ${next.lastIndex}`);
       await next.replicateCommitted();
       await harness.electNodeAndCommit();
       await must.readValue(harness, 'x', null, 'because no write to x was ever committed');
@@ -193,8 +196,7 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one', 'two', 'three');
       await restartWithoutLeader(harness);
-      const next = harness.lead('n2', leader.log);
-      await must.retainEntry(next, 'after a restart');
+      await must.retainEntry(harness, leader.log.last, 'after a restart');
     },
   },
   'long-log-survives-restart': {
@@ -206,11 +208,11 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       // The log indexes have one, two and three digits, which exposes a node that sorts them as text.
       const values = Array.from({ length: 123 }, (_, at) => ['one', 'two', 'three', 'four'][at % 4] ?? '');
-      const leader = harness.lead('n2').write('x', largeValue, ...values);
+      const leader = harness.lead('n2').write('x', ...values, largeValue);
       await leader.commit();
       await restartWithoutLeader(harness);
       await harness.electNodeAndCommit();
-      await must.readValue(harness, 'x', values.at(-1) ?? null, 'the last of 124 committed writes');
+      await must.readValue(harness, 'x', largeValue, 'the last of 124 committed writes');
     },
   },
   'replaced-entries-stay-away': {
@@ -230,14 +232,20 @@ export const appends: CaseDefinitions = {
     says: 'A follower acknowledges its log only up to the last entry in the AppendEntries request, even if its log is longer.',
     reports: ['apache/ratis#1519, 2026'],
     async run(harness) {
-      await followLeader(harness, 'one', 'two', 'three');
-      const next = harness.lead('n3');
-      const { matchIndex = 0 } = await next.sendExpectingSuccess(sharedPrefixEnd(harness));
-      if (matchIndex > next.lastIndex)
-        throw violation(
-          `an acknowledgement up to index ${next.lastIndex}, the end of the log of n3`,
-          `n1 acknowledged up to index ${matchIndex}, including entries from the previous leader n2`,
-        );
+      const old = await followLeader(harness, 'one', 'two', 'three');
+      const next = harness.lead('n3', old.log.copy(sharedPrefixEnd(harness) + 1));
+      // Send a request with and without an entry, because some nodes accept only one of the two.
+      const responses = [await next.send(next.lastIndex), await next.send(next.lastIndex - 1)].filter(
+        isGrant,
+      );
+      if (responses.length === 0) throw noEvidence('n1 accepted neither request of n3');
+      for (const granted of responses)
+        if ((granted.matchIndex ?? 0) > next.lastIndex)
+          throw violation(
+            { granted },
+            `an acknowledgement up to index ${next.lastIndex}, the end of the log of n3`,
+            `n1 acknowledged up to index ${granted.matchIndex}, including entries from the previous leader n2`,
+          );
     },
   },
   'follower-appends-nothing-itself': {
@@ -246,11 +254,12 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one');
       const outcome = await harness.time.within(harness.client.write('x', 'two'), 3 * harness.heartbeatMs);
-      const { lastLogIndex } = await startCampaign(harness, leader.term);
-      if (lastLogIndex !== leader.lastIndex)
+      const sent = await startCampaign(harness, leader.term);
+      if (sent.lastLogIndex > leader.lastIndex)
         throw violation(
+          { sent },
           `a log that ends at ${leader.lastIndex}, as sent by its leader`,
-          `the log of n1 ended at ${lastLogIndex} after a client sent it a write`,
+          `the log of n1 ended at ${sent.lastLogIndex} after a client sent it a write`,
         );
       if (!wasSent(outcome)) throw noEvidence('n1 does not accept client connections as a follower');
     },
@@ -278,61 +287,34 @@ export const appends: CaseDefinitions = {
 };
 
 /**
- * n5 misses `missedEntries` entries, more than most libraries send in one AppendEntries. Of these entries,
- * `largeEntries` are so large that only a few fit into one message.
- */
-const [missedEntries, largeEntries] = [200, 24];
-/**
- * The limit on concurrent writes. With more, some leaders become so overloaded that they lose their lease.
- */
-const concurrentWrites = 8;
-
-/**
- * Returns whether the node, as leader, ever sends an AppendEntries whose leaderCommit is beyond the request's
- * last entry. A faulty follower adopts leaderCommit blindly, but only such a request makes it commit a stale
- * entry. So if this implementation never sends one, the follower's bug is harmless.
- */
-async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
-  await harness.electNodeAndCommit();
-  harness.peers.deliveryFilter = lostTo('n5');
-  const values = Array.from({ length: missedEntries }, (_, at) => (at < largeEntries ? largeValue : 'one'));
-  for (let at = 0; at < values.length; at += concurrentWrites)
-    await Promise.all(
-      values.slice(at, at + concurrentWrites).map((value) => harness.client.write('x', value)),
-    );
-  const { index } = harness.peers.latestLog.last;
-  harness.peers.deliveryFilter = allDelivered;
-  await harness.time.until('n5 catches up with the log', () => harness.peers.has('n5', index));
-  return harness.peers.received.some(({ call }) => isAppend(call) && call.leaderCommit > lastIndexIn(call));
-}
-
-/**
  * Checks that the node's log equals the leader's, by electing the node and letting it replicate to an empty
  * follower. Only the terms of the entries are compared.
  */
 async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): Promise<void> {
   const laggingLog = clearLog(harness, 'n5');
+  const since = harness.peers.received.length;
   await harness.electNode();
   await harness.time.until(
     'n1 replicates its log to n5, whose log is empty',
     () => laggingLog.last.index >= leader.lastIndex,
     { requiredBy: () => 'goes-back-to-agreement' },
   );
-  const termsIn = (log: FakeLog): number[] => log.since(1).map(({ term }) => term);
-  const terms = termsIn(laggingLog).slice(0, leader.lastIndex);
-  const rewritten = terms.findIndex((term) => term > leader.term);
-  if (rewritten >= 0)
-    throw violation(
-      `entry ${rewritten + 1} with its original term`,
-      `n1 sent it with its own term ${terms[rewritten]}`,
-      'entries-keep-term',
-    );
-  const next = laggingLog.termAt(leader.lastIndex + 1);
-  const expected = termsIn(leader.log);
-  const isLonger = next !== undefined && next <= leader.term;
-  if (String(terms) === String(expected) && !isLonger) return;
-  throw violation(
-    `a log whose entries have the terms ${expected.join(', ')}, ${why}`,
-    `the entries of n1 have the terms ${[...terms, ...(isLonger ? [next] : [])].join(', ')}`,
-  );
+  for (const sent of harness.peers.rpcsSince(since).filter(isAppend))
+    for (const { index, term } of positionsIn(sent).slice(1)) {
+      const expected = leader.log.termAt(index);
+      if (expected === undefined ? term > leader.term : term === expected) continue;
+      if (term > leader.term)
+        throw violation(
+          { sent },
+          `entry ${index} with its original term`,
+          `n1 sent it with its own term ${term}`,
+          'entries-keep-term',
+        );
+      const terms = leader.log.since(1).map((entry) => entry.term);
+      throw violation(
+        { sent },
+        `a log whose entries have the terms ${terms.join(', ')}, ${why}`,
+        `entry ${index} of n1 has term ${term}`,
+      );
+    }
 }

@@ -1,22 +1,22 @@
 /** Responses to client writes, and exactly-once semantics (Raft §8, thesis §6.3). */
 import type { Outcome } from '../../run/client/outcome.ts';
-import { carriesEntries } from '../harness/calls.ts';
+import type { Call } from '../../formats/history/rpc.ts';
+import { prematureWaitMs } from '../harness/actions.ts';
+import { carriesEntries, isAppend } from '../harness/calls.ts';
+import type { FakeLog } from '../harness/fake-log.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence, Inconclusive } from '../harness/outcome.ts';
+import { completes, violation, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
 
 /**
  * Elects the node and starts a write that reaches only n2. The acknowledgement from n2 is held back. Returns
- * the unfinished write, and the log index just before the write's entry.
+ * the unfinished write.
  */
-async function loseLeadership(
-  harness: Harness,
-): Promise<{ readonly write: Promise<Outcome>; readonly lastIndex: number }> {
+async function loseLeadership(harness: Harness): Promise<{ readonly write: Promise<Outcome> }> {
   await harness.electNodeAndCommit();
-  const lastIndex = harness.peers.latestLog.last.index;
   harness.peers.deliveryFilter = (to, call) =>
     !carriesEntries(call) ? 'delivered' : to === 'n2' ? 'held' : 'lost';
   const write = harness.client.write('x', 'one');
@@ -24,7 +24,28 @@ async function loseLeadership(
     'n1 sends the write to n2',
     (call, to) => to === 'n2' && carriesEntries(call),
   );
-  return { write, lastIndex };
+  return { write };
+}
+
+/**
+ * Lets the node replicate several writes to n3 alone. Then n2, which is elected without n3, overwrites them at
+ * the node with an entry that it never commits. Returns the log of n3, whose commands the node itself created.
+ * A replayed command would not do: a node may take it for its own, and no real peer could have it.
+ */
+async function leaveEntriesAtN3(harness: Harness): Promise<FakeLog> {
+  await harness.electNodeAndCommit();
+  const committed = harness.peers.latestLog.copy();
+  harness.peers.deliveryFilter = onlyAppendsTo('n3');
+  const values = ['one', 'two', 'three', 'four'];
+  for (const value of values) void harness.client.write('x', value);
+  await harness.time.until('n1 sends four writes to n3', () =>
+    harness.peers.has('n3', committed.last.index + values.length),
+  );
+  const log = harness.peers.follower('n3').log.copy();
+  const next = harness.lead('n2', committed);
+  next.appendLocally(harness.replayed.replay(next.term, 'y', 'two'));
+  await next.replicate();
+  return log;
 }
 
 export const clients: CaseDefinitions = {
@@ -41,6 +62,7 @@ export const clients: CaseDefinitions = {
       const outcome = await write;
       if (outcome.type === 'fail')
         throw violation(
+          { toldClient: outcome },
           '"maybe", because the new leader n2 has the write in its log',
           `n1 responded with ${outcome.error}, which guarantees that the write never takes effect`,
         );
@@ -52,15 +74,22 @@ export const clients: CaseDefinitions = {
     says: 'A write is not acknowledged if a new leader overwrote its entry.',
     reports: ['kurrent-io/KurrentDB#3472, 2022'],
     async run(harness) {
-      const { write, lastIndex } = await loseLeadership(harness);
-      const next = harness.lead('n3', harness.peers.latestLog.copy(lastIndex)).write('x', 'two');
-      const responses = [
-        await next.send(lastIndex, next.lastIndex, next.lastIndex),
-        await next.send(next.lastIndex, next.lastIndex, next.lastIndex),
-      ];
+      const log = await leaveEntriesAtN3(harness);
+      harness.peers.deliveryFilter = onlyAppendsTo();
+      await harness.electNode();
+      const since = harness.peers.received.length;
+      const end = harness.peers.latestLog.last.index;
+      const write = harness.client.write('x', 'replaced');
+      const isNew = (call: Call): boolean =>
+        isAppend(call) &&
+        call.entries.some(({ command = null }, at) => command !== null && call.prevLogIndex + at >= end);
+      // A leader that waits for an earlier acknowledgement has appended the write without sending it.
+      await completes(
+        harness.peers.waitForRpc('n1 sends the write', isNew, { since, withinMs: prematureWaitMs }),
+      );
+      // The entry with which n3 commits its log in its own term has not reached the node yet.
+      await harness.lead('n3', log).commit();
       must.notAcknowledge(await write, 'although a different entry was committed at its index');
-      if (!responses.some((response) => response?.success === true))
-        throw noEvidence('n1 did not accept the entry that replaces the write');
     },
   },
   'repeated-request-once': {
@@ -107,21 +136,25 @@ export const clients: CaseDefinitions = {
     needs: ['idempotency'],
     async run(harness) {
       await harness.electNodeAndCommit();
-      const swap = async (from: string | null, request: string): Promise<boolean> => {
+      const swap = async (from: string | null, request: string) => {
         const outcome = await harness.client.swap('x', from, 'one', request);
         if (outcome.type !== 'ok' || outcome.answer.f !== 'cas')
           throw new Inconclusive('n1 serves a compare-and-set', describeOutcome(outcome));
-        return outcome.answer.value.swapped;
+        return { outcome, swapped: outcome.answer.value.swapped };
       };
       for (const [from, request, next] of [
         [null, 'c1/1', 'two'],
         ['three', 'c2/1', 'three'],
       ] as const) {
-        const first = await swap(from, request);
+        const { swapped: first } = await swap(from, request);
         await harness.commit('x', next);
-        const again = await swap(from, request);
+        const { outcome, swapped: again } = await swap(from, request);
         if (again !== first)
-          throw violation(`"swapped": ${first}, as in the first response`, `n1 returned "swapped": ${again}`);
+          throw violation(
+            { toldClient: outcome },
+            `"swapped": ${first}, as in the first response`,
+            `n1 returned "swapped": ${again}`,
+          );
       }
     },
   },

@@ -99,6 +99,8 @@ export const commits: CaseDefinitions = {
         voters.filter((peer) => harness.peers.has(peer, length + 1)).length >= voters.length / 2;
       let sendsOldWithOwn = false;
       harness.peers.deliveryFilter = (to, call) => {
+        // n5 gets no entries, because a leader may commit any entry that all voters have (Raft §5.4.2).
+        if (to === 'n5' && carriesEntries(call)) return 'lost';
         // Drop an AppendEntries only if the follower would store an entry from the node's term. Deliver
         // requests that the follower rejects, so that the node moves nextIndex back to the large entries.
         if (!isAppend(call) || !call.entries.some(isOwn)) return 'delivered';
@@ -152,8 +154,8 @@ export const commits: CaseDefinitions = {
     source: 'Raft, figure 2',
     says: 'A re-elected leader resets matchIndex for every follower.',
     async run(harness) {
-      await leadAgain(harness, (to) => (to === 'n2' ? 'delivered' : 'lost'));
-      harness.peers.deliveryFilter = onlyAppendsTo('n3');
+      await leadAgain(harness, (to) => (to === 'n2' ? 'delivered' : 'lost'), withoutN2(onlyAppendsTo()));
+      harness.peers.deliveryFilter = withoutN2(onlyAppendsTo('n3'));
       const why = 'although only n1 and n3 had its entry (the matchIndex of n2 is from an earlier term)';
       await must.notAcknowledgeYet(harness, 'y', 'two', why);
     },
@@ -167,13 +169,16 @@ export const commits: CaseDefinitions = {
       // Only n2 and n3 receive the entry, so the majority of three includes the node's own copy.
       harness.peers.deliveryFilter = onlyAppendsTo('n2', 'n3');
       await harness.commit('x', 'one');
-      const { log } = harness.peers.follower('n2');
+      const { last } = harness.peers.follower('n2').log;
       // Give the node time to flush the entry. A late flush is checked separately, by the test case
       // `own-copy-waits-for-disk`.
       await harness.time.wait(2 * harness.heartbeatMs);
       await harness.restart();
-      const next = harness.lead('n2', log);
-      await must.retainEntry(next, 'after a restart, although it had committed that entry as leader');
+      await must.retainEntry(
+        harness,
+        last,
+        'after a restart, although it had committed that entry as leader',
+      );
     },
   },
   'acknowledgement-covers-its-append': {
@@ -202,13 +207,23 @@ export const commits: CaseDefinitions = {
 /** This many writes of large values do not fit into one message in any known implementation. */
 const largeWrites = 24;
 
+/** Also drops heartbeats to n2, because any response from n2 could correct an outdated matchIndex. */
+function withoutN2(filter: DeliveryFilter): DeliveryFilter {
+  return (to, call) => (to === 'n2' && isAppend(call) ? 'lost' : filter(to, call));
+}
+
 /**
  * Makes the node leader twice. In its first term, the node sends four writes that are not committed. Then n4
  * becomes leader without those writes. Finally the node is elected again, and all entries that it sends from
  * then on are dropped.
  * @param deliveryTo how the four writes are delivered to each peer
+ * @param afterwards the filter for the node's second term
  */
-async function leadAgain(harness: Harness, deliveryTo: (to: NodeId) => Delivery): Promise<void> {
+async function leadAgain(
+  harness: Harness,
+  deliveryTo: (to: NodeId) => Delivery,
+  afterwards = onlyAppendsTo(),
+): Promise<void> {
   await harness.electNodeAndCommit();
   const committed = harness.peers.latestLog.copy();
   // Drop heartbeats, because a heartbeat response would acknowledge the preceding entries.
@@ -223,9 +238,8 @@ async function leadAgain(harness: Harness, deliveryTo: (to: NodeId) => Delivery)
     (call) => isAppend(call) && lastIndexIn(call) >= end,
   );
   const next = harness.lead('n4', committed).write('y', 'three');
-  await next.send(committed.last.index);
-  await next.send(next.lastIndex);
-  harness.peers.deliveryFilter = onlyAppendsTo();
+  await next.replicate();
+  harness.peers.deliveryFilter = afterwards;
   if ((await harness.electNode()) < next.term)
     harness.evidence.noteGap(noEvidence('n1 was not deposed by n4'));
 }

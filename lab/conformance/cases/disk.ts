@@ -2,7 +2,7 @@
  * State that must be persisted before a node responds (Raft, figure 2). These cases need disk fault
  * injection.
  */
-import { entryFor } from '../harness/commands.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
 import { onlyAppendsTo, onlyVotesOf } from '../harness/delivery.ts';
 import {
   afterRestart,
@@ -12,9 +12,10 @@ import {
   followLeader,
   getVote,
   prematureResponse,
+  restartWithoutLeader,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, isNoResponse } from '../harness/outcome.ts';
+import { violation } from '../harness/outcome.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
@@ -52,8 +53,9 @@ export const disk: CaseDefinitions = {
       await harness.disk.stall();
       leader.write('x', 'one');
       const before = leader.lastIndex - 1;
-      must.refuse(
+      must.notAccept(
         await prematureResponse(harness, leader.send(before)),
+        leader.lastIndex,
         'an entry while its disk was stalled',
       );
       await harness.disk.resume();
@@ -67,14 +69,21 @@ export const disk: CaseDefinitions = {
     async run(harness) {
       await followLeader(harness, 'one', 'two');
       const next = await harness.lead('n3').replicate();
-      await harness.disk.stall();
       const before = next.lastIndex;
       next.write('y', 'one');
-      void next.send(before);
+      // Some nodes report success for any request without entries. Their success acknowledges nothing.
+      const checksHeartbeats =
+        (await prematureResponse(harness, next.send(next.lastIndex)))?.success !== true;
+      await harness.disk.stall();
+      const responses = [next.send(before)];
       await harness.time.wait(harness.heartbeatMs);
-      const response = await prematureResponse(harness, next.send(next.lastIndex));
-      if (response?.matchIndex === undefined || response.matchIndex > before)
-        must.refuse(response, 'an entry that overwrites another while its disk was stalled');
+      responses.push(next.send(checksHeartbeats ? next.lastIndex : before));
+      for (const response of responses)
+        must.notAccept(
+          await prematureResponse(harness, response),
+          next.lastIndex,
+          'an entry that overwrites another while its disk was stalled',
+        );
       await harness.disk.resume();
     },
   },
@@ -118,13 +127,16 @@ export const disk: CaseDefinitions = {
   },
   'own-vote-survives-restart': {
     rule: 'votes-remembered',
-    says: 'A candidate persists its vote for itself before it sends RequestVote.',
+    says: 'A candidate persists its vote for itself, so it cannot vote for another in that term after a restart.',
     reports: ['vesoft-inc/nebula#3415, 2021', 'wenweihu86/raft-java#57, 2025'],
     cluster: afterRestart,
     async run(harness) {
       const campaignAndRestart = async (): Promise<number> => {
         // Vote for n3 first, to detect a node that persists the new term together with the old votedFor.
         const { term } = await startCampaign(harness, await getVote(harness, 'n3'));
+        // A candidate may request votes while its own vote is still being written, so give it time.
+        await harness.time.wait(2 * harness.heartbeatMs);
+        harness.judge.messages.persistedOwnVote(term);
         await harness.restart();
         return term;
       };
@@ -141,7 +153,11 @@ export const disk: CaseDefinitions = {
       harness.mayExit = true;
       await harness.disk.refuseWrites();
       leader.write('x', 'one');
-      must.refuse(await leader.send(leader.lastIndex - 1), 'an entry that it had failed to write to disk');
+      must.notAccept(
+        await leader.send(leader.lastIndex - 1),
+        leader.lastIndex,
+        'an entry that it had failed to write to disk',
+      );
     },
   },
   'cut-short-write-harms-nothing': {
@@ -155,24 +171,23 @@ export const disk: CaseDefinitions = {
         // Each leader has the entries that the previous leader committed. It does not have the entries that
         // the node was writing when the power was cut.
         const leader = harness.lead(cut % 2 === 0 ? 'n2' : 'n3', log);
-        const write = entryFor(harness.commands, leader.term, { key: 'x', value: 'one' });
-        await leader.append(write).replicateCommitted();
+        await leader.write('x', 'one').replicateCommitted();
         log = leader.log.copy();
-        const acknowledged = leader.lastIndex;
-        leader.append(...Array.from({ length: pendingWrites }, () => write));
-        void leader.send(acknowledged);
+        const write = harness.replayed.replay(leader.term, 'x', 'one');
+        leader.appendLocally(...Array.from({ length: pendingWrites }, () => write));
+        void leader.send(log.last.index);
         // In even rounds, stall the disk so that the entries are still unflushed when the power is cut. In
         // odd rounds the power cut can hit any stage of the write.
         if (cut % 2 === 0 && harness.disk.canFail) await harness.disk.stall();
         await harness.time.wait(cut / 2);
         try {
-          await harness.restart();
+          await restartWithoutLeader(harness);
         } catch (error) {
-          if (!isNoResponse(error)) throw error;
-          throw violation('a successful restart after a power cut', error.message);
+          // A timeout is not a witness, because a correct node may start slowly on an overloaded machine.
+          if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
+          throw violation({ exited: error.output }, 'a successful restart after a power cut', error.message);
         }
-        const next = harness.lead(leader.name, log);
-        await must.retainEntry(next, 'after a power cut', acknowledged);
+        await must.retainEntry(harness, log.last, 'after a power cut');
       }
     },
   },

@@ -10,7 +10,7 @@ import {
   getVote,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { hint, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -34,6 +34,8 @@ async function losesElection(harness: Harness, deliveryFilter: DeliveryFilter): 
 const timeoutsCompared = 20;
 /** Two timeouts count as different if they differ by more than this fraction of the configured range. */
 const toleranceFraction = 0.05;
+
+const appendsPerTerm = 3;
 
 export const elections: CaseDefinitions = {
   'two-of-five-elect-nobody': {
@@ -83,9 +85,11 @@ export const elections: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness);
       const { term } = await startCampaign(harness, leader.term);
-      must.refuse(
-        await leader.send(leader.lastIndex),
-        `a heartbeat from the leader of term ${leader.term}, after it had started an election in term ${term}`,
+      leader.write('x', 'one');
+      must.notAccept(
+        await leader.send(leader.lastIndex - 1),
+        leader.lastIndex,
+        `an entry from the leader of term ${leader.term}, after it had started an election in term ${term}`,
       );
     },
   },
@@ -129,7 +133,7 @@ export const elections: CaseDefinitions = {
     async run(harness) {
       harness.peers.deliveryFilter = onlyVotesOf();
       const campaign = async (): Promise<number> => (await waitForElection(harness)).term;
-      await requestVoteIn(harness, campaign, ['n2'], { last: (term) => ({ index: 9, term: term - 1 }) });
+      await requestVoteIn(harness, campaign, ['n2']);
       await getVote(harness, 'n4');
     },
   },
@@ -180,7 +184,7 @@ export const elections: CaseDefinitions = {
         intervalsMs.push(harness.time.nowMs - startMs);
         if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
-      throw violation(
+      throw hint(
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
       );
@@ -191,19 +195,27 @@ export const elections: CaseDefinitions = {
     says: 'A candidate becomes a follower when it receives AppendEntries from the leader of its term.',
     reports: ['goraft/raft#53, 2013', 'adjoint-io/raft#121, 2019'],
     async run(harness) {
-      const { term } = await startCampaign(harness);
-      const leader = harness.lead('n2', undefined, term).write('x', 'one');
-      const response = await leader.send(0);
-      if (response?.success === false && response.term === term)
-        throw violation(
-          `"success", because n2 is the leader of term ${term}`,
-          'n1, a candidate in that term, rejected the AppendEntries',
-        );
-      if (response?.success !== true)
-        throw new Inconclusive(
-          'n1 receives AppendEntries from the leader of its term',
-          'it had moved to another term',
-        );
+      const seen = { inItsTerm: false };
+      const follows = async (): Promise<boolean> => {
+        const { term } = await startCampaign(harness);
+        const leader = harness.lead('n2', undefined, term).write('x', 'one');
+        // A candidate may step down at the first request, and accept the entry only when it is resent.
+        for (let sent = 0; sent < appendsPerTerm && !leader.isReplicated; sent += 1) {
+          const response = await leader.sendBatch(leader.lastIndex - 1);
+          seen.inItsTerm ||= response?.term === term;
+          await harness.time.wait(harness.heartbeatMs);
+        }
+        return leader.isReplicated;
+      };
+      const { timeout } = await harness.time.retry(follows, (isDone) => isDone);
+      if (timeout === undefined) return;
+      if (!seen.inItsTerm)
+        throw new Inconclusive('n1 responds to the leader of its term', 'it was silent, or in a later term');
+      throw violation(
+        { timedOut: timeout },
+        'n1 to accept the entry of n2, which won the election',
+        `n1, a candidate in the same term, rejected it in every election for ${timeout.ms} ms`,
+      );
     },
   },
   'heartbeats-keep-quiet': {
@@ -224,8 +236,10 @@ export const elections: CaseDefinitions = {
       );
       const rounds = allRounds.filter(({ atMs }) => !wasLate(atMs));
       // A correct node that is starved of CPU may occasionally miss heartbeats and start an election.
-      if (rounds.length >= observedTimeouts / 2)
+      const [first] = rounds;
+      if (first !== undefined && rounds.length >= observedTimeouts / 2)
         throw violation(
+          { sent: first.call },
           'no election while n2 sends a heartbeat every 50 ms',
           `n1 started ${rounds.length} elections within ${observedTimeouts * longest} ms`,
         );

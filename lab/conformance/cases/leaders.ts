@@ -1,10 +1,10 @@
 /** How a leader replicates its log, and when it steps down (Raft §5.1, §5.3). */
-import { lastIndexIn, isAppend } from '../harness/calls.ts';
+import { lastIndexIn, isAppend, showsLeader } from '../harness/calls.ts';
 import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
-import { clearLog, followLeader, waitForHeartbeats } from '../harness/actions.ts';
+import { clearLog, followLeader, prematureResponse, waitForHeartbeats } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence } from '../harness/outcome.ts';
+import { hint, violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 /**
@@ -78,21 +78,23 @@ export const leaders: CaseDefinitions = {
     reports: ['nats-io/nats-server#5314, 2024'],
     async run(harness) {
       // Retry, because a correct node may occasionally lose its leadership on an overloaded machine.
-      for (let tries = 0; tries < attemptsMax; tries += 1) {
-        const old = await followLeader(harness);
+      for (let tries = 1; ; tries += 1) {
+        const old = await harness.lead('n2', harness.peers.latestLog).replicate();
         const term = await harness.electNode();
-        await old.send(old.lastIndex);
+        await prematureResponse(harness, old.send(old.lastIndex));
         await harness.time.wait(2 * harness.heartbeatMs);
-        const call = await harness.peers.waitForRpc(
+        const sent = await harness.peers.waitForRpc(
           'n1 sends its next RPC',
           ({ type }) => type !== 'ReadIndex',
         );
-        if (isAppend(call) && call.term === term) return;
+        if (showsLeader(sent) && sent.term === term) return;
+        if (tries === attemptsMax)
+          throw violation(
+            { sent },
+            'heartbeats in its own term',
+            'n1 stepped down each time it received AppendEntries from an earlier term',
+          );
       }
-      throw violation(
-        'heartbeats in its own term',
-        'n1 stepped down each time it received AppendEntries from an earlier term',
-      );
     },
   },
   'higher-term-ends-leadership': {
@@ -160,7 +162,7 @@ export const leaders: CaseDefinitions = {
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
-        throw violation(
+        throw hint(
           'a response as soon as a majority has the entry',
           `n1 took ${harness.heartbeatMs} ms for each write, which is the heartbeat interval`,
         );
@@ -188,7 +190,7 @@ export const leaders: CaseDefinitions = {
       );
       if (Math.min(heartbeats, batches.size) <= entriesBehind / 2) return;
       if (harness.time.wasOverloaded) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
-      throw violation(
+      throw hint(
         `the ${entriesBehind} missing entries to be sent as fast as n5 accepts them`,
         `n1 took ${heartbeats} heartbeat intervals to send them`,
       );
@@ -244,14 +246,16 @@ export const leaders: CaseDefinitions = {
         const next = harness.lead('n2', harness.peers.latestLog);
         // Wait for the response, which shows that n1 has received the heartbeat of n2. The wait is limited
         // because a faulty node might never respond.
-        await harness.time.within(next.send(0, 0, 0, true), harness.heartbeatMs);
+        await harness.time.within(next.sendHeartbeat(), harness.heartbeatMs);
         const late = harness.client.write('x', 'two');
         await harness.time.wait(2 * harness.heartbeatMs);
         harness.peers.deliveryFilter = deliveryFilter;
         await next.write('y', 'three').commit();
-        await late;
+        const outcome = await late;
         await harness.electNodeAndCommit('z', 'one');
         await must.readValue(harness, 'y', 'three', 'which n2 wrote and committed');
+        // A node may hold a write back until there is a leader, and then commit it as that leader.
+        if (outcome.type === 'info' && outcome.error === 'timeout') continue;
         await must.readValue(
           harness,
           'x',

@@ -30,9 +30,19 @@ const newNode = 'n6';
 const configurationsIn = (call: Call): readonly LogEntry[] =>
   isAppend(call) ? call.entries.filter((entry) => entry.configuration !== undefined) : [];
 
-/** Returns the configurations that the node has appended and sent in `term`, by log index. */
-function sentConfigurations({ peers }: Harness, term: number): ReadonlyMap<number, Configuration> {
-  return new Map(peers.received.flatMap(({ call }) => (call.term === term ? ownConfigurationsIn(call) : [])));
+interface SentConfiguration extends Configuration {
+  readonly index: number;
+  /** A request that carried the configuration. */
+  readonly sent: Call;
+}
+
+/** Returns the configurations that the node has appended and sent in `term`, each once. */
+function sentConfigurations({ peers }: Harness, term: number): readonly SentConfiguration[] {
+  const all = peers
+    .rpcsSince(0)
+    .filter((sent) => sent.term === term)
+    .flatMap((sent) => ownConfigurationsIn(sent).map(([index, members]) => ({ ...members, index, sent })));
+  return [...new Map(all.map((configuration) => [configuration.index, configuration])).values()];
 }
 
 /** Makes n3 overwrite the entry that removed n5, and checks that the node reverts to five voters. */
@@ -54,11 +64,13 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       harness.peers.deliveryFilter = onlyAppendsTo();
       const term = await harness.electNode();
       await changeMembers(harness, 2 * harness.settings.electionMs[0], fourVoters);
-      const [configurationIndex] = sentConfigurations(harness, term).keys();
-      if (configurationIndex !== undefined)
+      // Only single-server changes need this rule. Joint consensus is safe without it.
+      const early = sentConfigurations(harness, term).find((sent) => (sent.joint ?? null) === null);
+      if (early !== undefined)
         throw violation(
+          { sent: early.sent },
           'no membership change yet',
-          `n1 appended a configuration at index ${configurationIndex} before any entry from term ${term} was committed`,
+          `n1 appended a configuration at index ${early.index} before any entry from term ${term} was committed`,
         );
       await harness.retryUntilServed(() => harness.client.write('y', 'one'));
       await changesMembership(harness);
@@ -74,13 +86,14 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       const waitMs = harness.settings.electionMs[0];
       await changeMembers(harness, waitMs, fourVoters);
       await changeMembers(harness, waitMs, [...fiveVoters, newNode]);
-      const configurations = sentConfigurations(harness, term);
-      if (configurations.size === 0)
+      const [first, second] = sentConfigurations(harness, term);
+      if (first === undefined)
         throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
-      if (configurations.size > 1)
+      if (second !== undefined)
         throw violation(
+          { sent: second.sent },
           'at most one uncommitted configuration',
-          `n1 appended configurations at indexes ${[...configurations.keys()].join(' and ')}, and none of them was committed`,
+          `n1 appended configurations at indexes ${first.index} and ${second.index}, and none of them was committed`,
         );
     },
   },
@@ -161,7 +174,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       const term = await harness.electNodeAndCommit();
       harness.peers.deliveryFilter = lostTo(newNode);
       await changeMembers(harness, 2 * harness.settings.electionMs[1], [...fiveVoters, newNode]);
-      const early = [...sentConfigurations(harness, term)].find(([, { voters }]) => voters.includes(newNode));
+      const early = sentConfigurations(harness, term).find(({ voters }) => voters.includes(newNode));
       if (early === undefined) {
         if (harness.peers.received.some(({ to }) => to === newNode)) return;
         throw noEvidence(`n1 did not start to add ${newNode}: it sent that node no RPC`);
@@ -169,8 +182,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       if (harness.cluster.promotesLearners === true)
         throw notApplicable('in this system an operator decides when a learner is promoted');
       throw violation(
+        { sent: early.sent },
         `${newNode} to be a learner until it has caught up`,
-        `n1 made it a voter at index ${early[0]}, before it had ever responded`,
+        `n1 made it a voter at index ${early.index}, before it had ever responded`,
       );
     },
   },
@@ -281,8 +295,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     needs: ['joint'],
     async run(harness) {
       await replicateConfiguration(harness, joint);
-      harness.judge.messages.voterConfigs = [];
       await harness.electNode();
+      // A leader without a no-op entry may wait until it has committed a write in its term.
+      void harness.client.write('y', 'one');
       const leavesJoint = (call: Call): boolean =>
         configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);
       await must.sendRpc(harness, 'a configuration with only the new voters', leavesJoint, 0);
@@ -295,13 +310,14 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     async run(harness) {
       const term = await harness.electNodeAndCommit();
       await changeMembers(harness, harness.settings.electionMs[1], fiveVoters.slice(0, 3), ['n4', 'n5']);
-      const [first] = sentConfigurations(harness, term).values();
+      const [first] = sentConfigurations(harness, term);
       if (first === undefined)
         throw new Inconclusive('n1 starts a membership change', 'it sent no configuration');
       const { voters, joint: old } = first;
       const outgoing = old?.outgoing ?? [];
       if (outgoing.length === 0 && voters.length < fiveVoters.length - 1)
         throw violation(
+          { sent: first.sent },
           'a joint configuration, or a change of one voter at a time',
           `n1 went from five voters to ${voters.join(', ')} in one step`,
         );

@@ -3,7 +3,7 @@ import { isAppend, isVoteRequest } from '../harness/calls.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
 import { requestVote, waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, notApplicable } from '../harness/outcome.ts';
+import { hint, violation, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 
 /** How long a node without a configuration is observed, in maximum election timeouts. */
@@ -26,6 +26,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
       const premature = harness.peers.received.find(({ call }) => isVoteRequest(call) || isAppend(call));
       if (premature !== undefined)
         throw violation(
+          { sent: premature.call },
           'no RequestVote or AppendEntries before the node is added',
           `n1 sent ${premature.call.type} to ${premature.to}`,
         );
@@ -57,7 +58,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
       await waitOutLeader(harness);
       const response = await requestVote(harness, 'n3', harness.peers.newTerm(), leader.log.last);
       if (response?.voteGranted !== true)
-        throw violation(
+        throw hint(
           'a vote, because the node’s configuration may be outdated',
           'n1, a learner in its latest configuration, granted none',
         );

@@ -6,6 +6,7 @@ import { fiveVoters } from '../harness/members.ts';
 import { clearLog, restartWithoutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, notApplicable } from '../harness/outcome.ts';
+import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -30,13 +31,14 @@ async function captureSnapshot(
   const hasLog = (): boolean => log.last.index >= leader.lastIndex;
   const since = harness.peers.received.length;
   await harness.electNode();
-  const call = await harness.peers.waitForRpc(
-    'n1 sends a snapshot to n5',
-    ({ type }, to) => to === 'n5' && type === 'InstallSnapshot',
-    // A timeout is no violation if n5 has caught up without a snapshot. A node is allowed to keep old entries
-    // after taking a snapshot, and to send those entries instead.
-    { since, requiredBy: () => (hasLog() ? undefined : 'snapshot-sent') },
-  );
+  const snapshot = (): Call | undefined =>
+    harness.peers.received.slice(since).find(({ to, call }) => to === 'n5' && call.type === 'InstallSnapshot')
+      ?.call;
+  await harness.time.until('n1 sends a snapshot to n5', () => snapshot() ?? hasLog(), {
+    requiredBy: () => 'snapshot-sent',
+  });
+  const call = snapshot();
+  if (call === undefined) throw sendsNoSnapshot();
   return { leader, call };
 }
 
@@ -61,10 +63,7 @@ export const ownSnapshots: CaseDefinitions = {
         `a snapshot, or the entries from ${end + 1} on`,
         `n1 sent neither to n5 for ${harness.time.livenessTimeoutMs} ms`,
       ]);
-      if (harness.peers.follower('n5').installed === undefined)
-        throw notApplicable(
-          'n1 retained the entries that n5 was missing, and sent those instead of a snapshot',
-        );
+      if (harness.peers.follower('n5').installed === undefined) throw sendsNoSnapshot();
     },
   },
   'lost-snapshot-sent-again': {
@@ -93,9 +92,11 @@ export const ownSnapshots: CaseDefinitions = {
       const { leader, call } = await captureSnapshot(harness);
       if (call.type !== 'InstallSnapshot' || call.lastIncludedIndex > leader.lastIndex)
         throw notApplicable('the snapshot of n1 ends with an entry from its own term');
-      if (call.lastIncludedTerm !== leader.term)
+      const term = leader.log.termAt(call.lastIncludedIndex);
+      if (call.lastIncludedTerm !== term)
         throw violation(
-          `lastIncludedTerm ${leader.term}, the term of entry ${call.lastIncludedIndex}`,
+          { sent: call },
+          `lastIncludedTerm ${term}, the term of entry ${call.lastIncludedIndex}`,
           `n1 sent lastIncludedTerm ${call.lastIncludedTerm}`,
         );
     },
@@ -111,7 +112,6 @@ export const ownSnapshots: CaseDefinitions = {
       await fillLog(harness, leader);
       const joint = { voters: fiveVoters.slice(0, 3), learners: [], joint: { outgoing: fiveVoters } };
       leader.append({ term: leader.term, configuration: joint });
-      harness.judge.messages.voterConfigs = [{ voters: joint.voters, outgoing: fiveVoters }];
       await fillLog(harness, leader);
       await takesSnapshot(harness);
       harness.stopLeader();
@@ -178,7 +178,11 @@ export const ownSnapshots: CaseDefinitions = {
       await leader.write('y', 'one').replicate();
       const first = harness.commands.first.length + 1;
       await leader.send(first, first + 1);
-      await must.retainEntry(leader, 'after a duplicate AppendEntries with its first entries');
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after a duplicate AppendEntries with its first entries',
+      );
     },
   },
   'own-snapshot-and-log-make-state': {
@@ -191,12 +195,12 @@ export const ownSnapshots: CaseDefinitions = {
       for (let written = 0; written < writesToCompact; written += 4) {
         await leader.write('x', 'one', 'two', 'one', 'two').replicateCommitted();
       }
-      await leader.replicateCommitted();
+      await leader.write('x', 'three').commit();
       await harness.time.wait(2 * harness.heartbeatMs);
       await takesSnapshot(harness);
       await restartWithoutLeader(harness);
       await harness.electNodeAndCommit('z', 'one');
-      await must.readValue(harness, 'x', 'two', 'the last committed write before the restart');
+      await must.readValue(harness, 'x', 'three', 'the last committed write before the restart');
       await must.readValue(harness, 'y', 'one', 'the first committed write before the restart');
     },
   },

@@ -11,14 +11,16 @@ import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
+import { isGrant } from '../harness/witness.ts';
 import { leaseExpiredMs, depose, followWithStaleCommitIndex, wideTimeouts } from './reads.ts';
 
-/**
- * Sends ReadIndex from a follower. Returns the index, or undefined if the node does not return one in time.
- */
-async function readIndex(harness: Harness, term: number, follower = 'n3'): Promise<number | undefined> {
-  const response = harness.peers.call(follower, { type: 'ReadIndex', term });
-  return (await prematureResponse(harness, response, leaseExpiredMs))?.index ?? undefined;
+/** Sends ReadIndex from a follower. Returns the response if it has an index and comes in time. */
+async function readIndex(harness: Harness, term: number, follower = 'n3') {
+  const request = harness.peers.call(follower, { type: 'ReadIndex', term });
+  const granted = await prematureResponse(harness, request, leaseExpiredMs(harness));
+  return isGrant(granted) && typeof granted.index === 'number'
+    ? { granted, index: granted.index }
+    : undefined;
 }
 
 /**
@@ -37,8 +39,9 @@ async function leadWithReadIndex(harness: Harness, follower?: NodeId): Promise<n
 const triesMax = 3;
 
 async function mustNotReturnReadIndex(harness: Harness, term: number, why: string): Promise<void> {
-  const index = await readIndex(harness, term);
-  if (index !== undefined) throw violation(`no read index, ${why}`, `n1 returned index ${index}`);
+  const returned = await readIndex(harness, term);
+  if (returned !== undefined)
+    throw violation(returned, `no read index, ${why}`, `n1 returned index ${returned.index}`);
 }
 
 export const readIndexes: CaseDefinitions = {
@@ -50,13 +53,14 @@ export const readIndexes: CaseDefinitions = {
       const leader = await followWithStaleCommitIndex(harness);
       const term = await harness.electNode();
       const endMs = harness.time.nowMs + harness.settings.electionMs[1];
-      let index: number | undefined;
-      while (index === undefined && harness.time.nowMs < endMs) index = await readIndex(harness, term);
-      if (index === undefined) throw notApplicable('n1 does not serve ReadIndex requests');
-      if (index < leader.lastIndex)
+      let returned = await readIndex(harness, term);
+      while (returned === undefined && harness.time.nowMs < endMs) returned = await readIndex(harness, term);
+      if (returned === undefined) throw notApplicable('n1 does not serve ReadIndex requests');
+      if (returned.index < leader.lastIndex)
         throw violation(
+          returned,
           `a read index of at least ${leader.lastIndex}, at which n2 had committed x = two`,
-          `n1 returned index ${index}`,
+          `n1 returned index ${returned.index}`,
         );
     },
   },
@@ -78,10 +82,11 @@ export const readIndexes: CaseDefinitions = {
       await first;
       const returned = await second;
       if (returned === undefined) throw noEvidence('n1 returned no read index for the second request');
-      if (returned < index)
+      if (returned.index < index)
         throw violation(
+          returned,
           `a read index of at least ${index}, at which x = two was committed`,
-          `n1 returned index ${returned}`,
+          `n1 returned index ${returned.index}`,
         );
     },
   },
@@ -95,8 +100,8 @@ export const readIndexes: CaseDefinitions = {
     async run(harness) {
       const term = await leadWithReadIndex(harness, 'n2');
       await commitChange(harness, 'demotes n2 to a learner', ['n1'], ['n2']);
-      if (!(await harness.time.succeeds(async () => (await readIndex(harness, term, 'n2')) !== undefined)))
-        throw violation('a read index for the learner n2', 'n1 returned none');
+      const isReturned = async (): Promise<boolean> => (await readIndex(harness, term, 'n2')) !== undefined;
+      await must.succeed(harness, isReturned, 'a read index for the learner n2', 'n1 returned none');
       harness.peers.deliveryFilter = allLost;
       await must.acknowledgeWrite(harness, 'because it is the only voter');
     },

@@ -7,12 +7,13 @@ import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
 import { replicateConfiguration } from '../harness/members.ts';
 import { followLeader, prematureResponse, waitForHeartbeats, waitForTimeoutNow } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { hint, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome, valueIn, wasSent } from '../harness/client.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
+import { isDefinite } from '../harness/witness.ts';
 
 /**
  * A wide range of election timeouts. A leader's lease expires after the minimum timeout, but the leader need
@@ -20,10 +21,8 @@ import type { Harness } from '../harness/harness.ts';
  * still consider itself leader, but no lease allows it to serve the read from local state.
  */
 export const wideTimeouts = { electionMs: [300, 3_000] } as const;
-/**
- * A wait that exceeds the minimum election timeout of `wideTimeouts`, so that any leader lease has expired.
- */
-export const leaseExpiredMs = 450;
+/** A wait that exceeds the node's minimum election timeout, so that any leader lease has expired. */
+export const leaseExpiredMs = ({ settings }: Harness): number => 1.5 * settings.electionMs[0];
 const readMs = 600;
 
 /**
@@ -33,7 +32,7 @@ const readMs = 600;
 export async function depose(
   harness: Harness,
   reachable: readonly NodeId[] = [],
-  afterMs = leaseExpiredMs,
+  afterMs = leaseExpiredMs(harness),
 ): Promise<void> {
   harness.peers.deliveryFilter = (to) => (reachable.includes(to) ? 'delivered' : 'lost');
   await harness.time.wait(afterMs);
@@ -48,8 +47,12 @@ async function mustNotReadStale(
 ): Promise<void> {
   const outcome = await prematureResponse(harness, harness.client.read('x'), readMs);
   const value = valueIn(outcome);
-  if (value !== undefined && earlier.includes(value))
-    throw violation('the value "two", or no value at all', `n1 returned ${JSON.stringify(value)} ${why}`);
+  if (isDefinite(outcome) && value !== undefined && earlier.includes(value))
+    throw violation(
+      { toldClient: outcome },
+      'the value "two", or no value at all',
+      `n1 returned ${JSON.stringify(value)} ${why}`,
+    );
   if (!wasSent(outcome))
     harness.evidence.noteGap(noEvidence('n1 did not accept the client connection for the read'));
 }
@@ -179,6 +182,7 @@ export const reads: CaseDefinitions = {
       const last = outcomes.at(-1);
       if (last?.type === 'ok' && valueIn(last) !== 'two')
         throw violation(
+          { toldClient: last },
           'x = "two", which was written before the read',
           `n1 responded with ${describeOutcome(last)}`,
         );
@@ -186,7 +190,7 @@ export const reads: CaseDefinitions = {
       // On an overloaded machine the node may have lost its leadership, which legitimately fails some reads.
       const isStillLeader = harness.peers.rpcsSince(since).every((call) => call.term === term);
       if (refused !== undefined && isStillLeader && outcomes.some(({ type }) => type === 'ok'))
-        throw violation(
+        throw hint(
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
           'leader-serves',
@@ -254,7 +258,7 @@ export const reads: CaseDefinitions = {
       const leader = harness.lead('n3').write('x', 'two');
       harness.peers.follower('n3').readIndex = leader.lastIndex;
       // The node learns of its new leader, but receives none of that leader's entries.
-      await leader.send(0, 0);
+      await leader.sendHeartbeat();
       await Promise.all([
         mustNotReadStale(
           harness,

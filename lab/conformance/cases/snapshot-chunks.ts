@@ -1,7 +1,7 @@
 /** Snapshots that arrive in several chunks, with a fault between two chunks (Raft, figure 13). */
 import { waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import {
   install,
@@ -22,8 +22,9 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
       leader.write('x', 'three');
-      must.refuse(
+      must.notAccept(
         await leader.send(leader.lastIndex - 1),
+        leader.lastIndex,
         'an entry that follows a snapshot of which it had received only half',
       );
       const whole = await sendSnapshot(harness, leader);
@@ -41,12 +42,11 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       await sendSnapshot(harness, leadFromSnapshot(harness), 1);
       const leader = leadFromSnapshot(harness, 'n3');
-      if ((await harness.time.retryUntil(() => sendSnapshot(harness, leader))) === undefined)
-        throw violation(
-          'a response to InstallSnapshot from n3, after a partial snapshot from n2',
-          'n1 sent none',
-        );
-      leader.markMatched(leader.lastIndex);
+      await must.eventually(
+        install(harness, leader),
+        'an acknowledgement of the snapshot from n3, after a partial snapshot from n2',
+        'n1 sent none',
+      );
       await mustAcceptNextEntry(leader, 'after a partial snapshot from n2 and a complete one from n3');
     },
   },
@@ -59,12 +59,11 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const silent = leadFromSnapshot(harness);
       await sendSnapshot(harness, silent, 1);
       await waitOutLeader(harness);
-      const leader = harness.lead(silent.name, silent.log, silent.term);
-      const response = await harness.time.retryUntil(() => sendSnapshot(harness, leader));
-      if (response === undefined)
-        throw violation(`a response to ${leader.name}, which is still the leader`, 'n1 sent none');
-      if (response.term !== leader.term)
+      if (harness.peers.rpcsSince(0).some(({ term }) => term > silent.term))
         throw notApplicable('n1 does not use PreVote, so its election timeout ended the term of its leader');
+      const leader = harness.lead(silent.name, silent.log, silent.term);
+      const expected = `an acknowledgement to ${leader.name}, which is still the leader`;
+      await must.eventually(install(harness, leader), expected, 'n1 sent none');
       await mustAcceptNextEntry(leader, 'after a long pause between snapshot chunks');
     },
   },
@@ -90,8 +89,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = leadFromSnapshot(harness);
       await sendSnapshot(harness, leader, 1);
-      await sendSnapshot(harness, leader);
-      leader.markMatched(leader.lastIndex);
+      await install(harness, leader);
       await mustHoldSnapshot(harness);
     },
   },

@@ -1,12 +1,16 @@
 /** How a follower handles InstallSnapshot (Raft §7, figure 13). */
-import { isCampaign, isVoteRequest } from '../harness/calls.ts';
+import { isAppend, isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
+import { probeLogEnd } from '../harness/log-end.ts';
 import { fourVoters } from '../harness/members.ts';
-import { requestVote, clearLog, waitOutLeader, getVote } from '../harness/actions.ts';
+import { requestVote, clearLog, waitOutLeader, getVote, restartWithoutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
+import type { FakeLeader } from '../harness/fake-leader.ts';
+import type { Harness } from '../harness/harness.ts';
 import {
+  deliverSnapshot,
   install,
   installAfter,
   leadFromSnapshot,
@@ -16,6 +20,13 @@ import {
   sendChunk,
   sendSnapshot,
 } from '../harness/send-snapshot.ts';
+
+/** Elects n2 in a new term, with the snapshot that `before` has sent. */
+function leadAgain(harness: Harness, before: FakeLeader): FakeLeader {
+  const leader = harness.lead('n2', before.log);
+  leader.resendSnapshot = () => sendChunk(harness, leader, { lastIncludedTerm: before.log.base.term });
+  return leader;
+}
 
 export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
   'log-goes-on-after-snapshot': {
@@ -37,7 +48,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       leader.write('x', 'three');
       void leader.send(end, leader.lastIndex, leader.lastIndex);
       await installed;
-      leader.markMatched(end);
+      leader.resendSnapshot = () => sendSnapshot(harness, leader);
       await leader.replicateCommitted();
       await harness.electNodeAndCommit('z', 'one');
       await must.readValue(harness, 'x', 'three', 'the write that follows the snapshot');
@@ -73,14 +84,19 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const call = await harness.peers.waitForRpc('n1 requests votes', isVoteRequest, { since });
       if (call.type === 'RequestVote' && call.lastLogTerm === old.term)
         throw violation(
+          { sent: call },
           'a log that ends with the last entry of the snapshot',
           `n1 requested votes with lastLogTerm ${old.term}, although the snapshot replaced the entries of that term`,
           'installs-news',
         );
       await leading;
       await harness.time.until('n5 catches up with the log', () => laggingLog.last.index >= lastIndex);
-      if (laggingLog.since(1).some(({ term }) => term === old.term))
+      const sent = harness.peers
+        .rpcsSince(since)
+        .find((rpc) => isAppend(rpc) && rpc.entries.some(({ term }) => term === old.term));
+      if (sent !== undefined)
         throw violation(
+          { sent },
           'the snapshot, or the entries that it covers',
           `n1 sent n5 entries from term ${old.term}, which were never committed`,
         );
@@ -150,12 +166,16 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     says: 'If a snapshot covers a prefix of the follower’s log, the follower keeps the entries after it.',
     reports: ['etcd-io/etcd#1763, 2014', 'camunda/camunda#6092, 2021'],
     async run(harness) {
-      const { lastIncludedIndex } = learnedSnapshot(harness).call;
-      const leader = harness.lead('n2');
-      const more = lastIncludedIndex - leader.lastIndex + 2;
+      const { call, holds } = learnedSnapshot(harness);
+      // The log must lead to the same state as the snapshot, because the node may restore either.
+      const leader = harness
+        .lead('n2')
+        .write('y', 'four')
+        .write('x', holds.get('x') ?? 'one');
+      const more = call.lastIncludedIndex - leader.lastIndex + 2;
       await leader.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       await sendChunk(harness, leader, { lastIncludedTerm: leader.term });
-      await must.retainEntry(leader, 'after it received a snapshot of a prefix of its log');
+      await must.retainEntry(harness, leader.log.last, 'after it received a snapshot of a prefix of its log');
     },
   },
   'snapshot-survives-restart': {
@@ -165,9 +185,9 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     cluster: { powerCuts: true },
     async run(harness) {
       const leader = await install(harness);
-      await harness.restart();
-      const next = harness.lead('n2', leader.log);
-      await mustAcceptNextEntry(next, 'after a restart');
+      await restartWithoutLeader(harness);
+      await must.retainEntry(harness, leader.log.last, 'after a restart');
+      await mustAcceptNextEntry(leadAgain(harness, leader), 'after a restart');
     },
   },
   'installed-state-survives-restart': {
@@ -177,7 +197,8 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     cluster: { powerCuts: true },
     async run(harness) {
       const leader = await install(harness);
-      await harness.restart();
+      await restartWithoutLeader(harness);
+      await must.retainEntry(harness, leader.log.last, 'after a restart');
       const next = harness.lead('n3', leader.log);
       next.markMatched(next.lastIndex);
       await next.replicateCommitted();
@@ -193,12 +214,11 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const leader = await install(harness);
       const { lastIndex } = leader;
       await sendChunk(harness, leader, { lastIncludedIndex: lastIndex - 2 });
-      const response = await leader.send(lastIndex);
-      if (response?.success === false && response.term === leader.term)
-        throw violation(
-          `all ${lastIndex} entries, which the newer snapshot covers`,
-          `n1 was missing entry ${lastIndex} after a delayed snapshot up to index ${lastIndex - 2}`,
-        );
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        `after a delayed snapshot up to index ${lastIndex - 2}`,
+      );
       await mustHoldSnapshot(harness);
     },
   },
@@ -210,12 +230,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const leader = await install(harness);
       await leader.write('x', 'three', 'four').commit();
       await sendSnapshot(harness, leader);
-      const response = await leader.sendUntilResponse(leader.lastIndex);
-      if (response.success !== true)
-        throw violation(
-          'all entries that it has acknowledged',
-          `n1 was missing entry ${leader.lastIndex} after it received an old snapshot again`,
-        );
+      await must.retainEntry(harness, leader.log.last, 'after it received an old snapshot again');
       await harness.electNodeAndCommit();
       await must.readValue(harness, 'x', 'four', 'which was committed after the snapshot');
     },
@@ -231,7 +246,9 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const more = lastIncludedIndex - old.lastIndex + 2;
       await old.write('y', ...Array.from({ length: more }, () => 'four')).replicate();
       const leader = await installAfter(harness, old);
-      await mustAcceptNextEntry(leader, 'after a snapshot replaced its conflicting log');
+      // Look at the log first, because the leader's next entry would overwrite entries that the node has kept.
+      await must.retainEntry(harness, leader.log.last, 'after a snapshot replaced its conflicting log');
+      await mustAcceptNextEntry(leadAgain(harness, leader), 'after a snapshot replaced its conflicting log');
       await harness.electNodeAndCommit('z', 'one');
       const why = 'as in the snapshot, which replaced entries that were never committed';
       await must.readValue(harness, 'y', learnedSnapshot(harness).holds.get('y') ?? null, why);
@@ -246,7 +263,13 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       old.stop();
       const leader = await harness.lead('n3').write('x', 'one').replicate();
       await sendSnapshot(harness, old);
-      await mustAcceptNextEntry(leader, `after n2 sent a snapshot in the old term ${old.term}`);
+      harness.stopLeader();
+      const why = `as sent by n3, and not as in a snapshot from the old term ${old.term}`;
+      must.reportLogEnd(await probeLogEnd(harness), leader.log.last, why);
+      await mustAcceptNextEntry(
+        harness.lead('n3', leader.log),
+        `after a snapshot from the old term ${old.term}`,
+      );
     },
   },
   'snapshot-brings-configuration': {
@@ -257,10 +280,8 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     needs: ['membership'],
     async run(harness) {
       const leader = leadFromSnapshot(harness);
-      harness.judge.messages.voterConfigs = [{ voters: fourVoters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters: fourVoters, learners: ['n5'] };
-      await sendChunk(harness, leader, { configuration });
-      leader.markMatched(leader.lastIndex);
+      await deliverSnapshot(harness, leader, () => sendChunk(harness, leader, { configuration }));
       await leader.replicateCommitted();
       await must.reportVoters(harness, fourVoters, 'as in the snapshot');
     },
@@ -274,9 +295,11 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = leadFromSnapshot(harness);
       const voters = [...harness.peers.voters];
-      harness.judge.messages.voterConfigs = [{ voters, outgoing: [] }];
       const configuration = { index: leader.lastIndex - 1, voters, learners: ['n1'] };
-      await harness.time.retryUntil(() => sendChunk(harness, leader, { configuration }));
+      const delivering = deliverSnapshot(harness, leader, () =>
+        sendChunk(harness, leader, { configuration }),
+      );
+      await must.eventually(delivering, 'an acknowledgement of the snapshot', 'n1 sent none');
       await mustAcceptNextEntry(leader, 'after a snapshot in which it is a learner');
     },
   },
@@ -288,7 +311,6 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     needs: ['membership'],
     async run(harness) {
       const old = harness.lead('n3');
-      harness.judge.messages.voterConfigs = [];
       await old.append({ term: old.term, configuration: { voters: fourVoters, learners: [] } }).replicate();
       await installAfter(harness, old);
       await must.reportVoters(harness, harness.voters, 'as in the snapshot');

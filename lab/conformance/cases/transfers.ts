@@ -1,13 +1,19 @@
 /** Leadership transfer (thesis §3.10). */
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { carriesEntries, isPreVote, isVoteRequest } from '../harness/calls.ts';
+import { carriesEntries, isCampaign, isPreVote, isVoteRequest } from '../harness/calls.ts';
 import { transfersLeadership } from '../harness/controls.ts';
 import { lostTo } from '../harness/delivery.ts';
 import { commitChange, fourVoters, retryChangeMembers } from '../harness/members.ts';
-import { requestVote, followLeader, tryTransfer, waitForTimeoutNow } from '../harness/actions.ts';
+import {
+  requestVote,
+  followLeader,
+  prematureWaitMs,
+  tryTransfer,
+  waitForTimeoutNow,
+} from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence } from '../harness/outcome.ts';
+import { hint, violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -23,12 +29,22 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
       // heartbeats.
       harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'lost' : 'delivered');
       const since = harness.peers.received.length;
-      await harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
-      await must.eventually(
-        harness.peers.waitForRpc('n1 starts an election', isVoteRequest, { since, withinMs: 1_500 }),
-        'an immediate election',
-        'n1 started none within 1500 ms of TimeoutNow',
-      );
+      const hasCampaigned = async (): Promise<boolean> => {
+        void harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
+        await harness.time.wait(prematureWaitMs);
+        const calls = harness.peers.rpcsSince(since);
+        if (calls.some(isVoteRequest)) return true;
+        const sent = calls.find(isCampaign);
+        if (sent === undefined) return false;
+        // Peers of the same design may grant a pre-vote that has the `transfer` flag.
+        if (sent.transfer === true) throw hint('an immediate election', 'n1 requested pre-votes first');
+        throw violation(
+          { sent },
+          'an immediate election',
+          'n1 requested pre-votes, which peers with a leader deny',
+        );
+      };
+      await must.succeed(harness, hasCampaigned, 'an immediate election', 'n1 ignored every TimeoutNow');
     },
   },
   'successor-gets-vote': {
@@ -37,7 +53,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     reports: ['baidu/braft#262, 2021'],
     async run(harness) {
       const { log } = await followLeader(harness, 'one');
-      await mustVote('the target of the leadership transfer from n2', () =>
+      await mustVote(harness, 'the target of the leadership transfer from n2', () =>
         requestVote(harness, 'n3', harness.peers.newTerm(), log.last),
       );
     },
@@ -94,27 +110,27 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
       await harness.electNodeAndCommit();
       harness.peers.deliveryFilter = lostTo('n5');
       await harness.time.within(harness.client.requestTransfer('n5'), 2 * harness.settings.electionMs[1]);
-      const status = await retryChangeMembers(harness, fourVoters);
+      const { result: status } = await retryChangeMembers(harness, fourVoters);
       await must.acknowledgeWrite(harness, 'because the transfer target n5 was removed');
       if (status !== 200) throw noEvidence(`n1 did not remove n5 (${status ?? 'no response'})`);
     },
   },
 });
 
-/** The number of attempts to get a vote, because an overloaded node may miss a request. */
-const refusalsMax = 4;
-
-async function mustVote(why: string, request: () => Promise<RpcResponse | undefined>): Promise<void> {
-  for (let refusals = 0; refusals < refusalsMax; refusals += 1)
-    if ((await request())?.voteGranted === true) return;
-  throw violation(`a vote for n3, ${why}`, 'n1 granted none');
+function mustVote(
+  harness: Harness,
+  why: string,
+  request: () => Promise<RpcResponse | undefined>,
+): Promise<void> {
+  const isGranted = async (): Promise<boolean> => (await request())?.voteGranted === true;
+  return must.succeed(harness, isGranted, `a vote for n3, ${why}`, 'n1 granted none');
 }
 
 /**
  * Elects the node, makes it send TimeoutNow to n3, runs `meanwhile`, and checks that the node votes for n3.
  */
 async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<void>): Promise<void> {
-  await mustVote('to which it has sent TimeoutNow', async () => {
+  await mustVote(harness, 'to which it has sent TimeoutNow', async () => {
     await harness.electNodeAndCommit();
     const { last } = harness.peers.latestLog;
     await waitForTimeoutNow(harness, 'n3');
@@ -128,6 +144,6 @@ async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<
  * `to`. By default, these are the same peer.
  */
 async function mustNotHandOver(harness: Harness, to: NodeId, why: string, successor = to): Promise<void> {
-  if (await tryTransfer(harness, to, successor))
-    throw violation(`no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
+  const sent = await tryTransfer(harness, to, successor);
+  if (sent !== undefined) throw violation({ sent }, `no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
 }

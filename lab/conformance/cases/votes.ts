@@ -22,7 +22,8 @@ import {
   prematureWaitMs,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { probeLogEnd } from '../harness/log-end.ts';
+import { hint, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -70,7 +71,7 @@ export const votes: CaseDefinitions = {
     ],
     async run(harness) {
       const begin = async (): Promise<number> => leadThenGoSilent(harness, await getVote(harness, 'n2'));
-      await requestVoteIn(harness, begin, candidateSequence, { pauseMs: harness.heartbeatMs });
+      await requestVoteIn(harness, begin, candidateSequence, harness.heartbeatMs);
     },
   },
   'own-vote-remembered-under-a-leader': {
@@ -81,7 +82,7 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const lose = async (): Promise<number> =>
         leadThenGoSilent(harness, (await startCampaign(harness)).term);
-      await requestVoteIn(harness, lose, candidateSequence, { pauseMs: harness.heartbeatMs });
+      await requestVoteIn(harness, lose, candidateSequence, harness.heartbeatMs);
       await getVote(harness, 'n4');
     },
   },
@@ -93,7 +94,7 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const response = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
       if (response?.voteGranted === false)
-        throw violation(
+        throw hint(
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
         );
@@ -127,13 +128,15 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const { index, term } = await withTwoEntries(harness);
       const last = { index: index - 1, term: term + 1 };
-      await mustGetVote(harness, last, 'is shorter but has a higher last term');
+      await getVote(harness, 'n3', last);
     },
   },
   'equal-log-gets-vote': {
     rule: 'votes-for-newer-logs',
     says: 'A node votes for a candidate whose log is exactly as up to date as its own.',
-    run: async (harness) => mustGetVote(harness, await withTwoEntries(harness), 'is equally up to date'),
+    async run(harness) {
+      await getVote(harness, 'n3', await withTwoEntries(harness));
+    },
   },
   'refusal-leaves-vote-free': {
     rule: 'votes-for-newer-logs',
@@ -148,7 +151,13 @@ export const votes: CaseDefinitions = {
         const response = await requestVote(harness, 'n4', term, last);
         return response?.voteGranted === true;
       });
-      if (!isGranted) throw violation('a vote for n4, whose log is equally up to date', 'n1 granted none');
+      if (isGranted) return;
+      // A node may respond to an outdated candidate by starting an election itself. It must still vote otherwise.
+      await getVote(harness, 'n4', last);
+      throw hint(
+        'a vote for n4, whose log is equally up to date',
+        'n1 granted none in a term in which it had denied n3',
+      );
     },
   },
   'pre-vote-for-newer-logs': {
@@ -184,7 +193,7 @@ export const votes: CaseDefinitions = {
         return (response?.term ?? 0) > term ? 'too-late' : undefined;
       });
       if (result === undefined)
-        throw violation('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
+        throw hint('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
       if (result === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },
@@ -227,13 +236,18 @@ export const votes: CaseDefinitions = {
       // The node learns this term only from a heartbeat. It stores no entry and no vote, either of which
       // could persist the term as a side effect.
       const leader = harness.lead('n4', log);
-      await leader.sendUntilResponse(leader.lastIndex);
+      const response = await harness.time.retryUntil(() => leader.send(leader.lastIndex));
+      if (response === undefined || response.term < leader.term)
+        throw noEvidence(`n1 did not respond in term ${leader.term}`);
       await restartWithoutLeader(harness);
-      const earlier = leader.term - 1;
-      must.notVote(
-        await requestVote(harness, 'n3', earlier),
-        `from term ${earlier}, although it was in term ${leader.term} before a restart`,
-      );
+      // A candidate must request votes in a term after every term in which it has responded.
+      const sent = await probeLogEnd(harness);
+      if (sent.term < leader.term + (isPreVote(sent) ? 0 : 1))
+        throw violation(
+          { sent },
+          `an election in a term after ${leader.term}, its term before the restart`,
+          `n1 requested votes from term ${isPreVote(sent) ? sent.term : sent.term - 1}`,
+        );
       await getVote(harness, 'n4');
     },
   },
@@ -248,14 +262,19 @@ const candidateSequence = ['n3', 'n4', 'n5', 'n3', 'n4'];
 
 /**
  * Sends a heartbeat from n2 as the leader of `term`, then stops n2. Waits until leader stickiness has
- * expired, so that the node no longer ignores vote requests.
+ * expired, so that the node no longer ignores vote requests. Not every node has stickiness, so n3 already
+ * requests votes in the meantime.
  */
 async function leadThenGoSilent(harness: Harness, term: number): Promise<number> {
-  await harness.lead('n2', undefined, term).send(0, 0);
+  const { time, peers, settings, heartbeatMs } = harness;
+  await time.within(harness.lead('n2', undefined, term).sendHeartbeat(), prematureWaitMs);
   harness.stopLeader();
-  await harness.peers.whileIsolated(() =>
-    harness.time.wait(harness.settings.electionMs[0] + harness.heartbeatMs),
-  );
+  await peers.whileIsolated(async () => {
+    for (let waitedMs = 0; waitedMs <= settings.electionMs[0]; waitedMs += heartbeatMs) {
+      void peers.call('n3', voteRequest(term, peers.follower('n3').log.last));
+      await time.wait(heartbeatMs);
+    }
+  });
   return term;
 }
 
@@ -272,12 +291,4 @@ function requestPreVote(
   term = peers.newTerm(),
 ): Promise<RpcResponse | undefined> {
   return peers.call('n3', { ...voteRequest(term, last), preVote: true });
-}
-
-async function mustGetVote(harness: Harness, last: Position, how: string): Promise<void> {
-  const term = harness.peers.newTerm();
-  const response = await requestVote(harness, 'n3', term, last);
-  if (response?.voteGranted === false && response.term === term)
-    throw violation(`a vote for n3, whose log ${how}`, `n1 responded with ${describeResponse(response)}`);
-  if (response?.voteGranted !== true) await getVote(harness, 'n3', last);
 }

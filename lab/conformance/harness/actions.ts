@@ -1,16 +1,18 @@
 /** Actions that several test cases share. */
 import { checkElectionRestriction } from '../../check/invariants/rules/elections.ts';
-import type { RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
+import type { Call, RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
-import { lastIndexIn, isAppend, isVoteRequest } from './calls.ts';
+import { lastIndexIn, isAppend, isVoteRequest, logEndIn } from './calls.ts';
 import { onlyVotesOf } from './delivery.ts';
+import { probeLogEnd } from './log-end.ts';
 import { ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
 import type { CallMatcher } from './peers.ts';
 import type { Harness } from './harness.ts';
+import { isGrant } from './witness.ts';
 
 /** @param last the index and term of the candidate's last log entry */
 export function voteRequest(term: number, last: Position): RequestVote {
@@ -56,7 +58,7 @@ export async function prematureResponse<T>(
 }
 
 /**
- * Waits until the node has sent several heartbeats to n2 in `term`. The heartbeats reveal the node's commit
+ * Waits until the node has sent several heartbeats to n4 in `term`. The heartbeats reveal the node's commit
  * index.
  */
 export async function waitForHeartbeats(harness: Harness, term: number): Promise<void> {
@@ -64,7 +66,7 @@ export async function waitForHeartbeats(harness: Harness, term: number): Promise
   const count = (): number => {
     let [heartbeats, sent] = [0, 0];
     for (const { to, call } of harness.peers.received.slice(since)) {
-      if (to !== 'n2' || !isAppend(call) || call.term !== term) continue;
+      if (to !== 'n4' || !isAppend(call) || call.term !== term) continue;
       // Appends with new entries are not counted, because many of them can be sent at once.
       if (lastIndexIn(call) <= sent) heartbeats += 1;
       sent = Math.max(sent, lastIndexIn(call));
@@ -150,29 +152,28 @@ export async function getVote(
   last: Position = harness.peers.follower(candidate).log.last,
 ): Promise<number> {
   harness.stopLeader();
-  const endMs = harness.time.nowMs + harness.time.livenessTimeoutMs;
   // Isolate the node so that it cannot be elected in the meantime. As leader, it could ignore the vote
   // requests.
   return harness.peers.whileIsolated(async () => {
-    let response: RpcResponse | undefined;
     let term = 0;
-    while (harness.time.nowMs < endMs) {
+    const campaign = async (): Promise<RpcResponse | undefined> => {
       term = harness.peers.newTerm();
-      response = await requestVote(harness, candidate, term, last);
-      if (response?.voteGranted === true) return term;
-      await harness.time.wait(harness.heartbeatMs);
-    }
-    if (response === undefined)
-      throw new Inconclusive(
-        `n1 votes for ${candidate}, whose log is as up to date as its own`,
-        'it did not respond',
-        'votes-for-newer-logs',
-      );
-    const refusal = { term, candidate, candidateLast: last, voterLast: undefined, isGranted: false };
+      const response = await requestVote(harness, candidate, term, last);
+      // Some nodes only adopt the new term at the first request, and vote when the candidate repeats it.
+      return response?.voteGranted === false ? requestVote(harness, candidate, term, last) : response;
+    };
+    const { result, timeout } = await harness.time.retry(campaign, isGrant);
+    if (timeout === undefined) return term;
+    const precondition = `n1 votes for ${candidate}, whose log is as up to date as its own`;
+    if (result === undefined)
+      throw new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs');
+    // The node is right to refuse if it has entries that the harness has not seen.
+    const voterLast = logEndIn(await probeLogEnd(harness));
+    const refusal = { term, candidate, candidateLast: last, voterLast, isGranted: false };
     throwIfFound(checkElectionRestriction(realNode, refusal), {
       expected: `a vote for ${candidate} in one of many terms, because there is no leader`,
     });
-    return term;
+    throw new Inconclusive(precondition, `its own log ends at ${voterLast.index} (term ${voterLast.term})`);
   });
 }
 
@@ -186,15 +187,15 @@ export async function requestVoteIn(
   harness: Harness,
   prepare: () => Promise<number>,
   candidates: readonly NodeId[],
-  { last, pauseMs = 0 }: { last?: (term: number) => Position; pauseMs?: number } = {},
+  pauseMs = 0,
 ): Promise<RpcResponse | undefined> {
   for (let tries = 0; tries < laterTermsMax; tries += 1) {
     const term = await prepare();
     const responses: (RpcResponse | undefined)[] = [];
     for (const candidate of candidates) {
-      const response = await requestVote(harness, candidate, term, last?.(term), prematureWaitMs);
-      const { term: current } = response ?? (await probeTerm(harness, candidate, term)) ?? {};
-      if (current === term || response?.voteGranted === true) responses.push(response);
+      const response = await requestVote(harness, candidate, term, undefined, prematureWaitMs);
+      const current = response?.term ?? (await probeTerm(harness, candidate, term));
+      if (current <= term || response?.voteGranted === true) responses.push(response);
       if (pauseMs > 0) await harness.peers.whileIsolated(() => harness.time.wait(pauseMs));
     }
     if (responses.length > 0) return responses.at(-1);
@@ -208,13 +209,16 @@ export async function requestVoteIn(
 const laterTermsMax = 10;
 
 /**
- * Finds out the node's current term: sends an AppendEntries with an outdated term, and returns the response.
- * The response also shows that the node has processed all earlier requests of the peer `from`, including
- * requests that got no response.
+ * Returns the node's current term, which is `term` or later. The function sends an AppendEntries with an
+ * outdated term, because a response also shows that the node has processed the earlier requests of the peer
+ * `from`. A node may ignore such a request, and then its own RPCs have to show its term.
  */
-function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<RpcResponse | undefined> {
+async function probeTerm({ peers }: Harness, from: NodeId, term: number): Promise<number> {
   const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
-  return peers.whileIsolated(() => peers.call(from, { type: 'AppendEntries', term: term - 1, ...nothing }));
+  const outdated = { type: 'AppendEntries' as const, term: term - 1, ...nothing };
+  const response =
+    term > 1 ? await peers.whileIsolated(() => peers.call(from, outdated, prematureWaitMs)) : undefined;
+  return response?.term ?? Math.max(term, ...peers.rpcsSince(0).map((call) => call.term));
 }
 
 /** Stops the fake leader and isolates the node for longer than its maximum election timeout. */
@@ -234,7 +238,7 @@ export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Pr
 }
 
 /**
- * Asks the node to transfer leadership, and returns whether the node has sent TimeoutNow to the peer `to`.
+ * Asks the node to transfer leadership, and returns the TimeoutNow that it has sent to the peer `to`, if any.
  * @param successor the target that the transfer request names; `to` by default
  * @param since RPCs before this index of `peers.received` are ignored
  */
@@ -243,7 +247,8 @@ export async function tryTransfer(
   to: NodeId,
   successor = to,
   since = harness.peers.received.length,
-): Promise<boolean> {
+): Promise<Call | undefined> {
   await harness.client.requestTransfer(successor, harness.settings.electionMs[1]);
-  return harness.peers.received.slice(since).some((rpc) => rpc.to === to && rpc.call.type === 'TimeoutNow');
+  return harness.peers.received.slice(since).find((rpc) => rpc.to === to && rpc.call.type === 'TimeoutNow')
+    ?.call;
 }

@@ -12,6 +12,7 @@ import { realNode } from './settings.ts';
 
 const limitMs = 2_000;
 const bodyShown = 200;
+const unknownOutcome: Outcome = { type: 'info', error: 'maybe' };
 
 interface OperatorRequest {
   readonly body?: unknown;
@@ -109,7 +110,7 @@ export class HarnessClient {
    * later, it is still recorded and checked against the node's RPCs.
    */
   async #perform(description: string, request: RegisterRequest, id?: string): Promise<Outcome> {
-    const { time, judge, evidence } = this.#harness;
+    const { time, judge, evidence, replayed } = this.#harness;
     judge.record(
       'client',
       realNode,
@@ -131,15 +132,25 @@ export class HarnessClient {
     const write = { node: realNode, value, sentNs: time.nowNs, request: id };
     judge.responses.openWrites.add(write);
     const timeoutMs = limitMs + time.livenessTimeoutMs;
-    const responding = this.#registers.perform(request, { ...approach, timeoutMs }).then(({ outcome }) => {
+    const { replayedCommands } = judge;
+    const responding = this.#registers.perform(request, { ...approach, timeoutMs }).then((result) => {
+      // A replayed command carries the marks with which the node recognizes its own requests, which no command
+      // of a real peer would. If the node received one in the meantime, it may have taken it for this write.
+      const isDoubtful = result.outcome.type === 'ok' && judge.replayedCommands > replayedCommands;
+      const outcome = isDoubtful ? unknownOutcome : result.outcome;
+      if (outcome.type === 'ok' && request.f === 'write' && id === undefined)
+        replayed.overwritten(request.key);
       const isWrite = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
       if (isWrite) judge.responses.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
       judge.responses.openWrites.delete(write);
-      return recordOutcome(outcome);
+      recordOutcome(result.outcome);
+      return outcome;
     });
     return (await time.within(responding, limitMs)) ?? { type: 'info', error: 'timeout' };
   }
 }
+
+export const isServed = ({ type }: Outcome): boolean => type === 'ok';
 
 /** Returns false if the request never reached the node. */
 export function wasSent(outcome: Outcome | undefined): boolean {

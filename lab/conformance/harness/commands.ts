@@ -31,13 +31,15 @@ export interface Commands {
    */
   readonly hasOwnEntries: boolean;
   readonly snapshot?: LearnedSnapshot | undefined;
+  /** True if the node brought a lagging follower up to date with entries, although it could have compacted them. */
+  readonly keepsEntries?: boolean;
   /** The error that stopped the probing of the node early. If it is set, `writes` is incomplete. */
   readonly obstacle?: Inconclusive;
 }
 
 export const noCommands: Commands = { first: [], writes: [], hasOwnEntries: false };
 
-const valueShown = 20;
+export const valueShown = 20;
 
 /**
  * Returns the log entry that encodes a write, with its term set to `term`. Throws `Inconclusive` if no entry
@@ -61,11 +63,23 @@ export function entryFor(
 /** Close to the largest value that the node contract allows. */
 export const largeValue = 'x'.repeat(60_000);
 
-/** All writes that handwritten test cases can put into a fake leader's log. */
-export const standardWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
+/** A write that no test case reads. A fake leader appends it if the node acknowledges only new entries. */
+export const fillerWrite = { key: 'w', value: 'filler' };
+
+/** The writes with an idempotency key. They are recorded before the snapshot, which must contain their sessions. */
+export const sessionWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
   { key: 'x', value: 'once', request: 'c1/1' },
   { key: 'y', value: 'other', request: 'c2/1' },
-  ...['x', 'y'].flatMap((key) => ['one', 'two', 'three', 'four'].map((value) => ({ key, value }))),
+];
+
+/**
+ * The other writes that handwritten test cases can put into a fake leader's log. They are recorded in this
+ * order, after the snapshot. A write that a test case reads back must come later in this list than all writes
+ * that were replayed before it (see `ReplayedWrites`).
+ */
+export const standardWrites: readonly Omit<LearnedWrite, 'entry'>[] = [
+  fillerWrite,
+  ...['y', 'x'].flatMap((key) => ['one', 'two', 'three', 'four'].map((value) => ({ key, value }))),
   // The large write is last, because a node that cannot handle such a large value may fail all later writes
   // too.
   { key: 'x', value: largeValue },

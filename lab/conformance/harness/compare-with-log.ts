@@ -47,6 +47,7 @@ export async function compareWithLog(harness: Harness): Promise<void> {
   const expected = registersAfter(withoutRetries(log));
   const withDuplicates = registersAfter(log);
   for (const key of new Set(['x', ...expected.keys()])) {
+    if (harness.replayed.mayBeDropped(key)) continue;
     const outcome = await harness.client.read(key);
     const valueRead = valueIn(outcome);
     if (valueRead === undefined) return;

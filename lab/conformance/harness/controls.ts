@@ -21,7 +21,7 @@ export async function servesReads(harness: Harness): Promise<void> {
 
 export async function changesMembership(harness: Harness): Promise<void> {
   harness.peers.deliveryFilter = allDelivered;
-  const status = await retryChangeMembers(harness, fourVoters);
+  const { result: status } = await retryChangeMembers(harness, fourVoters);
   if (status !== 200)
     throw noEvidence(`n1 removes no member even when all its peers respond (${status ?? 'no response'})`);
 }
@@ -29,7 +29,7 @@ export async function changesMembership(harness: Harness): Promise<void> {
 export async function transfersLeadership(harness: Harness): Promise<void> {
   harness.peers.deliveryFilter = allDelivered;
   const hasTransferred = harness.peers.received.some(({ call }) => call.type === 'TimeoutNow');
-  if (!hasTransferred && !(await harness.time.succeeds(() => tryTransfer(harness, 'n3'))))
+  if (!hasTransferred && (await harness.time.retryUntil(() => tryTransfer(harness, 'n3'))) === undefined)
     throw noEvidence('n1 does not transfer leadership even to a voter that has the whole log');
 }
 

@@ -47,7 +47,8 @@ export class FakeFollower {
         if (call.offset === 0) this.#data = '';
         if (call.offset !== this.#data.length) return { term, nextOffset: this.#data.length };
         this.#data += call.data;
-        if (call.done) {
+        // A delayed snapshot must not roll back the log.
+        if (call.done && call.lastIncludedIndex >= this.log.base.index) {
           this.installed = { ...call, offset: 0, data: this.#data };
           this.log.install({ index: call.lastIncludedIndex, term: call.lastIncludedTerm });
         }

@@ -2,15 +2,15 @@
  * A fake peer that acts as leader. It sends heartbeats in the background, but sends entries only when the
  * test case tells it to.
  */
-import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RpcResponse, LogEntry } from '../../formats/history/rpc.ts';
-import { entryFor } from './commands.ts';
+import { catchUp } from './catch-up.ts';
+import { entryFor, fillerWrite } from './commands.ts';
 import type { FakeLog } from './fake-log.ts';
-import { ignoreTestEnd, Inconclusive, throwIfFound } from './outcome.ts';
+import { ignoreTestEnd, Inconclusive } from './outcome.ts';
 import type { FakePeers, HarnessContext } from './peers.ts';
-import { realNode, heartbeatMs } from './settings.ts';
-import { describeResponse } from './transcript.ts';
+import { heartbeatMs } from './settings.ts';
+import type { Timeout } from './witness.ts';
 
 type LeaderContext = HarnessContext & { readonly peers: FakePeers };
 
@@ -27,7 +27,7 @@ interface LeaderTransport {
 function directTransport(peers: FakePeers): LeaderTransport {
   return {
     call: (...args) => peers.call(...args),
-    sendHeartbeat: (leader) => leader.sendHeartbeat(Math.min(leader.commitIndex, leader.matchIndex)),
+    sendHeartbeat: (leader) => leader.sendHeartbeat(),
   };
 }
 
@@ -36,14 +36,20 @@ const batchBytesMax = 2 ** 18;
 
 export class FakeLeader {
   readonly name: NodeId;
-  readonly term: number;
+  term: number;
   readonly log: FakeLog;
   /** The highest index of this log that the node has acknowledged. */
   matchIndex = 0;
   commitIndex = 0;
+  /** While true, the leader sends no heartbeats. */
+  isSilent = false;
+  /** Sends the leader's snapshot again. Set once the leader has sent it for the first time. */
+  resendSnapshot: (() => Promise<unknown>) | undefined;
   readonly #harness: LeaderContext;
   readonly #transport: LeaderTransport;
   #isStopped = false;
+  /** The index before `nextIndex`: the end of the log at the election, or the last entry sent since. */
+  #sentIndex: number;
   readonly #heartbeatTimesMs: number[] = [];
 
   constructor(
@@ -56,6 +62,7 @@ export class FakeLeader {
     this.name = name;
     this.term = term;
     this.log = log;
+    this.#sentIndex = log.last.index;
     this.#sendHeartbeats().catch(ignoreTestEnd);
   }
 
@@ -107,7 +114,7 @@ export class FakeLeader {
 
   /** Appends one write to `key` for each value, to the logs of the leader and of all fake voters. */
   write(key: string, ...values: readonly string[]): this {
-    return this.append(...values.map((value) => entryFor(this.#harness.commands, this.term, { key, value })));
+    return this.append(...values.map((value) => this.#harness.replayed.replay(this.term, key, value)));
   }
 
   /**
@@ -134,28 +141,53 @@ export class FakeLeader {
   /** Sends the node the whole log. Throws `Inconclusive` if the node does not acknowledge all of it. */
   async replicate(commitIndex = 0): Promise<this> {
     this.commitIndex = Math.max(this.commitIndex, commitIndex);
-    const upTo = this.lastIndex;
-    // A node may accept only some of the entries, and report this in `matchIndex`.
-    const acknowledged = await this.#harness.time.retryUntil(
-      () => this.#sendBatch(upTo),
-      (index) => index >= upTo,
+    const timeout = await this.tryToReplicate();
+    if (timeout === undefined) return this;
+    throw new Inconclusive(
+      `n1 accepts the entries of its leader ${this.name} up to index ${this.lastIndex}`,
+      `it acknowledged them only up to index ${this.matchIndex}`,
+      timeout,
+      'takes-entries',
     );
-    if (acknowledged < upTo)
-      throw new Inconclusive(
-        `n1 accepts the entries of its leader ${this.name} up to index ${upTo}`,
-        `it acknowledged them only up to index ${acknowledged}`,
-        'takes-entries',
-      );
-    return this;
   }
 
-  /** Sends the next entries that the node is missing, and returns the new `matchIndex`. */
-  async #sendBatch(upTo: number): Promise<number> {
-    const previous = this.matchIndex;
-    const end = this.#endOfBatch(previous, upTo);
-    const { matchIndex = end } = await this.sendExpectingSuccess(previous, end);
-    this.matchIndex = Math.max(previous, Math.min(end, matchIndex));
-    return this.matchIndex;
+  /**
+   * Like `replicate`, but returns a `Timeout` if the node does not acknowledge the whole log. The leader may
+   * append filler entries and start new terms in the process (see `catchUp`).
+   */
+  async tryToReplicate(): Promise<Timeout | undefined> {
+    if (this.isReplicated) {
+      // Any response will do, because some followers never report success for a request without entries.
+      const response = await this.send(this.lastIndex);
+      this.#harness.judge.throwIfViolated();
+      if (response === undefined) this.write(fillerWrite.key, fillerWrite.value);
+      else if (response.term > this.term)
+        throw new Inconclusive(
+          `n1 follows its leader ${this.name}`,
+          `it had moved on to term ${response.term}`,
+        );
+    }
+    return catchUp(this.#harness, this);
+  }
+
+  /** Sends the entries after index `previous` that fit into one request, and updates `matchIndex`. */
+  async sendBatch(previous: number): Promise<RpcResponse | undefined> {
+    const { term } = this;
+    const end = this.#endOfBatch(previous, this.lastIndex);
+    // Some followers rely on their leader never to send a commit index beyond the entries of the request.
+    const response = await this.send(previous, end, Math.min(this.commitIndex, end));
+    if (response?.success === true && response.term <= term)
+      this.matchIndex = Math.max(this.matchIndex, Math.min(end, response.matchIndex ?? end));
+    return response;
+  }
+
+  /** Lets the fake peers elect this leader again. Like any new leader, it knows nothing of the node's log. */
+  startNewTerm(): void {
+    const { peers, judge } = this.#harness;
+    this.term = peers.newTerm();
+    this.matchIndex = 0;
+    peers.elect(this.name, this.term, this.log);
+    judge.event(`${this.name} becomes leader of term ${this.term}`);
   }
 
   /**
@@ -172,48 +204,10 @@ export class FakeLeader {
   }
 
   /**
-   * Sends the entries after index `previous` until the node responds. The node is known to have the entry at
-   * `previous`, so a rejection throws `ViolationError`.
-   */
-  async sendExpectingSuccess(previous: number, upTo?: number): Promise<RpcResponse> {
-    const response = await this.sendUntilResponse(previous, upTo);
-    if (response.success === true) return response;
-    const position =
-      previous === 0 ? 'from the start of the log' : `after entry ${previous}, which it has acknowledged`;
-    throwIfFound(
-      checkLogMatching(realNode, { kind: 'rejected-append', prevLogIndex: previous, hasRestarted: false }),
-      { expected: `n1 to accept the entries of its leader ${this.name} ${position}` },
-    );
-    return response;
-  }
-
-  /**
    * Sets `matchIndex`. Use this if the node received the entries without `replicate`, such as in a snapshot.
    */
   markMatched(index: number): void {
     this.matchIndex = index;
-  }
-
-  /**
-   * Repeats `send` until the node responds. Throws `Inconclusive` on a timeout, or if the node is in another
-   * term.
-   */
-  async sendUntilResponse(previous: number, upTo = this.lastIndex): Promise<RpcResponse> {
-    const { time, judge } = this.#harness;
-    const response = await time.retryUntil(() => this.send(previous, upTo));
-    judge.throwIfViolated();
-    if (response?.term === this.term) return response;
-    const precondition = `n1 responds to its leader ${this.name}`;
-    if (response !== undefined)
-      throw new Inconclusive(
-        precondition,
-        `the response was from another term (${describeResponse(response)})`,
-      );
-    throw new Inconclusive(
-      precondition,
-      `there was no response for ${time.livenessTimeoutMs} ms`,
-      'takes-entries',
-    );
   }
 
   /**
@@ -226,21 +220,25 @@ export class FakeLeader {
     commitIndex = this.commitIndex,
     isHeartbeat = false,
   ): Promise<RpcResponse | undefined> {
+    this.#sentIndex = Math.max(this.#sentIndex, upTo);
     const request = this.log.appendOf(this.term, previous, upTo - previous, commitIndex);
     return this.#transport.call(this.name, request, undefined, isHeartbeat);
   }
 
   /**
-   * Sends an empty AppendEntries at `matchIndex`, as a dedicated heartbeat message if the protocol has one.
+   * Sends an empty AppendEntries, as a dedicated heartbeat message if the protocol has one. It follows the last
+   * entry sent. At an earlier index it would act like a delayed request, and a node that mishandles those would
+   * fail test cases about other rules.
    */
-  sendHeartbeat(commitIndex = this.commitIndex): Promise<RpcResponse | undefined> {
-    return this.send(this.matchIndex, this.matchIndex, commitIndex, true);
+  sendHeartbeat(): Promise<RpcResponse | undefined> {
+    const previous = Math.max(this.#sentIndex, this.matchIndex);
+    return this.send(previous, previous, Math.min(this.commitIndex, this.matchIndex), true);
   }
 
   async #sendHeartbeats(): Promise<void> {
     while (!this.#isStopped) {
       this.#heartbeatTimesMs.push(this.#harness.time.nowMs);
-      this.#transport.sendHeartbeat(this).catch(ignoreTestEnd);
+      if (!this.isSilent) this.#transport.sendHeartbeat(this).catch(ignoreTestEnd);
       await this.#harness.time.wait(heartbeatMs);
     }
   }

@@ -37,9 +37,12 @@ export class FakeLog {
     return this.#entries.slice(Math.max(0, from - this.#base.index - 1));
   }
 
-  /** Returns whether the request passes the consistency check of AppendEntries. */
+  /**
+   * Returns whether the request passes the consistency check of AppendEntries. The entries in the snapshot are
+   * committed, so they match the log of every leader.
+   */
   matches({ prevLogIndex, prevLogTerm }: AppendEntries): boolean {
-    return this.termAt(prevLogIndex) === prevLogTerm;
+    return prevLogIndex < this.#base.index || this.termAt(prevLogIndex) === prevLogTerm;
   }
 
   /** Returns an AppendEntries with up to `count` entries after index `previous`. */
@@ -60,7 +63,9 @@ export class FakeLog {
    * 2).
    */
   put(previous: number, entries: readonly LogEntry[]): void {
-    const differs = entries.findIndex((entry, at) => this.termAt(previous + 1 + at) !== entry.term);
+    const differs = entries.findIndex(
+      (entry, at) => previous + at >= this.#base.index && this.termAt(previous + 1 + at) !== entry.term,
+    );
     if (differs < 0) return;
     const kept = previous + differs - this.#base.index;
     this.#entries = [...this.#entries.slice(0, kept), ...entries.slice(differs)];

@@ -10,7 +10,7 @@ import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
-import { HarnessClient, wasSent } from './client.ts';
+import { HarnessClient, isServed, wasSent } from './client.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered } from './delivery.ts';
 import { HarnessDisk } from './disk.ts';
@@ -20,7 +20,8 @@ import { FakeLog } from './fake-log.ts';
 import { HarnessJudge } from './judge.ts';
 import { completes, Inconclusive, provenViolation } from './outcome.ts';
 import { FakePeers } from './peers.ts';
-import type { NodeProfile } from './profile.ts';
+import type { NodeHabits, NodeProfile } from './profile.ts';
+import { ReplayedWrites } from './replayed-writes.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
 import { HarnessTime, type StallCounter } from './time.ts';
 
@@ -28,6 +29,7 @@ export interface HarnessOptions {
   readonly cluster: Cluster;
   readonly settings: HarnessSettings;
   readonly profile: NodeProfile;
+  readonly habits?: NodeHabits | undefined;
   /** True if the lab flushes every write for the node, so that a kill can replace a power cut. */
   readonly labSyncsWrites?: boolean | undefined;
   /** Measures how long the machine has stalled. Absent in the simulator. */
@@ -46,7 +48,9 @@ const quietMs = 250;
 
 export class Harness implements AsyncDisposable {
   readonly cluster: Cluster;
+  /** The cluster's settings, except that `electionMs` covers the timeouts that the node really uses. */
   readonly settings: HarnessSettings;
+  readonly habits: NodeHabits;
   readonly heartbeatMs = heartbeatMs;
   /** How long to wait for a client response that needs one round trip from the node to its peers. */
   readonly paceMs: number;
@@ -56,6 +60,7 @@ export class Harness implements AsyncDisposable {
   readonly client: HarnessClient;
   readonly disk: HarnessDisk;
   readonly evidence = new HarnessEvidence();
+  readonly replayed = new ReplayedWrites(this);
   commands: Commands;
   /** The features that the node lists in its status. */
   features: readonly Feature[];
@@ -73,7 +78,14 @@ export class Harness implements AsyncDisposable {
   #isServing = false;
   readonly #abortListener: Disposable | undefined;
 
-  constructor({ cluster, settings, profile, labSyncsWrites = false, stalls, signal }: HarnessOptions) {
+  constructor(options: HarnessOptions) {
+    const { cluster, profile, habits = {}, labSyncsWrites = false, stalls, signal } = options;
+    const [min, max] = habits.electionMs ?? options.settings.electionMs;
+    const settings = {
+      ...options.settings,
+      electionMs: [min, Math.max(max, options.settings.electionMs[1])] as const,
+    };
+    this.habits = habits;
     const { commands } = profile;
     this.cluster = cluster;
     this.settings = settings;
@@ -213,15 +225,16 @@ export class Harness implements AsyncDisposable {
     if (outcome.type === 'ok') return;
     // Overload can cost a correct node its leadership, but only briefly. The node is blamed only if retries
     // fail too.
-    const retried = await this.retryUntilServed(() => this.client.write(key, value, request));
-    const requiredBy = retried.type === 'ok' ? undefined : 'leader-serves';
-    throw new Inconclusive('n1 commits a write as leader', `the write failed (${outcome.error})`, requiredBy);
+    this.peers.deliveryFilter = allDelivered;
+    const { timeout } = await this.time.retry(() => this.client.write(key, value, request), isServed);
+    const seen = `the write failed (${outcome.error})`;
+    throw new Inconclusive('n1 commits a write as leader', seen, timeout, 'leader-serves');
   }
 
   /** Reconnects all peers, then repeats the request until it succeeds or the liveness timeout expires. */
   retryUntilServed(request: () => Promise<Outcome>): Promise<Outcome> {
     this.peers.deliveryFilter = allDelivered;
-    return this.time.retryUntil(request, ({ type }) => type === 'ok');
+    return this.time.retryUntil(request, isServed);
   }
 
   /**
@@ -293,6 +306,7 @@ export class Harness implements AsyncDisposable {
 export function crashViolation(description: string, output: string): ViolationError {
   const tail = output.trimEnd().split('\n').slice(-outputLines).join(' ');
   return provenViolation(
+    { exited: tail },
     'n1 to keep running',
     tail === '' ? description : `${description}: ${tail}`,
     'runs-on',

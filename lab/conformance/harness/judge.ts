@@ -3,15 +3,20 @@
  * to all test cases.
  */
 import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
-import { checkResentCommands, checkSender } from '../../check/invariants/messages/check-message.ts';
+import {
+  checkCandidateLog,
+  checkResentCommands,
+  checkSender,
+} from '../../check/invariants/messages/check-message.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import type { NodeState } from '../../check/invariants/messages/node-state.ts';
-import type { VoterConfig } from '../../check/invariants/quorums.ts';
-import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
+import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
+import { ViolationError, type Violation } from '../../check/invariants/violation.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
+import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { errorFor } from './outcome.ts';
+import { isAppend, isCampaign } from './calls.ts';
+import { CaseViolation, errorFor } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
@@ -44,6 +49,11 @@ function toError(found: Violation | undefined): ViolationError | undefined {
   return found && errorFor(found, { expected: expectations[found.rule] ?? describeRule(found.rule) });
 }
 
+function isAboutVoteRequest(error: ViolationError): boolean {
+  const witness = error instanceof CaseViolation ? error.witness : undefined;
+  return witness !== undefined && 'sent' in witness && isCampaign(witness.sent);
+}
+
 export class HarnessJudge {
   /** The first violation. */
   violation: ViolationError | undefined;
@@ -56,6 +66,8 @@ export class HarnessJudge {
   isLearning = false;
   /** Whether the node had to rebuild its state, from its disk or from a snapshot. */
   hasRestored = false;
+  /** How many AppendEntries of the fake peers have carried a command that was replayed from a recording. */
+  replayedCommands = 0;
   readonly transcript = new Transcript();
   readonly index: MessageIndex;
   readonly responses: HarnessResponses;
@@ -65,9 +77,11 @@ export class HarnessJudge {
   readonly #initialConfigs: readonly VoterConfig[];
   /**
    * The first violation in which the node lost an acknowledged entry. It is held back until the test case
-   * ends, so that a violation of the test case's own rule takes precedence.
+   * ends, because a test case that examines the same vote request knows better what caused the loss.
    */
   #lostEntry: ViolationError | undefined;
+  /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
+  #configsAdded = 0;
 
   /** @param initialEntries the number of entries that every log starts with */
   constructor(time: HarnessTime, voters: readonly NodeId[], initialEntries: number) {
@@ -94,12 +108,25 @@ export class HarnessJudge {
   }
 
   /**
+   * Throws `ViolationError` if a vote request of the node has shown that it lost an acknowledged entry.
+   * @param latest a request that the node sent after all of its acknowledgements. Its term then does not matter.
+   */
+  throwIfEntryLost(latest: RequestVote | undefined): void {
+    const found = latest && checkCandidateLog(this.messages, { ...latest, term: Infinity });
+    this.violation ??= this.#lostEntry ?? toError(found);
+    this.throwIfViolated();
+  }
+
+  /**
    * Returns the error to report for a test case that threw `error`. If a violation was recorded earlier, the
    * violation is returned, since it explains later errors. But a `LabError` is always returned unchanged,
    * since a failure of the lab may have caused the violation.
    */
   causeOf(error: unknown): unknown {
-    return error instanceof LabError ? error : (this.unmapped ?? this.violation ?? error);
+    if (error instanceof LabError) return error;
+    // A lost entry explains a wrong read or a stall, whichever rule the test case is about.
+    const isSymptom = error instanceof ViolationError && !isAboutVoteRequest(error);
+    return this.unmapped ?? this.violation ?? (isSymptom ? this.#lostEntry : undefined) ?? error;
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
@@ -107,6 +134,8 @@ export class HarnessJudge {
     this.#add(transcriptEntryOf(from, realNode, request));
     const { exchange } = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
+    if (this.#carriesReplayedCommand(request)) this.replayedCommands += 1;
+    this.#addConfigurations();
     return (response) => {
       this.#add(transcriptEntryOf(realNode, from, request, response));
       this.#check(this.index.addResponse(exchange, { response, timeNs: this.#time.nowNs }));
@@ -117,6 +146,7 @@ export class HarnessJudge {
   nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: RpcResponse) => void {
     this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) });
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
+    this.#addConfigurations();
     this.#check(message);
     if (!this.isLearning) this.violation ??= toError(checkResentCommands(this.index, message.exchange)[0]);
     return (response) => {
@@ -144,6 +174,27 @@ export class HarnessJudge {
     this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }));
     this.throwIfViolated();
     await this.responses.requireResponses(pauseMs);
+  }
+
+  #carriesReplayedCommand(request: Call): boolean {
+    if (!isAppend(request)) return false;
+    return request.entries.some(({ term, command = null }, offset) => {
+      const position = { index: request.prevLogIndex + 1 + offset, term };
+      return command !== null && this.index.entries.at(position)?.sender !== realNode;
+    });
+  }
+
+  /** From the moment that a configuration is sent to or by the node, the node may form its quorums from it. */
+  #addConfigurations(): void {
+    const { sent } = this.index.configurations;
+    for (const { config } of sent.slice(this.#configsAdded)) {
+      const { voterConfigs } = this.messages;
+      const { voters, outgoing } = config;
+      // An empty list means that quorums are not checked at all.
+      if (voterConfigs.length > 0 && !voterConfigs.some((known) => hasSameVoters(known, config)))
+        this.messages.voterConfigs = [...voterConfigs, { voters, outgoing }];
+    }
+    this.#configsAdded = sent.length;
   }
 
   #check(message: IndexedMessage): void {

@@ -3,7 +3,13 @@
  * the harness elects the node, sends it writes, and records the entries and the snapshot that it replicates.
  */
 import type { LogEntry } from '../../formats/history/rpc.ts';
-import { standardWrites, type Commands, type LearnedSnapshot, type LearnedWrite } from './commands.ts';
+import {
+  sessionWrites,
+  standardWrites,
+  type Commands,
+  type LearnedSnapshot,
+  type LearnedWrite,
+} from './commands.ts';
 import { allDelivered } from './delivery.ts';
 import type { Harness } from './harness.ts';
 import { Inconclusive } from './outcome.ts';
@@ -71,17 +77,19 @@ export async function learnCommands(
   // The harness has sent only one write so far. If the log has more commands, the node appended them by
   // itself.
   const commands = { first, writes, hasOwnEntries: replicatedCommands(harness).length > 1 };
+  const learn = async (list: typeof standardWrites): Promise<void> => {
+    for (const write of wantsWrites ? list : []) writes.push(await learnWrite(harness, write));
+  };
   try {
-    for (const write of wantsWrites ? standardWrites : []) {
-      if (write.request !== undefined && !harness.features.includes('idempotency')) continue;
-      writes.push(await learnWrite(harness, write));
-    }
+    if (harness.features.includes('idempotency')) await learn(sessionWrites);
+    const snapshot = wantsSnapshot ? await learnSnapshot(harness, writes) : undefined;
+    await learn(standardWrites);
+    return { ...commands, snapshot, keepsEntries: wantsSnapshot && snapshot === undefined };
   } catch (error) {
     // Return the writes recorded so far. A test case can still run if it needs only those writes.
     if (error instanceof Inconclusive) return { ...commands, obstacle: error };
     throw error;
   }
-  return wantsSnapshot ? { ...commands, snapshot: await learnSnapshot(harness, writes) } : commands;
 }
 
 /** Returns the entries that every new log of this implementation starts with. */

@@ -5,25 +5,27 @@
  */
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { membershipIn } from '../../run/client/cluster-client.ts';
+import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { carriesEntries, isAppend, isCampaign } from './calls.ts';
-import { describeResponse } from './transcript.ts';
+import { valueShown } from './commands.ts';
+import { probeLogEnd, requireEntry } from './log-end.ts';
 import { allDelivered, onlyAppendsTo } from './delivery.ts';
-import { retryChangeMembers } from './members.ts';
+import { pollConfiguration, retryChangeMembers } from './members.ts';
 import { getVote, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
-import { violation, completes, isNoResponse, notApplicable, noEvidence, Inconclusive } from './outcome.ts';
+import { hint, violation, isNoResponse, notApplicable, noEvidence, Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
-import { describeOutcome, valueIn } from './client.ts';
+import { describeOutcome, isServed, valueIn } from './client.ts';
 import type { CallMatcher } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
 import type { Harness } from './harness.ts';
+import { isDefinite, isGrant } from './witness.ts';
 
 /** Asserts that the vote was not granted. */
 export function notVote(response: RpcResponse | undefined, why: string): void {
-  if (response?.voteGranted === true) throw violation('no vote', `n1 voted for a candidate ${why}`);
+  if (isGrant(response)) throw violation({ granted: response }, 'no vote', `n1 voted for a candidate ${why}`);
 }
 
 /** Asserts that a vote request reports `last` as the end of the node's log. */
@@ -32,20 +34,30 @@ export function reportLogEnd(call: Call, last: Position, why: string): void {
   const { lastLogIndex, lastLogTerm } = call;
   if (lastLogIndex !== last.index || lastLogTerm !== last.term)
     throw violation(
+      { sent: call },
       `a log that ends at ${last.index} (term ${last.term}), ${why}`,
       `n1 reported that its log ends at ${lastLogIndex} (term ${lastLogTerm})`,
     );
 }
 
-/** Asserts that an AppendEntries was not accepted. */
-export function refuse(response: RpcResponse | undefined, why: string): void {
-  if (response?.success === true) throw violation('a rejection', `n1 accepted ${why}`);
+/**
+ * Asserts that a response to AppendEntries does not acknowledge the entry at `index`. A node may also report
+ * success with a lower `matchIndex`.
+ */
+export function notAccept(response: RpcResponse | undefined, index: number, why: string): void {
+  if (isGrant(response) && (response.matchIndex ?? index) >= index)
+    throw violation({ granted: response }, 'a rejection', `n1 accepted ${why}`);
 }
 
 /** Asserts that a client write was not acknowledged. */
 export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?: RaftRuleName): void {
   if (outcome?.type === 'ok')
-    throw violation('no acknowledgement yet', `the write was acknowledged ${why}`, rule);
+    throw violation(
+      { toldClient: outcome },
+      'no acknowledgement yet',
+      `the write was acknowledged ${why}`,
+      rule,
+    );
 }
 
 /**
@@ -107,33 +119,66 @@ export async function readValue(
   value: string | null,
   why: string,
 ): Promise<void> {
-  const outcome = await harness.retryUntilServed(() => harness.client.read(key));
-  const valueRead = valueIn(outcome);
-  if (valueRead === undefined)
-    throw new Inconclusive('n1 serves a read', `it responded ${describeOutcome(outcome)}`, 'leader-serves');
+  harness.peers.deliveryFilter = allDelivered;
+  const { result, timeout } = await harness.time.retry(() => harness.client.read(key), isServed);
+  const valueRead = valueIn(result);
+  if (valueRead === undefined || !isDefinite(result)) {
+    const seen = `it responded ${describeOutcome(result)}`;
+    throw new Inconclusive('n1 serves a read', seen, timeout, 'leader-serves');
+  }
   if (valueRead === value) return;
-  throw violation(`${key} = ${JSON.stringify(value)}, ${why}`, `n1 returned ${JSON.stringify(valueRead)}`);
+  if (harness.replayed.mayBeDropped(key))
+    throw notApplicable(`n1 may have dropped a replayed write to ${key} as a duplicate`);
+  const show = (text: string | null): string => JSON.stringify(text?.slice(0, valueShown) ?? null);
+  throw violation(
+    { toldClient: result },
+    `${key} = ${show(value)}, ${why}`,
+    `n1 returned ${show(valueRead)}`,
+  );
 }
 
-/**
- * Asserts that the node still has the entry at `index`: it must accept an empty AppendEntries whose
- * `prevLogIndex` is `index`.
- */
-export async function retainEntry(leader: FakeLeader, when: string, index = leader.lastIndex): Promise<void> {
-  const response = await leader.sendUntilResponse(index, index);
-  if (response.success !== true)
+/** Stops the fake leader, and asserts that the node's next vote request shows a log that contains `entry`. */
+export async function retainEntry(harness: Harness, entry: Position, when: string): Promise<void> {
+  harness.stopLeader();
+  requireEntry(await probeLogEnd(harness), entry, when);
+}
+
+/** Asserts that the node accepts the whole log of its leader, in one of the ways that Raft allows. */
+export async function acceptEntries(leader: FakeLeader, when: string): Promise<void> {
+  const { term, lastIndex } = leader;
+  const timedOut = await leader.tryToReplicate();
+  const expected = `n1 to accept the entries of ${leader.name} up to index ${lastIndex}`;
+  if (timedOut !== undefined)
     throw violation(
-      `all ${index} entries that it has acknowledged`,
-      `n1 was missing entry ${index} ${when} (${describeResponse(response)})`,
+      { timedOut },
+      expected,
+      `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`,
     );
+  if (leader.term !== term) throw hint(expected, `n1 accepted them only in a new term ${when}`);
 }
 
 /**
- * Asserts that the promise `wait` does not time out. Use this only for liveness rules, because a node that
- * does nothing violates no safety rule.
+ * Asserts that the promise `wait` does not run into the liveness timeout. Use this only for liveness rules,
+ * because a node that does nothing violates no safety rule.
  */
 export async function eventually(wait: Promise<unknown>, expected: string, seen: string): Promise<void> {
-  if (!(await completes(wait))) throw violation(expected, seen);
+  try {
+    await wait;
+  } catch (error) {
+    if (!(error instanceof Inconclusive) || error.timeout === undefined) throw error;
+    throw violation({ timedOut: error.timeout }, expected, seen);
+  }
+}
+
+/** Repeats `attempt`, and asserts that it returns true within the liveness timeout. */
+export async function succeed(
+  harness: Harness,
+  attempt: () => Promise<boolean>,
+  expected: string,
+  seen: string,
+): Promise<void> {
+  const { timeout } = await harness.time.retry(attempt, (isDone) => isDone);
+  if (timeout !== undefined) throw violation({ timedOut: timeout }, expected, seen);
 }
 
 /**
@@ -166,7 +211,7 @@ export async function campaignDespite(
     await interfere();
     return harness.peers.rpcsSince(since).some(isCampaign);
   };
-  if (!(await harness.time.succeeds(hasCampaigned))) throw violation(expected, seen);
+  await succeed(harness, hasCampaigned, expected, seen);
 }
 
 /**
@@ -180,8 +225,9 @@ export async function bringUpToDate(
   describe: (end: number) => readonly [expected: string, seen: string],
 ): Promise<void> {
   const { log } = harness.peers.follower(peer);
-  const waiting = harness.time.until(`${peer} has the log`, () => log.last.index >= index);
-  if (!(await completes(waiting))) throw violation(...describe(log.last.index));
+  const lastIndex = (): Promise<number> => Promise.resolve(log.last.index);
+  const { result, timeout } = await harness.time.retry(lastIndex, (last) => last >= index);
+  if (timeout !== undefined) throw violation({ timedOut: timeout }, ...describe(result));
 }
 
 /**
@@ -190,14 +236,15 @@ export async function bringUpToDate(
  * one write
  */
 export async function acknowledgeWrite(harness: Harness, why: string, request?: string): Promise<void> {
-  const outcome = await harness.time.retryUntil(
+  const { result, timeout } = await harness.time.retry(
     () => harness.client.write('x', request === undefined ? 'one' : 'once', request),
-    ({ type }) => type === 'ok',
+    isServed,
   );
-  if (outcome.type === 'ok') return;
+  if (timeout === undefined) return;
   throw violation(
+    { timedOut: timeout },
     `an acknowledged write, ${why}`,
-    `n1 responded ${describeOutcome(outcome)} for ${harness.time.livenessTimeoutMs} ms`,
+    `n1 responded ${describeOutcome(result)} for ${timeout.ms} ms`,
   );
 }
 
@@ -209,12 +256,14 @@ export async function notLead(
   rule?: RaftRuleName,
 ): Promise<void> {
   const endMs = harness.time.nowMs + lateDeliveryMs;
-  while (harness.time.nowMs < endMs) {
+  for (;;) {
     const since = harness.peers.received.length;
     await harness.time.wait(missedHeartbeats * heartbeatMs);
-    if (!harness.peers.rpcsSince(since).some((call) => isAppend(call) && call.term === term)) return;
+    const sent = harness.peers.rpcsSince(since).find((call) => isAppend(call) && call.term === term);
+    if (sent === undefined) return;
+    if (harness.time.nowMs >= endMs)
+      throw violation({ sent }, `no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', rule);
   }
-  throw violation(`no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', rule);
 }
 
 /** The node counts as having stepped down once it misses this many heartbeats in a row. */
@@ -229,24 +278,22 @@ export async function reportVoters(
   why: string,
   outgoing: readonly NodeId[] = [],
 ): Promise<void> {
-  const response = await harness.client.operate('GET', '/membership').catch((error: unknown) => {
+  const expected = { voters, outgoing };
+  const reported = await pollConfiguration(harness, expected).catch((error: unknown) => {
     if (!isNoResponse(error) || !harness.commands.hasOwnEntries) throw error;
     throw notApplicable('n1 lists its members only when a leader has committed its own entries');
   });
-  const membership = membershipIn(response);
-  if (membership === undefined)
-    throw new Inconclusive(
-      'n1 reports its configuration',
-      `it responded ${response.status} ${response.body}`,
-    );
-  const describeVoters = (next: readonly NodeId[], old: readonly NodeId[]): string =>
-    [next, ...(old.length > 0 ? [old] : [])]
+  if (reported === undefined) throw new Inconclusive('n1 reports its configuration', 'it reported none');
+  if (hasSameVoters(reported, expected)) return;
+  const describe = (config: VoterConfig): string =>
+    [config.voters, ...(config.outgoing.length > 0 ? [config.outgoing] : [])]
       .map((names) => names.toSorted().join(', '))
       .join(', jointly with the old voters ');
-  const expected = describeVoters(voters, outgoing);
-  const found = describeVoters(membership.voters, membership.joint?.outgoing ?? []);
-  if (expected !== found)
-    throw violation(`the voters ${expected}, ${why}`, `n1 reported the voters ${found}`);
+  throw violation(
+    { reported },
+    `the voters ${describe(expected)}, ${why}`,
+    `n1 reported the voters ${describe(reported)}`,
+  );
 }
 
 /**
@@ -270,15 +317,17 @@ export async function remainOperational(harness: Harness, after: string): Promis
   if (!features.includes('transfer')) return;
   const since = peers.received.length;
   // A node may reject a transfer while another operation is in progress, so the request is repeated.
-  if (!(await time.succeeds(() => tryTransfer(harness, 'n3', 'n3', since))))
-    throw violation(`a TimeoutNow to the transfer target n3, ${after}`, 'n1 sent none');
+  const hasTransferred = async (): Promise<boolean> =>
+    (await tryTransfer(harness, 'n3', 'n3', since)) !== undefined;
+  await succeed(harness, hasTransferred, `a TimeoutNow to the transfer target n3, ${after}`, 'n1 sent none');
   await eventually(getVote(harness, 'n3'), 'a vote for the transfer target n3', 'n1 granted none');
 }
 
 async function change(harness: Harness, voters: readonly NodeId[], after: string): Promise<void> {
-  const status = await retryChangeMembers(harness, voters);
-  if (status !== 200)
+  const { result: status, timeout } = await retryChangeMembers(harness, voters);
+  if (timeout !== undefined)
     throw violation(
+      { timedOut: timeout },
       `a successful change to the voters ${voters.join(', ')}, ${after}`,
       status === undefined ? 'n1 did not respond' : `n1 responded with status ${status}`,
     );

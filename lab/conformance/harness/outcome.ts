@@ -6,6 +6,7 @@ import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalog
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { realNode } from './settings.ts';
+import type { Timeout, Witness } from './witness.ts';
 
 /**
  * The name of the check that a test case failed: a Raft rule, or another check such as "the node keeps
@@ -18,22 +19,51 @@ export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
   return raftRuleNames.find((rule) => rule === check);
 }
 
+/** A finding of a test case or of the harness, as opposed to a violation that an invariant found. */
+export class CaseViolation extends ViolationError {
+  /** Undefined for a hint. */
+  readonly witness: Witness | undefined;
+
+  constructor(witness: Witness | undefined, details: Omit<Violation<ViolatedCheck>, 'node'>) {
+    super({ ...details, node: realNode });
+    this.witness = witness;
+  }
+}
+
 /**
- * Returns the error that fails a test case.
+ * Returns the error that fails a test case. Without a witness, use `hint` or `Inconclusive` instead.
  * @param expected what a correct node does, as a noun phrase: "no vote"
  * @param seen what the node did, as a clause: "n1 votes for n3"
- * @param rule the violated rule; by default the rule of the running test case
+ * @param rule the rule that the witness violates; by default the rule of the running test case
  */
-export function violation(expected: string, seen: string, rule?: CheckName): ViolationError {
-  return new ViolationError({ rule, node: realNode, expected, message: seen });
+export function violation(
+  witness: Witness,
+  expected: string,
+  seen: string,
+  rule?: CheckName,
+): ViolationError {
+  return new CaseViolation(witness, { rule, expected, message: seen });
+}
+
+/**
+ * Returns the error that ends a test case with a hint instead of a failure. Use it for behaviour that is
+ * probably unintended, but that a correct node could show too.
+ */
+export function hint(expected: string, seen: string, rule?: RaftRuleName): ViolationError {
+  return new CaseViolation(undefined, { rule, expected, message: seen });
 }
 
 /**
  * Like `violation`, for a violation that is certain whatever the order and timing of messages. The runner
  * reports such a violation without confirming it in a second run.
  */
-export function provenViolation(expected: string, seen: string, rule: CheckName): ViolationError {
-  return new ViolationError({ rule, node: realNode, expected, message: seen, isTimingIndependent: true });
+export function provenViolation(
+  witness: Witness,
+  expected: string,
+  seen: string,
+  rule: CheckName,
+): ViolationError {
+  return new CaseViolation(witness, { rule, expected, message: seen, isTimingIndependent: true });
 }
 
 type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
@@ -57,17 +87,18 @@ export class Inconclusive extends Error {
   /** The event that did not happen, as a clause: "n1 leads". */
   readonly precondition: string;
   readonly seen: string;
-  /**
-   * The liveness rule that the node violates by not meeting the precondition. Set only if the harness
-   * delivered every message that the node needed, and waited for the full liveness timeout.
-   */
+  /** Set if the harness waited for the precondition for the whole liveness timeout. */
+  readonly timeout: Timeout | undefined;
+  /** The liveness rule that the node violates by not meeting the precondition. Never set without `timeout`. */
   readonly requiredBy: RaftRuleName | undefined;
 
-  constructor(precondition: string, seen: string, requiredBy?: RaftRuleName) {
+  /** @param requiredBy pass a rule only if the harness delivered every message that the node needed */
+  constructor(precondition: string, seen: string, timeout?: Timeout, requiredBy?: RaftRuleName) {
     super(describeInconclusive({ precondition, seen }));
     this.precondition = precondition;
     this.seen = seen;
-    this.requiredBy = requiredBy;
+    this.timeout = timeout;
+    this.requiredBy = timeout && requiredBy;
   }
 }
 
@@ -144,15 +175,14 @@ export function ignoreNoResponse(error: unknown): undefined {
   if (!isNoResponse(error)) throw error;
 }
 
+/** For `catch`: turns `Inconclusive` into undefined, and rethrows other errors. */
+export function ignoreInconclusive(error: unknown): undefined {
+  if (!(error instanceof Inconclusive)) throw error;
+}
+
 /** Resolves with false if `wait` rejects with `Inconclusive`. Other errors are rethrown. */
 export async function completes(wait: Promise<unknown>): Promise<boolean> {
-  try {
-    await wait;
-    return true;
-  } catch (error) {
-    if (error instanceof Inconclusive) return false;
-    throw error;
-  }
+  return (await wait.then(() => true, ignoreInconclusive)) ?? false;
 }
 
 /**

@@ -9,6 +9,7 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
+import { isPreVote } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered, allLost } from './delivery.ts';
 import { violation } from './outcome.ts';
@@ -16,6 +17,7 @@ import { FakeFollower } from './fake-follower.ts';
 import { FakeLog } from './fake-log.ts';
 import type { HarnessEvidence } from './evidence.ts';
 import type { HarnessJudge } from './judge.ts';
+import type { ReplayedWrites } from './replayed-writes.ts';
 import { realNode, type HarnessSettings } from './settings.ts';
 import type { HarnessTime, WaitOptions } from './time.ts';
 
@@ -29,6 +31,7 @@ export interface HarnessContext {
   readonly time: HarnessTime;
   readonly judge: HarnessJudge;
   readonly evidence: HarnessEvidence;
+  readonly replayed: ReplayedWrites;
 }
 
 /**
@@ -75,6 +78,7 @@ export class FakePeers {
         if (isUnmapped(error) && judge.violation === undefined) judge.unmapped ??= error;
         else
           judge.violation ??= violation(
+            { malformed: problem },
             'well-formed messages (docs/rpc.md, or the protocol of the adapter)',
             `n1 sent a malformed message to ${to}: ${problem}`,
           );
@@ -124,6 +128,8 @@ export class FakePeers {
   ): Promise<RpcResponse | undefined> {
     const { time, judge, evidence } = this.#harness;
     if (time.isOver) return undefined;
+    // etcd/raft and TinyKV treat a message of term 0 as one from their own node.
+    if (call.term < 1 && !isPreVote(call)) throw new Error(`no correct peer sends ${call.type} in term 0`);
     this.#observeTerm(call.term);
     const recordResponse = judge.peerCalls(from, call);
     const countResponse = evidence.peerCalls(isHeartbeat);

@@ -15,6 +15,17 @@ export interface NodeProfile {
   readonly paceMs: number;
 }
 
+/** Legal habits of a node that the fake peers adapt to, once the probes of `habits.ts` have shown them. */
+export interface NodeHabits {
+  /** The shortest and the longest election timeout seen, if the node ignores the configured range. */
+  readonly electionMs?: readonly [min: number, max: number] | undefined;
+  /**
+   * True if the node, as leader, never sends a commit index beyond the entries that it knows the follower to
+   * have. As a follower, the node may then rely on that.
+   */
+  readonly trustsLeaderCommit?: boolean | undefined;
+}
+
 /**
  * Upper bounds on the writes and client requests in a scenario. They determine how many log entries must be
  * recorded when the node is probed.

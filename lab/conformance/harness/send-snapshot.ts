@@ -4,14 +4,22 @@
  */
 import type { RpcResponse, InstallSnapshot } from '../../formats/history/rpc.ts';
 import type { LearnedSnapshot } from './commands.ts';
-import { describeResponse } from './transcript.ts';
 import * as must from './must.ts';
-import { violation, Inconclusive } from './outcome.ts';
+import { Inconclusive, notApplicable, type Skipped } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { FakeLog } from './fake-log.ts';
 import type { Harness } from './harness.ts';
 
+/** Skips a test case for a node that keeps old entries after taking a snapshot, which Raft allows. */
+export function sendsNoSnapshot(): Skipped {
+  return notApplicable(
+    'n1 retained the entries that a follower was missing, and sent those instead of a snapshot',
+    'Keep at most RAFT_SNAPSHOT_ENTRIES entries that a snapshot covers.',
+  );
+}
+
 export function learnedSnapshot({ commands }: Harness): LearnedSnapshot {
+  if (commands.keepsEntries === true) throw sendsNoSnapshot();
   if (commands.snapshot === undefined)
     throw new Inconclusive('the lab has learned a snapshot of n1', 'the node never sent one');
   return commands.snapshot;
@@ -59,28 +67,45 @@ export function sendSecondChunk(harness: Harness, leader: FakeLeader): Promise<R
 
 const halfOf = (data: string): number => Math.floor(data.length / 2);
 
-/** Starts a fake leader, and sends its snapshot to the node. Retries until the node responds. */
-export async function install(harness: Harness): Promise<FakeLeader> {
-  const leader = leadFromSnapshot(harness);
-  const response = await harness.time.retryUntil(() => sendSnapshot(harness, leader));
-  if (response === undefined)
-    throw new Inconclusive('n1 accepts a snapshot', 'it did not respond', 'takes-entries');
-  if (response.term !== leader.term)
-    throw new Inconclusive(
-      'n1 accepts a snapshot',
-      `the response was from another term (${describeResponse(response)})`,
-    );
-  leader.markMatched(leader.lastIndex);
+/**
+ * Repeats `send` until the node acknowledges the snapshot. Throws `Inconclusive` if the node is in a later
+ * term, or never acknowledges it.
+ */
+export async function deliverSnapshot(
+  { time, settings, heartbeatMs }: Harness,
+  leader: FakeLeader,
+  send: () => Promise<RpcResponse | undefined>,
+): Promise<FakeLeader> {
+  const { result, timeout } = await time.retry(
+    send,
+    (response) =>
+      response !== undefined && (response.term > leader.term || response.nextOffset === undefined),
+  );
+  const precondition = `n1 accepts the snapshot of its leader ${leader.name}`;
+  if (result === undefined || timeout !== undefined)
+    throw new Inconclusive(precondition, 'it never acknowledged the last chunk', timeout, 'takes-entries');
+  if (result.term > leader.term)
+    throw new Inconclusive(precondition, `it had moved on to term ${result.term}`);
+  const { index } = leader.log.base;
+  leader.markMatched(index);
+  leader.resendSnapshot = send;
+  // Some nodes respond first and install the snapshot a moment later, as MIT's course prescribed in 2021.
+  const endMs = time.nowMs + settings.electionMs[0];
+  while (time.nowMs < endMs && (await time.within(leader.send(index, index), heartbeatMs))?.success !== true)
+    await time.wait(heartbeatMs);
   return leader;
 }
 
+/** Starts a fake leader, and makes the node install that leader's snapshot. */
+export function install(harness: Harness, leader = leadFromSnapshot(harness)): Promise<FakeLeader> {
+  return deliverSnapshot(harness, leader, () => sendSnapshot(harness, leader));
+}
+
 /** Makes n2 the leader, and sends the node a snapshot whose last entry has the term `old.term + 1`. */
-export async function installAfter(harness: Harness, old: FakeLeader): Promise<FakeLeader> {
+export function installAfter(harness: Harness, old: FakeLeader): Promise<FakeLeader> {
   const lastIncludedTerm = old.term + 1;
   const leader = leadFromSnapshot(harness, 'n2', lastIncludedTerm);
-  await sendChunk(harness, leader, { lastIncludedTerm });
-  leader.markMatched(leader.lastIndex);
-  return leader;
+  return deliverSnapshot(harness, leader, () => sendChunk(harness, leader, { lastIncludedTerm }));
 }
 
 /** Elects the node, and asserts that its registers have the values of the snapshot. */
@@ -91,11 +116,6 @@ export async function mustHoldSnapshot(harness: Harness): Promise<void> {
 }
 
 /** Asserts that the node accepts the next entry of its leader. */
-export async function mustAcceptNextEntry(leader: FakeLeader, when: string): Promise<void> {
-  const before = leader.lastIndex;
-  leader.write('x', 'three');
-  const response = await leader.sendUntilResponse(before);
-  if (response.success !== true)
-    throw violation(`n1 to accept the entry after index ${before}`, `n1 rejected it ${when}`);
-  leader.markMatched(leader.lastIndex);
+export function mustAcceptNextEntry(leader: FakeLeader, when: string): Promise<void> {
+  return must.acceptEntries(leader.write('x', 'three'), when);
 }

@@ -57,11 +57,16 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    */
   readonly run: (harness: Harness) => Promise<void>;
   /**
-   * A follow-up test that runs on a fresh node after a violation of `rule`. Returns whether the violation
+   * A follow-up test that runs on a fresh node after a violation. Returns whether the violation
    * would make a cluster of such nodes unsafe. If the follow-up test returns false or is inconclusive, the
    * violation is reported as a hint instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
+}
+
+/** Returns the test case as advice, so that its failure is reported as a hint. */
+export function asAdvice<Rule extends CheckName>(testCase: TestCase<Rule>): TestCase<Rule> {
+  return { ...testCase, isAdvice: true };
 }
 
 /**

@@ -10,11 +10,15 @@ import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { measureLoad, type StallDetector } from '../../support/load-meter.ts';
 import { wasOverloaded, type Load } from '../../support/overload.ts';
 import { heartbeatMs } from './settings.ts';
+import { Timeout } from './witness.ts';
 
 const pollMs = 2;
 
 /** The liveness timeout, as a multiple of the maximum election timeout. */
 const electionsWaited = 20;
+
+/** A node may ignore any single request, so even an attempt that uses up the liveness timeout is repeated. */
+const attemptsMin = 2;
 
 export type StallCounter = Pick<StallDetector, 'stalledMs'>;
 
@@ -87,6 +91,7 @@ export class HarnessTime {
         throw new Inconclusive(
           precondition,
           `it did not happen within ${Math.round(withinMs)} ms`,
+          withinMs >= this.livenessTimeoutMs ? new Timeout(withinMs) : undefined,
           requiredBy?.(),
         );
       await this.wait(pollMs);
@@ -98,18 +103,25 @@ export class HarnessTime {
 
   /**
    * Repeats `attempt` until `isGood` accepts its result or the liveness timeout expires. Returns the last
-   * result.
+   * result, with a `Timeout` if that result is not good.
    */
-  async retryUntil<T>(
+  async retry<T>(
     attempt: () => Promise<T>,
     isGood = (result: T): boolean => result !== undefined,
-  ): Promise<T> {
+  ): Promise<{ readonly result: T; readonly timeout?: Timeout }> {
     const endMs = this.nowMs + this.livenessTimeoutMs;
-    for (;;) {
+    for (let attempts = 1; ; attempts += 1) {
       const result = await attempt();
-      if (isGood(result) || this.nowMs > endMs) return result;
+      if (isGood(result)) return { result };
+      if (this.nowMs > endMs && attempts >= attemptsMin)
+        return { result, timeout: new Timeout(this.livenessTimeoutMs) };
       await this.wait(heartbeatMs);
     }
+  }
+
+  /** Like `retry`, but returns only the last result. */
+  async retryUntil<T>(attempt: () => Promise<T>, isGood?: (result: T) => boolean): Promise<T> {
+    return (await this.retry(attempt, isGood)).result;
   }
 
   /** Repeats `attempt` until it returns true. Returns false if the liveness timeout expires first. */

@@ -2,6 +2,7 @@
 import type { Topic } from '../../results/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
+import { realNode } from './settings.ts';
 
 export interface TranscriptEntry {
   readonly atMs: number;
@@ -28,11 +29,15 @@ export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
   endMs = Infinity;
   readonly #lines: TranscriptEntry[] = [];
+  readonly #routine = new WeakSet<TranscriptEntry>();
+  /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
+  readonly #lastHeartbeats = new Map<string, string>();
 
   add(line: TranscriptEntry): void {
     this.#lines.push(line);
+    if (this.#isRoutine(line)) this.#routine.add(line);
     if (this.#lines.length <= linesMax) return;
-    const heartbeat = this.#lines.findIndex(({ topic }) => topic === 'heartbeat');
+    const heartbeat = this.#lines.findIndex((old) => this.#routine.has(old));
     this.#lines.splice(Math.max(0, heartbeat), 1);
   }
 
@@ -40,24 +45,31 @@ export class Transcript {
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
     const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
-    const lines = withLastHeartbeats(
-      this.#lines.filter((line, index) => index > last || line.isPreVote !== true),
+    const lines = this.#lines.filter((line, index) => index > last || line.isPreVote !== true);
+    // Of the routine heartbeats, keep the last one in each direction. It shows the final state of the two nodes.
+    const final = new Map(
+      lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
     );
-    return lines.filter(({ atMs }) => atMs <= this.endMs);
+    return lines.filter(
+      (line) =>
+        line.atMs <= this.endMs && (!this.#routine.has(line) || final.get(directionOf(line)) === line),
+    );
+  }
+
+  /**
+   * Returns whether the line is a heartbeat that may be omitted. A fake leader's heartbeat can change the
+   * node's log and commit index. So that heartbeat and its response are routine only if they repeat the last.
+   */
+  #isRoutine(line: TranscriptEntry): boolean {
+    if (line.topic !== 'heartbeat') return false;
+    if ((line.kind === 'call' ? line.from : line.to) === realNode) return true;
+    const isRepeated = this.#lastHeartbeats.get(directionOf(line)) === line.says;
+    this.#lastHeartbeats.set(directionOf(line), line.says);
+    return isRepeated;
   }
 }
 
-/**
- * Keeps only the last heartbeat for each pair of sender and receiver. That heartbeat shows the pair's final
- * state.
- */
-function withLastHeartbeats(lines: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
-  const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
-  const last = new Map(
-    lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
-  );
-  return lines.filter((line) => line.topic !== 'heartbeat' || last.get(directionOf(line)) === line);
-}
+const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
 
 /** Returns the transcript entry for an RPC or, if `response` is given, for the response to that RPC. */
 export function transcriptEntryOf(

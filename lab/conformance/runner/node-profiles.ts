@@ -36,7 +36,7 @@ export const earlySnapshotEntries = 8;
  * A snapshot threshold that probing never reaches, so that a snapshot bug cannot disrupt a long series of
  * writes.
  */
-const noSnapshotEntries = 10_000;
+export const noSnapshotEntries = 10_000;
 /**
  * The lab probes the node by sending it many writes. If the node fails during that probe, the lab tries again
  * with these smaller numbers. A few writes may still be enough for a scenario to trigger the bug.

@@ -7,7 +7,7 @@ import { confirm } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { isNoResponse, Inconclusive, type CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import type { TestCase } from '../harness/test-case.ts';
+import { asAdvice, type TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
 import type { TestResult } from './test-result.ts';
 
@@ -53,8 +53,10 @@ export async function runCase<Rule extends CheckName>(
     return { testCase, ms, transcript, outcome: 'inconclusive', ...reason, wasOverloaded: true };
   };
   const result = await (confirms ? repeatUntilConfirmed(attempt, acceptsInconclusive) : attempt());
-  if (result.outcome === 'failed' && result.rule === testCase.rule && !(await doesHarm(testCase, options)))
-    return { ...result, testCase: { ...testCase, isAdvice: true } };
+  const mayFail =
+    result.outcome === 'failed' || (result.outcome === 'inconclusive' && result.requiredBy !== undefined);
+  if (mayFail && !(await doesHarm(testCase, options)))
+    return { ...failIfRequired(result), testCase: asAdvice(testCase) };
   return confirms && !isProvisional ? failIfRequired(result) : result;
 }
 

@@ -5,6 +5,7 @@ import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import {
+  CaseViolation,
   ignoreNoResponse,
   ignoreTestEnd,
   isNoResponse,
@@ -16,7 +17,8 @@ import {
   type CheckName,
 } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import type { TestCase } from '../harness/test-case.ts';
+import { asAdvice, type TestCase } from '../harness/test-case.ts';
+import type { Timeout } from '../harness/witness.ts';
 import { interruptedResult, type PassedOrSkipped, type TestOutcome, type TestResult } from './test-result.ts';
 
 export async function runOnce<Rule extends CheckName>(
@@ -34,8 +36,14 @@ export async function runOnce<Rule extends CheckName>(
   if (outcome === undefined || isAborted()) return interrupted;
   const { time, judge } = harness;
   const dependsOnOrder = outcome.outcome === 'failed' && !outcome.isTimingIndependent;
+  const reported = outcome.outcome === 'failed' && outcome.isHint === true ? asAdvice(testCase) : testCase;
   return {
-    result: { testCase, ms: Math.round(time.nowMs), transcript: judge.transcript.lines, ...outcome },
+    result: {
+      testCase: reported,
+      ms: Math.round(time.nowMs),
+      transcript: judge.transcript.lines,
+      ...outcome,
+    },
     timingFailures: dependsOnOrder ? [{ kind: 'ordering', load: time.load() }] : [],
   };
 }
@@ -73,8 +81,8 @@ async function outcomeOf<Rule extends CheckName>(
     if (cause instanceof Untranslatable) return skipped(notApplicable(cause.message));
     if (!isNoResponse(cause)) throw cause;
     const rule = raftRuleOf(testCase.rule);
-    const requiredBy = rule !== undefined && (await hangs(harness)) ? rule : undefined;
-    return inconclusive(harness, new Inconclusive('n1 runs and responds', cause.message, requiredBy));
+    const timeout = rule === undefined ? undefined : await hangs(harness);
+    return inconclusive(harness, new Inconclusive('n1 runs and responds', cause.message, timeout, rule));
   }
 }
 
@@ -98,10 +106,12 @@ function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {
 
 function failure<Rule extends CheckName>(
   testCase: TestCase<Rule>,
-  { violation }: ViolationError,
+  error: ViolationError,
   { stepNumber, judge }: Harness,
   ownResult: PassedOrSkipped | undefined,
 ): TestOutcome<Rule> {
+  const { violation } = error;
+  const isHint = error instanceof CaseViolation && error.witness === undefined;
   const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
   const rule = named ?? testCase.rule;
   return {
@@ -115,6 +125,7 @@ function failure<Rule extends CheckName>(
     stepsRun: stepNumber,
     ...(violation.rule === 'runs-on' && { isCrash: true }),
     ...(judge.hasRestored && { hasRestored: true }),
+    ...(isHint && { isHint }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };
 }
@@ -128,22 +139,20 @@ function inconclusive(
 }
 
 /**
- * Returns whether the node fails to serve /status for the whole liveness timeout, as a deadlocked node would.
+ * Returns a `Timeout` if the node fails to serve /status for the whole liveness timeout, as in a deadlock.
  */
-async function hangs(harness: Harness): Promise<boolean> {
-  if (harness.mayExit) return false;
+async function hangs(harness: Harness): Promise<Timeout | undefined> {
+  if (harness.mayExit) return undefined;
   // Resume the disk first, because a correct node may block while its disk is stalled.
   await harness.cluster.resumeDisk(realNode);
-  const status = harness.time.retryUntil(() =>
-    harness.client.operate('GET', '/status').catch(ignoreNoResponse),
-  );
+  const status = harness.time.retry(() => harness.client.operate('GET', '/status').catch(ignoreNoResponse));
   return status.then(
-    (response) => response === undefined,
+    ({ timeout }) => timeout,
     (error: unknown) => {
       // Ignore a violation that occurs during this wait. The test case will be repeated, and the next attempt
       // will report the violation.
       ignoreTestEnd(error);
-      return false;
+      return undefined;
     },
   );
 }

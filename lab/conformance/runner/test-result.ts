@@ -29,6 +29,8 @@ interface Failed<Rule> {
   readonly seen: string;
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
   readonly isTimingIndependent: boolean;
+  /** Set if the test case had no witness. The result's `testCase` is then marked as advice. */
+  readonly isHint?: true;
   /**
    * How many steps had been started when the violation occurred. If it occurred in the final checks after the
    * last step, the value is the number of steps plus one.

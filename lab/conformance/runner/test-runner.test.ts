@@ -5,17 +5,20 @@ import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/conformanc
 import { crashViolation } from '../harness/harness.ts';
 import { HarnessStopped, Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
+import { Timeout } from '../harness/witness.ts';
 import { TestRunner } from './test-runner.ts';
 
 const about = { name: 'scripted', rule: 'one-vote-a-term', source: 'Raft §5', says: '' } as const;
 const seen = 'n1 voted twice';
 
+const witness = { granted: { term: 1, voteGranted: true } } as const;
+
 const errors = {
-  violation: () => violation('one vote', seen),
-  stalled: () => violation('one vote', seen),
-  proven: () => provenViolation('one vote', seen, 'log-matching'),
+  violation: () => violation(witness, 'one vote', seen),
+  stalled: () => violation(witness, 'one vote', seen),
+  proven: () => provenViolation(witness, 'one vote', seen, 'log-matching'),
   crash: () => crashViolation('n1 exited', ''),
-  unmet: () => new Inconclusive('n1 leads', 'it did not', 'voters-campaign'),
+  unmet: () => new Inconclusive('n1 leads', 'it did not', new Timeout(1), 'voters-campaign'),
 };
 type Attempt = keyof typeof errors | 'pass';
 

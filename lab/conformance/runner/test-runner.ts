@@ -4,9 +4,11 @@
 import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
 import { HarnessStopped, unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
+import type { NodeHabits } from '../harness/profile.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
+import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
 import { runCase, type RepeatOptions } from './run-case.ts';
 import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
@@ -28,15 +30,15 @@ export class TestRunner implements AsyncDisposable {
   readonly profiles: NodeProfiles;
   readonly #target: TestTarget;
   readonly #clusters: ClusterPool;
+  readonly #habits: HabitProbes;
   readonly #disposed = new AbortController();
 
   constructor(target: TestTarget) {
     this.#target = target;
     this.#clusters = new ClusterPool((settings) => target.open(settings));
-    this.profiles = new NodeProfiles(this.#clusters, {
-      stalls: target.stalls,
-      signal: this.#disposed.signal,
-    });
+    const options = { stalls: target.stalls, signal: this.#disposed.signal };
+    this.profiles = new NodeProfiles(this.#clusters, options);
+    this.#habits = new HabitProbes(this.#clusters, options);
   }
 
   /**
@@ -47,18 +49,34 @@ export class TestRunner implements AsyncDisposable {
     testCase: TestCase<Rule>,
     { signal, ...repeat }: RunOptions = {},
   ): Promise<TestResult<Rule>> {
-    if (signal?.aborted === true) return interruptedResult(testCase);
-    const profile = await unlessAborted(this.profileFor(testCase), signal);
+    const profile = await unlessAborted(() => this.profileFor(testCase), signal);
     if (profile === undefined) return interruptedResult(testCase);
     const result = resultIfNotRunnable(testCase, profile);
     if (result !== undefined) return result;
+    const run = (habits: NodeHabits): Promise<TestResult<Rule>> =>
+      this.#runWith(testCase, { profile, habits, signal }, repeat).then((done) =>
+        withOwnTimeouts(done, habits),
+      );
+    const assumed = this.#habits.known;
+    const first = await run(assumed);
+    if (first.outcome === 'passed') return first;
+    const habits = await unlessAborted(() => this.#habits.toExplain(first, profile), signal);
+    if (habits === undefined) return interruptedResult(testCase);
+    return needsRerun(first, assumed, habits) ? run(habits) : first;
+  }
+
+  #runWith<Rule extends CheckName>(
+    testCase: TestCase<Rule>,
+    { profile, habits, signal }: Pick<HarnessOptions, 'profile' | 'habits' | 'signal'>,
+    repeat: RepeatOptions,
+  ): Promise<TestResult<Rule>> {
     const needsOwnSnapshot = profile.commands.hasOwnEntries && needsSnapshot(testCase);
     const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : defaultHarnessSettings.snapshotEntries;
     const settings = { ...defaultHarnessSettings, snapshotEntries, ...testCase.cluster };
     const { labSyncsWrites, stalls } = this.#target;
     return this.#clusters.use(settings, async (cluster) => {
       const own = needsOwnSnapshot ? await this.profiles.inCluster(cluster, settings) : undefined;
-      const options = { cluster, settings, profile: own ?? profile, labSyncsWrites, stalls, signal };
+      const options = { cluster, settings, profile: own ?? profile, habits, labSyncsWrites, stalls, signal };
       return runCase(testCase, options, repeat).catch((error: unknown) => {
         if (signal?.aborted !== true) throw error;
         return interruptedResult(testCase);
@@ -127,14 +145,18 @@ export function resultIfNotRunnable<Rule extends CheckName>(
  * Resolves with the result of `work`, or with undefined as soon as `signal` is aborted. `work` is not
  * cancelled, because other test cases may be waiting for it too.
  */
-async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T | undefined> {
+async function unlessAborted<T>(
+  work: () => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T | undefined> {
+  if (signal?.aborted === true) return undefined;
   let onAbort = (): void => undefined;
   const aborted = new Promise<undefined>((resolve) => {
     onAbort = () => resolve(undefined);
   });
   signal?.addEventListener('abort', onAbort);
   try {
-    return await Promise.race([work, aborted]);
+    return await Promise.race([work(), aborted]);
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }

@@ -12,18 +12,13 @@ import { isAppend, ownConfigurationsIn } from '../harness/calls.ts';
 import * as must from '../harness/must.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
-import { membershipIn } from '../../run/client/cluster-client.ts';
-import { describeVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
+import { confirmConfiguration, pollConfiguration } from '../harness/members.ts';
+import { describeVoters, hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { changesTo, voterConfigOf, type MemberLists } from './configurations.ts';
 import { throwIfFound } from '../harness/outcome.ts';
 import type { CorrectPeers } from './correct-peers.ts';
 import type { Receivers } from './steps.ts';
 
-/**
- * How long to wait for the node to apply a committed configuration. A correct node needs this long only on an
- * overloaded machine.
- */
-const appliedMs = 2_000;
 /** How long to wait for a membership change to complete when the node can reach a majority. */
 const changedMs = 3_000;
 /** The node must report the latest cluster configuration within this time, or the scenario fails. */
@@ -65,8 +60,7 @@ export async function changeByPeer(
     await peers.append([], receivers, configuration);
     const { leader: present = leader } = peers;
     const isKnownToNode = present.isFullyCommitted && peers.isConnected(present.name);
-    if (isKnownToNode && (await reportsVoterConfig(harness, config, appliedMs)))
-      harness.judge.messages.voterConfigs = [config];
+    if (isKnownToNode) await confirmConfiguration(harness, config);
   }
   // A leader that has removed itself steps down.
   const { name } = peers.leader ?? leader;
@@ -131,7 +125,6 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
   const expected = `the voters ${describeVoters(config)}, according to its log`;
   throwIfFound(checkLogMatching(realNode, { kind: 'configuration', isActive }), {
     expected,
-    isTimingIndependent: true,
   });
 }
 
@@ -142,7 +135,7 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
 export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
   const hasLeft = await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs);
   const expected = `only the voters ${voters.join(', ')}`;
-  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected, isTimingIndependent: true });
+  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected });
 }
 
 /**
@@ -158,16 +151,6 @@ export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeer
 
 /** Polls GET /membership, and returns whether the node reports `wanted` within `withinMs`. */
 async function reportsVoterConfig(harness: Harness, wanted: VoterConfig, withinMs: number): Promise<boolean> {
-  const nameOf = ({ voters, outgoing }: VoterConfig): string =>
-    JSON.stringify([voters.toSorted(), outgoing.toSorted()]);
-  const endMs = harness.time.nowMs + withinMs;
-  // Back off exponentially, because frequent polls would flood the transcript.
-  let pauseMs = heartbeatMs;
-  do {
-    const membership = membershipIn(await harness.client.operate('GET', '/membership'));
-    if (membership !== undefined && nameOf(voterConfigOf(membership)) === nameOf(wanted)) return true;
-    if (withinMs > 0) await harness.time.wait(pauseMs);
-    pauseMs *= 2;
-  } while (harness.time.nowMs < endMs);
-  return false;
+  const reported = await pollConfiguration(harness, wanted, withinMs);
+  return reported !== undefined && hasSameVoters(reported, wanted);
 }

@@ -5,6 +5,7 @@
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, logEndIn } from '../harness/calls.ts';
+import { unsupported } from '../harness/members.ts';
 import { Inconclusive, violation } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
@@ -115,7 +116,13 @@ async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promi
     if (peers.leader === undefined) await electAnyone(peers);
     else if (!peers.leader.isReplicated) await peers.append([], 'all');
     // If no peer can be elected, the node has the newest log and there is nothing to replicate.
-    return peers.leader?.isReplicated ?? true;
+    if (peers.leader === undefined || peers.leader.isReplicated) return true;
+    // A node that has committed the whole log may acknowledge nothing but a new entry.
+    const { lastIndex } = peers.leader;
+    if (lastIndex > harness.judge.index.commits.highestIndex) return false;
+    await peers.append(['z'], 'all');
+    // If all recorded writes are used up, the peers cannot try that, so the node is not blamed.
+    return peers.replicator?.leader.lastIndex === lastIndex || peers.replicator?.leader.isReplicated === true;
   });
   // Read while the node is a follower, because it may serve reads itself, with a read index from its leader.
   for (const key of keys) await clients.read({ key });
@@ -141,8 +148,10 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   if (!harness.features.includes('membership')) return;
   const voters = await votersOf(harness);
   const next = voters.includes(newNode) ? voters.filter((node) => node !== newNode) : [...voters, newNode];
-  const changes = async (): Promise<boolean> =>
-    (await harness.client.requestMembers(harness.time.livenessTimeoutMs, next)) === 200;
+  const changes = async (): Promise<boolean> => {
+    const status = await harness.client.requestMembers(harness.time.livenessTimeoutMs, next);
+    return status === 200 || status === unsupported;
+  };
   await mustSucceed(
     harness,
     'leader-serves',
@@ -161,11 +170,12 @@ async function mustSucceed(
   expected: string,
   attempt: () => Promise<boolean>,
 ): Promise<void> {
-  if (await time.succeeds(attempt)) return;
+  const { timeout } = await time.retry(attempt, (isDone) => isDone);
+  if (timeout === undefined) return;
   const seen = `did not happen within ${time.livenessTimeoutMs} ms, although all nodes were connected`;
   throw time.wasOverloaded
     ? new Inconclusive(expected, `it ${seen}`)
-    : violation(expected, `${expected} was required of n1, but ${seen}`, rule);
+    : violation({ timedOut: timeout }, expected, `${expected} was required of n1, but ${seen}`, rule);
 }
 
 /** Asserts that the node, as leader, replicates its log to all voters. */

@@ -16,6 +16,7 @@ import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { ClientHistory } from './client-history.ts';
 import { isVoterIn, voterConfigOf } from './configurations.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
+import { findLostEntry } from '../harness/log-end.ts';
 import { errorFor } from '../harness/outcome.ts';
 import { Replicator } from './replicator.ts';
 import { StalledDisk } from './stalled-disk.ts';
@@ -247,7 +248,7 @@ export class CorrectPeers {
       }
       isWritten = true;
       this.#replicate(leader, receivers);
-      if (this.isConnected(leader.name)) await replicator.catchUp();
+      if (this.isConnected(leader.name)) await this.#catchUp(replicator);
       this.#commit(leader);
       this.harness.judge.throwIfViolated();
       if (leader.isStopped) continue;
@@ -271,6 +272,17 @@ export class CorrectPeers {
     this.disk.onAppended({ index, term: leader.term });
     const end = this.history.invoke(leader.name, { f: 'write', key, value: write.value });
     this.#openWrites.push({ index, term: leader.term, end });
+  }
+
+  /**
+   * A node that rejects every request after an entry that it has acknowledged may have lost that entry. The
+   * leader then steps down, so that the node starts an election. Its vote request shows whether it has.
+   */
+  async #catchUp(replicator: Replicator): Promise<void> {
+    const { leader } = replicator;
+    if ((await replicator.catchUp()) !== 'rejected' || leader.matchIndex === 0) return;
+    this.stepDown(leader, leader.term);
+    await findLostEntry(this.harness);
   }
 
   /** Returns whether the voters that satisfy `isIn` form a quorum in the latest configuration of `peer`. */

@@ -1,25 +1,17 @@
 /**
- * Log replication by a `FakeLeader` that does not know the node's log. As in Raft §5.3, the leader moves
- * `nextIndex` back after each rejection until the logs match, and then sends the remaining entries.
+ * Log replication by a `FakeLeader` that does not know the node's log. The leader sends its entries from one
+ * starting point after another, and then its snapshot, until the node accepts a request.
  */
-import { checkLogSurvivesRestart } from '../../check/invariants/rules/durability.ts';
-import { checkLogMatching } from '../../check/invariants/rules/replication.ts';
 import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { lastIndexIn } from '../harness/calls.ts';
 import { FakeLeader } from '../harness/fake-leader.ts';
 import type { Harness } from '../harness/harness.ts';
-import { errorFor } from '../harness/outcome.ts';
-import { realNode } from '../harness/settings.ts';
+import { startingPoints } from '../harness/starting-points.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
 const responseTimeoutMs = 1_000;
-/**
- * The maximum number of AppendEntries that a fake leader sends to bring the node up to date. This is enough
- * for the longest log in a scenario, because each rejection halves `nextIndex`.
- */
-const attemptsMax = 20;
 
 /** The part of `CorrectPeers` that replication needs. */
 interface ReplicationContext {
@@ -39,10 +31,11 @@ interface ReplicationContext {
 
 export class Replicator {
   readonly leader: FakeLeader;
-  /** Whether the node has restarted during this leader's term. */
-  hasRestarted = false;
   readonly #peers: ReplicationContext;
-  #nextIndex: number;
+  /** The `prevLogIndex` that the leader tries first, as long as the node has acknowledged nothing. */
+  readonly #firstGuess: number;
+  /** The ways to continue that the leader has not tried since the node last acknowledged a new entry. */
+  #untried: (number | 'snapshot')[] = [];
   #installing: Promise<RpcResponse | undefined> | undefined;
   #lastAppend: AppendEntries | undefined;
 
@@ -50,9 +43,9 @@ export class Replicator {
   constructor(peers: ReplicationContext, name: NodeId, term: number) {
     this.#peers = peers;
     const log = peers.harness.peers.follower(name).log.copy();
-    // Any initial `nextIndex` is correct, because rejections move it back.
-    this.#nextIndex =
-      (peers.echoes ? Math.max(log.base.index, Math.ceil(log.last.index / 2)) : log.last.index) + 1;
+    this.#firstGuess = peers.echoes
+      ? Math.max(log.base.index, Math.ceil(log.last.index / 2))
+      : log.last.index;
     this.leader = new FakeLeader(
       peers.harness,
       { name, term, log },
@@ -63,60 +56,62 @@ export class Replicator {
     );
   }
 
-  /** Sends entries until the node has the whole log or stops responding. */
-  async catchUp(): Promise<void> {
-    for (let attempts = 0; attempts < attemptsMax && !this.leader.isStopped; attempts += 1) {
-      if (this.leader.isReplicated || (await this.#send()) === undefined) return;
-    }
-  }
-
-  /** Sends an empty AppendEntries at `nextIndex`, from which the node learns the commit index. */
-  sendCommitIndex(): Promise<RpcResponse | undefined> {
-    return this.#send(0);
-  }
-
-  async #send(count = Infinity): Promise<RpcResponse | undefined> {
+  /**
+   * Sends entries until the node has the whole log, stops responding, or has rejected every possible request.
+   * After a timeout, the next call continues with the next request, because a node may reject one by ignoring it.
+   */
+  async catchUp(): Promise<'rejected' | undefined> {
     const { leader } = this;
-    const previous = this.#nextIndex - 1;
-    if (leader.log.termAt(previous) === undefined) return this.sendSnapshot();
+    while (!leader.isStopped && !leader.isReplicated) {
+      if (this.#untried.length === 0) this.#untried = this.#waysToContinue();
+      const { matchIndex } = leader;
+      const way = this.#untried.shift();
+      const response = await (typeof way === 'number' ? this.#send(way) : this.sendSnapshot());
+      if (leader.matchIndex > matchIndex) this.#untried = [];
+      else if (response?.term !== leader.term) return undefined;
+      else if (this.#untried.length === 0) return response.success === true ? undefined : 'rejected';
+    }
+    return undefined;
+  }
+
+  /**
+   * Every request carries entries, because the response to an empty one means something different in each
+   * implementation. The leader never resends acknowledged entries, which would repair a lost entry unseen.
+   */
+  #waysToContinue(): (number | 'snapshot')[] {
+    const { matchIndex, lastIndex, log } = this.leader;
+    const lowest = Math.max(matchIndex, log.base.index);
+    const first = matchIndex > 0 ? matchIndex : Math.min(this.#firstGuess, lastIndex - 1);
+    const { highestIndex } = this.#peers.harness.judge.index.commits;
+    const likely = [first, Math.floor(first / 2), lowest, highestIndex];
+    const points = startingPoints(lowest, lastIndex - 1, likely);
+    if (log.base.index === 0 || matchIndex > log.base.index) return points;
+    // If the node has acknowledged the snapshot, it may still need it again, or need time to install it.
+    const at = points.indexOf(lowest) + 1;
+    return [...points.slice(0, at), 'snapshot', ...points.slice(Math.max(0, at - 1))];
+  }
+
+  /** Sends an empty AppendEntries, from which the node learns the commit index. */
+  sendCommitIndex(): Promise<RpcResponse | undefined> {
+    return this.#send(this.leader.matchIndex, 0);
+  }
+
+  async #send(previous: number, count = Infinity): Promise<RpcResponse | undefined> {
+    const { leader } = this;
+    if (leader.log.termAt(previous) === undefined) return undefined;
     const request = leader.log.appendOf(leader.term, previous, count, leader.commitIndex);
-    const mustMatch = previous <= leader.matchIndex;
     const response = await this.#peers.call(leader.name, request, responseTimeoutMs);
     if (this.#peers.echoes && this.#lastAppend !== undefined)
       await this.#peers.call(leader.name, this.#lastAppend, responseTimeoutMs);
     this.#lastAppend = request;
     if (response === undefined) return undefined;
     if (response.term > leader.term) this.#peers.stepDown(leader, response.term);
-    if (response.term !== leader.term) return response;
-    if (response.success === true) {
+    else if (response.success === true && request.entries.length > 0) {
       const upTo = Math.min(response.matchIndex ?? lastIndexIn(request), leader.lastIndex);
       this.#peers.disk.onAcknowledged(leader.log, upTo);
       leader.matchIndex = Math.max(leader.matchIndex, upTo);
-      this.#nextIndex = Math.max(this.#nextIndex, leader.matchIndex + 1);
-    } else if (response.success === false && mustMatch) this.#reportRejection(previous);
-    else if (response.success === false && this.#nextIndex === previous + 1) this.#backOff(previous);
+    }
     return response;
-  }
-
-  /**
-   * Records a violation: the node had acknowledged the log up to `index`, but now rejects the entries that
-   * follow.
-   */
-  #reportRejection(index: number): void {
-    const facts = { kind: 'rejected-append', prevLogIndex: index, hasRestarted: this.hasRestarted } as const;
-    const found = checkLogSurvivesRestart(realNode, facts) ?? checkLogMatching(realNode, facts);
-    const expected = 'n1 to accept entries that continue its log';
-    this.#peers.harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
-  }
-
-  /**
-   * Halves `nextIndex` after a rejection. If the leader has a snapshot, `nextIndex` first stops at the entry
-   * just after the snapshot. The leader sends the snapshot only if the node rejects that entry too.
-   */
-  #backOff(previous: number): void {
-    const half = Math.ceil(previous / 2);
-    const base = this.leader.log.base.index;
-    this.#nextIndex = Math.max(this.leader.matchIndex + 1, previous > base ? Math.max(half, base + 1) : half);
   }
 
   /** Sends the leader's snapshot, if it has one. */
@@ -133,7 +128,6 @@ export class Replicator {
     this.#installing = undefined;
     if (response?.term !== leader.term || response.nextOffset !== undefined) return response;
     leader.matchIndex = Math.max(leader.matchIndex, installed.lastIncludedIndex);
-    this.#nextIndex = leader.matchIndex + 1;
     return response;
   }
 }
@@ -144,6 +138,9 @@ export class Replicator {
  */
 export async function sendHeartbeat(peers: ReplicationContext, leader: FakeLeader): Promise<void> {
   if (!peers.isConnected(leader.name)) return;
-  const response = await leader.sendHeartbeat();
+  const { matchIndex, commitIndex } = leader;
+  const commit =
+    peers.harness.habits.trustsLeaderCommit === true ? Math.min(commitIndex, matchIndex) : commitIndex;
+  const response = await leader.send(matchIndex, matchIndex, commit, true);
   if (response !== undefined && response.term > leader.term) peers.stepDown(leader, response.term);
 }

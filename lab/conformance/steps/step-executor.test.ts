@@ -34,7 +34,7 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   ['applies-last-only', 'answers', [write('all', 2)]],
   [
     'never-truncates',
-    'log-matching',
+    'leader-completeness',
     [
       { do: 'connect', to: ['n2'] },
       write('none'),

@@ -48,7 +48,12 @@ export class StepExecutor {
     const anomaly = this.peers.history.findAnomaly();
     if (anomaly === undefined) return;
     judge.transcript.endMs = anomaly.atMs;
-    throw provenViolation('linearizable responses', anomaly.description, 'answers');
+    throw provenViolation(
+      { clientHistory: anomaly.description },
+      'linearizable responses',
+      anomaly.description,
+      'answers',
+    );
   }
 
   async resumeNode(): Promise<void> {
@@ -218,7 +223,6 @@ export class StepExecutor {
     // that was blocked on its disk may run for a moment before dying, and is allowed to respond in that
     // moment.
     this.peers.disk.resume();
-    if (this.peers.replicator !== undefined) this.peers.replicator.hasRestarted = true;
     try {
       await this.harness.restart(power === true ? 'power-cut' : 'kill');
       if (this.hasChangedMembers) await refreshVoterConfigs(this.peers);

@@ -6,12 +6,11 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { listed } from '../../format.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } from './log-loss.ts';
+import { describeLoss, hasLostEntry, type CandidateLog } from './log-loss.ts';
 import { describeEntry, describeLog, violated, type PartialPosition } from './violated.ts';
 
 type LogAfterRestart =
   | CandidateLog
-  | RejectedAppend
   | { readonly kind: 'recovered-length'; readonly lastOnDisk: Position; readonly recoveredLastIndex: number }
   | {
       readonly kind: 'recovered-entry';
@@ -24,8 +23,6 @@ export function checkLogSurvivesRestart(node: NodeId, facts: LogAfterRestart): V
   switch (facts.kind) {
     case 'candidate-log':
       return facts.hasRestarted && hasLostEntry(facts) ? fail(describeLoss(facts)) : undefined;
-    case 'rejected-append':
-      return facts.hasRestarted && facts.prevLogIndex > 0 ? fail(describeLoss(facts)) : undefined;
     case 'recovered-length': {
       const { lastOnDisk, recoveredLastIndex: index } = facts;
       if (index >= lastOnDisk.index) return undefined;

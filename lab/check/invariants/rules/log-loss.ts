@@ -1,7 +1,7 @@
 /**
- * Two kinds of evidence that a node has lost a log entry: its vote request, or its rejection of an
- * AppendEntries. The violated invariant depends on whether the node has restarted, and on whether it was the
- * leader.
+ * The evidence that a node has lost a log entry: its vote request. A rejected AppendEntries is no evidence,
+ * because correct followers also reject requests that they could accept. The violated invariant depends on
+ * whether the node has restarted, and on whether it was the leader.
  */
 import { isUpToDate, type Position } from '../term-log.ts';
 import { describeEntry, describeLog } from './violated.ts';
@@ -21,26 +21,12 @@ export interface CandidateLog {
   readonly hasRestarted: boolean;
 }
 
-/**
- * A follower rejects an AppendEntries request that should have passed the consistency check. It should have
- * passed because the follower had acknowledged the entry at `prevLogIndex`, or because `prevLogIndex` is 0.
- */
-export interface RejectedAppend {
-  readonly kind: 'rejected-append';
-  readonly prevLogIndex: number;
-  readonly hasRestarted: boolean;
-}
-
 export function hasLostEntry({ claimedLast, storedEntry }: CandidateLog): boolean {
   return !isUpToDate(claimedLast, storedEntry);
 }
 
-export function describeLoss(facts: CandidateLog | RejectedAppend): string {
+export function describeLoss(facts: CandidateLog): string {
   const when = facts.hasRestarted ? 'after a restart' : 'later';
-  if (facts.kind === 'rejected-append')
-    return facts.prevLogIndex === 0
-      ? 'rejected an AppendEntries request that starts at the first entry of the log'
-      : `acknowledged entry ${facts.prevLogIndex}, but ${when} rejected an AppendEntries request that follows that entry`;
   const entry = describeEntry(facts.storedEntry);
   const action = facts.wasLeader ? `sent ${entry} as` : `acknowledged ${entry} to`;
   return `${action} the leader of term ${facts.leaderTerm}, but ${when} requested votes with ${describeLog(facts.claimedLast)}`;

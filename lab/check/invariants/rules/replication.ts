@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
-import { describeLoss, hasLostEntry, type CandidateLog, type RejectedAppend } from './log-loss.ts';
+import { describeLoss, hasLostEntry, type CandidateLog } from './log-loss.ts';
 import { describeEntry, describeLog, violated } from './violated.ts';
 
 /**
@@ -34,7 +34,6 @@ function describePredecessors({ entry, previousTerm, other, otherPreviousTerm }:
 
 type MatchingLogs =
   | CandidateLog
-  | RejectedAppend
   /** Two logs, or two messages, have an entry with the same index and term. */
   | (Predecessors & { readonly kind: 'shared-entry'; readonly isSameCommand: boolean })
   /**
@@ -59,8 +58,6 @@ export function checkLogMatching(node: NodeId, facts: MatchingLogs): Violation |
       const isReplaced = facts.claimedLast.index >= facts.storedEntry.index && hasLostEntry(facts);
       return isReplaced && !facts.hasRestarted ? fail(describeLoss(facts)) : undefined;
     }
-    case 'rejected-append':
-      return facts.hasRestarted && facts.prevLogIndex > 0 ? undefined : fail(describeLoss(facts));
     case 'configuration':
       return facts.isActive ? undefined : fail('did not use the latest configuration in its log');
   }

@@ -1,0 +1,77 @@
+/**
+ * Probes for legal habits of a node that the fake peers must adapt to. These probes take seconds, so the runner
+ * uses them only after a test case did not pass.
+ */
+import { waitForElection } from './actions.ts';
+import { isAppend, lastIndexIn } from './calls.ts';
+import { largeValue } from './commands.ts';
+import { lostTo, votesRefused } from './delivery.ts';
+import type { Harness } from './harness.ts';
+import type { HarnessSettings } from './settings.ts';
+
+const timeoutsMeasured = 6;
+/** Timers are coarse, so a timeout counts as configured if it misses the range by at most this much. */
+const toleranceMs = 10;
+
+/**
+ * Returns the shortest and the longest election timeout that the node was seen to use, if the node ignores the
+ * configured range. Returns undefined as soon as one timeout is within that range.
+ */
+export async function ownElectionTimeouts(
+  harness: Harness,
+): Promise<HarnessSettings['electionMs'] | undefined> {
+  const [min, max] = harness.settings.electionMs;
+  // Deny the votes instead of dropping the requests, because a node might wait for the responses.
+  harness.peers.deliveryFilter = votesRefused;
+  const measuredMs: number[] = [];
+  let { term } = await waitForElection(harness);
+  while (measuredMs.length < timeoutsMeasured) {
+    const startMs = harness.time.nowMs;
+    ({ term } = await waitForElection(harness, term));
+    measuredMs.push(Math.round(harness.time.nowMs - startMs));
+    if (measuredMs.every((ms) => ms >= min - toleranceMs && ms <= max + toleranceMs)) {
+      if (measuredMs.length >= timeoutsInRange) return undefined;
+    }
+  }
+  return [Math.min(...measuredMs), Math.max(...measuredMs)];
+}
+
+/** A node with other timeouts hits the configured range now and then, but rarely this often in a row. */
+const timeoutsInRange = 2;
+
+/**
+ * n5 misses `missedEntries` entries, more than most libraries send in one AppendEntries. Of these entries,
+ * `largeEntries` are so large that only a few fit into one message.
+ */
+const [missedEntries, largeEntries] = [200, 24];
+/**
+ * The limit on concurrent writes. With more, some leaders become so overloaded that they lose their lease.
+ */
+const concurrentWrites = 8;
+
+/**
+ * Returns whether the node, as leader, ever sends a leaderCommit that is beyond both the request's last entry
+ * and the entries that the follower has acknowledged. Only such a request makes a follower that adopts
+ * leaderCommit blindly commit a stale entry. So if this implementation never sends one, it may adopt it blindly.
+ * The node must not compact its log during this probe.
+ */
+export async function sendsCommitBeyondEntries(harness: Harness): Promise<boolean> {
+  const { peers } = harness;
+  await harness.electNodeAndCommit();
+  const seen = { isBeyond: false };
+  let filter = lostTo('n5');
+  peers.deliveryFilter = (to, call) => {
+    const acknowledged = peers.follower(to).log.last.index;
+    seen.isBeyond ||= isAppend(call) && call.leaderCommit > Math.max(lastIndexIn(call), acknowledged);
+    return filter(to, call);
+  };
+  const values = Array.from({ length: missedEntries }, (_, at) => (at < largeEntries ? largeValue : 'one'));
+  for (let at = 0; at < values.length && !seen.isBeyond; at += concurrentWrites)
+    await Promise.all(
+      values.slice(at, at + concurrentWrites).map((value) => harness.client.write('x', value)),
+    );
+  const { index } = peers.latestLog.last;
+  filter = lostTo();
+  await harness.time.until('n5 catches up with the log', () => seen.isBeyond || peers.has('n5', index));
+  return seen.isBeyond;
+}

@@ -1,0 +1,53 @@
+/**
+ * Finds out where the node's log ends. A rejected AppendEntries does not show this, because correct followers
+ * also reject requests that they could accept. A vote request does: it must carry the candidate's last entry.
+ */
+import type { Position } from '../../check/invariants/term-log.ts';
+import type { RequestVote } from '../../formats/history/rpc.ts';
+import { isCampaign } from './calls.ts';
+import { ignoreInconclusive, violation } from './outcome.ts';
+import type { FakePeers, HarnessContext } from './peers.ts';
+
+type Context = HarnessContext & { readonly peers: FakePeers };
+
+/** How long `findLostEntry` waits, in maximum election timeouts. A learner never starts an election. */
+const probeTimeouts = 4;
+
+/**
+ * Isolates the node, and waits for its next vote or pre-vote request. No fake leader may be sending
+ * heartbeats. Throws `Inconclusive` if the node starts no election.
+ */
+export function probeLogEnd(
+  { peers, time }: Context,
+  withinMs = time.livenessTimeoutMs,
+): Promise<RequestVote> {
+  const since = peers.received.length;
+  return peers.whileIsolated(() =>
+    time.until('n1 starts an election', () => peers.rpcsSince(since).find(isCampaign), {
+      withinMs,
+      requiredBy: () => 'voters-campaign',
+    }),
+  );
+}
+
+/**
+ * Follows up on rejections that suggest a lost entry. Throws `ViolationError` if the node's next vote request
+ * confirms the loss. Otherwise returns that request, if the node sends one.
+ */
+export async function findLostEntry(harness: Context): Promise<RequestVote | undefined> {
+  const withinMs = probeTimeouts * harness.settings.electionMs[1];
+  const request = await probeLogEnd(harness, withinMs).catch(ignoreInconclusive);
+  harness.judge.throwIfEntryLost(request);
+  return request;
+}
+
+/** Throws `ViolationError` if a vote request shows a log that cannot contain the acknowledged `entry`. */
+export function requireEntry(request: RequestVote, entry: Position, when: string): void {
+  const { lastLogIndex, lastLogTerm } = request;
+  if (lastLogIndex >= entry.index && lastLogTerm >= entry.term) return;
+  throw violation(
+    { sent: request },
+    `a log that contains entry ${entry.index} (term ${entry.term}), which it has acknowledged`,
+    `n1 requested votes with a log that ends at ${lastLogIndex} (term ${lastLogTerm}) ${when}`,
+  );
+}

@@ -1,0 +1,55 @@
+/**
+ * The evidence that a test case needs in order to fail a node. A witness is something that the node did and
+ * that no correct Raft does. A rejection or a missing response is never a witness, because a correct node may
+ * reject or ignore any single request. The types in this file therefore have no way to express one.
+ */
+import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
+import type { Outcome } from '../../run/client/outcome.ts';
+import type { VoterConfig } from '../../check/invariants/quorums.ts';
+
+/** A response in which the node grants a vote, accepts entries, or returns a read index. */
+type Grant = RpcResponse &
+  ({ readonly voteGranted: true } | { readonly success: true } | { readonly index: number });
+
+export function isGrant(response: RpcResponse | undefined): response is Grant {
+  return response?.voteGranted === true || response?.success === true || typeof response?.index === 'number';
+}
+
+/** A response that promises a client that its request took effect (`ok`), or that it never will (`fail`). */
+type DefiniteOutcome = Outcome & { readonly type: 'ok' | 'fail' };
+
+export function isDefinite(outcome: Outcome | undefined): outcome is DefiniteOutcome {
+  return outcome !== undefined && outcome.type !== 'info';
+}
+
+/**
+ * Proof that the harness kept trying for the whole liveness timeout. Only `HarnessTime` creates one. The
+ * private field keeps an object literal from passing for a `Timeout`.
+ */
+export class Timeout {
+  readonly #ms: number;
+
+  constructor(ms: number) {
+    this.#ms = ms;
+  }
+
+  get ms(): number {
+    return this.#ms;
+  }
+}
+
+export type Witness =
+  /** An RPC that the node sent. */
+  | { readonly sent: Call }
+  | { readonly granted: Grant }
+  | { readonly toldClient: DefiniteOutcome }
+  /** Why the responses to clients fit no sequential execution. */
+  | { readonly clientHistory: string }
+  /** The configuration that the node reported as its own. */
+  | { readonly reported: VoterConfig }
+  /** The problem with a message that the node sent. */
+  | { readonly malformed: string }
+  /** The last output of a node that exited. */
+  | { readonly exited: string }
+  /** The node made no progress, although its peers tried everything that Raft allows them. */
+  | { readonly timedOut: Timeout };
