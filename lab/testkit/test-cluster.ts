@@ -89,7 +89,8 @@ export class TestCluster implements AsyncDisposable {
       this.#writes += 1;
       const value = `${key}-${this.#writes}`;
       const { outcome } = await this.client(node).write(key, value);
-      return outcome === 'ok' && { node, value };
+      // A node that has just been deposed can forward the write, so confirm that it still leads.
+      return outcome === 'ok' && (await this.status(node))?.role === 'leader' && { node, value };
     });
   }
 

@@ -10,7 +10,8 @@ export const bridge: Scenario = {
   catches: 'reads-at-followers',
   async run(cluster) {
     const { node: leader } = await cluster.writeAtLeader('x');
-    await cluster.partition('followers:1', { others: leader });
+    const [follower = ''] = cluster.nodes.filter((node) => node !== leader);
+    await cluster.partition(follower, { others: leader });
     const writeAndReadEverywhere = async (): Promise<void> => {
       await cluster.writeAtLeader('x');
       const timeoutMs = 2 * cluster.electionTimeoutMs;

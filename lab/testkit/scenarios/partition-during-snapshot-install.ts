@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { PreconditionError, type Scenario } from '../scenario.ts';
 
 /** The lab tells the nodes to compact their logs every 100 entries, and they may keep another 100. */
@@ -26,8 +26,13 @@ export const partitionDuringSnapshotInstall: Scenario = {
 
     const isolation = await cluster.partition(behind, { cut: 'close' });
     await cluster.writeAtLeader('x');
-    for (let written = 0; written < entriesMissed; written += keys.length)
-      await Promise.all(keys.map((key) => cluster.writeAtLeader(key)));
+    let written = 0;
+    await cluster.waitFor(`${entriesMissed} writes`, async () => {
+      const writer = cluster.client(await cluster.leader());
+      const results = await Promise.all(keys.map((key) => writer.write(key, randomUUID())));
+      written += results.filter(({ outcome }) => outcome === 'ok').length;
+      return written >= entriesMissed;
+    });
     await cluster.injectFault({ kind: 'snapshot', target: `${leader}+${other}` });
     for (const node of [leader, other])
       await cluster.waitFor(

@@ -18,10 +18,11 @@ export const staggeredKills: Scenario = {
     await cluster.partition(left, { others: right });
     await cluster.kill(leader);
     const last = await cluster.kill([left, right]);
-    await Promise.all([first.lift(), last.lift()]);
-    await cluster.sleep(5 * cluster.electionTimeoutMs);
-    await cluster.heal();
-    const { node } = await cluster.writeAtLeader('y');
-    await cluster.client(node).read('x');
+    const restarted = Promise.all([first.lift(), last.lift()]).then(() => true);
+    // Some systems, such as etcd, are not ready until they have a leader. For them the cut must end well within
+    // the 10 s that a node may take to start.
+    const isReady = await Promise.race([restarted, cluster.sleep(5_000)]);
+    if (isReady === true) await cluster.sleep(5 * cluster.electionTimeoutMs);
+    // The lab now heals the link, restarts the leader and reads x.
   },
 };
