@@ -70,14 +70,13 @@ function ungradedTests(
   submission: SubmissionRecord,
   progress: SubmissionProgress,
 ): { readonly part: string; readonly test: Item }[] {
-  const contract = progress.get('contract')?.outcome;
-  if (contract?.verdict !== 'examined') return [];
+  if (progress.get('contract')?.outcome.verdict !== 'examined') return [];
   const { parts } = gradeOf(rubric, submission, progress);
   return rubric.parts.flatMap(({ name, items }, at) => {
     const ungraded = parts[at]?.items.filter(isUngraded).map((item) => item.name) ?? [];
     const tests = items
       .filter((item) => ungraded.includes(item.name))
-      .flatMap((item) => testFor(item, contract.features) ?? []);
+      .flatMap((item) => testFor(item, progress) ?? []);
     return tests.map((test) => ({ part: name, test }));
   });
 }

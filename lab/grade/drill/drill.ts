@@ -126,7 +126,7 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
       const isExamined = progress.has('contract');
       if ((item.kind === 'contract' || !isExamined) && !(await examine(item))) return undefined;
       if (item.kind === 'rules' && lists('rpc')) await runCases(item);
-      const planned = testFor(item, lists('rpc') ? ['rpc'] : []);
+      const planned = testFor(item, progress);
       if (planned?.kind === 'plan') return run(part, { ...planned, seeds: planned.seeds.slice(0, 1) });
       const status = itemStatus(part.name, item, progress);
       if (status.state === 'pending') return undefined;

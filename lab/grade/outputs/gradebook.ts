@@ -13,7 +13,7 @@ export function renderGradebook(grades: readonly Grade[]): string {
     'not graded': ungradedPoints(grade),
     finished: grade.finished ? 'yes' : 'no',
     ...Object.fromEntries(grade.parts.map((part) => [part.name, scoreOf(part)])),
-    note: grade.blocker?.why ?? describeSkips([grade]).join(' '),
+    note: grade.blocker?.why ?? [...describeSkips([grade]), ...grade.byClusterRuns].join(' '),
     digest: grade.digest,
   }));
   return stringify(rows, {

@@ -3,8 +3,9 @@
  */
 import type { SubmissionProgress } from '../work/job.ts';
 import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
+import { isCourse } from '../disk-fault-items.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
-import { itemStatus, type ItemStatus } from './item-status.ts';
+import { itemStatus, skippedStatus, testFor, type ItemStatus } from './item-status.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =
@@ -21,14 +22,17 @@ export type ItemGrade = PartGrade['items'][number];
 export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
   const blocker = findBlocker(submission, progress);
   const parts = rubric.parts.map((part) => partGrade(part, submission, progress, blocker));
+  const byClusterRuns = blocker === undefined ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
   return {
     id: submission.id,
     name: nameOf(submission),
     digest: submission.digest,
-    /** If the submission contained several Raft implementations, these notes say which one was graded. */
-    selection: submission.selection ?? [],
+    /** Notes on what was graded: which of several Raft implementations, and `byClusterRuns`. */
+    selection: [...(submission.selection ?? []), ...byClusterRuns],
+    /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
+    byClusterRuns,
     earned: sum(({ earned }) => earned),
     /** The maximum score, excluding the rubric items that could not be graded. */
     maximum: sum(({ maximum }) => maximum),
@@ -43,6 +47,28 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     /** The largest factor by which this submission's time limits were extended for a slow machine. */
     widening: Math.max(1, ...[...progress.values()].map(({ widening }) => widening)),
   };
+}
+
+const unmapped = 'the lab cannot map all messages of this Raft to Figure 2 of the paper';
+
+function describeFallback(
+  rubric: Rubric,
+  submission: SubmissionRecord,
+  progress: SubmissionProgress,
+): string[] {
+  if (!isCourse(submission) || progress.get('contract')?.outcome.verdict !== 'examined') return [];
+  const names = rubric.parts
+    .filter(({ name }) => isAttempted(submission, name))
+    .flatMap(({ name, items }) =>
+      items
+        .filter((item) => item.kind === 'rules' && testFor(item, progress)?.kind === 'plan')
+        .filter((item) => itemStatus(name, item, progress).state !== 'unsupported')
+        .map((item) => `${name}/${item.name}`),
+    );
+  if (names.length === 0) return [];
+  return [
+    `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped}, or a test case was inconclusive; "raft-lab rules --course" shows which.`,
+  ];
 }
 
 function partGrade(
@@ -63,7 +89,11 @@ function partGrade(
     // results.
     const isExamined = item.kind === 'contract' && progress.get('contract')?.outcome.verdict === 'examined';
     if (blocker !== undefined && !isExamined) return { state: 'out-of-reach', why: blocker.why };
-    return itemStatus(part.name, item, progress);
+    const status = itemStatus(part.name, item, progress);
+    // A student's raft.go lacks `rpc` only because the lab cannot map its messages. That must cost no points.
+    if (status.state === 'unsupported' && isCourse(submission) && testFor(item, progress) === undefined)
+      return skippedStatus({ reason: unmapped, remedy: 'In the rubric, give the item a plan.' });
+    return status;
   };
   const items = part.items.map((item) => {
     const status = statusOf(item);

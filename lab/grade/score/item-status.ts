@@ -45,7 +45,7 @@ export function itemStatus(part: string, item: Item, progress: SubmissionProgres
     const itemChecks = checks.filter(({ section }) => item.sections.includes(section));
     return checksStatus(itemChecks, describeFailedChecks);
   }
-  const test = testFor(item, features);
+  const test = testFor(item, progress);
   const missingFeatures = test?.needs.filter((feature) => !features.includes(feature)) ?? ['rpc'];
   if (test === undefined || missingFeatures.length > 0) return unsupported(missingFeatures);
   return test.kind === 'rules' ? rulesStatus(test, progress) : planStatus(part, test, progress);
@@ -54,10 +54,20 @@ export function itemStatus(part: string, item: Item, progress: SubmissionProgres
 /**
  * Returns the test that grades a rubric item. This is normally the item itself. But conformance tests need
  * the `rpc` feature. For a node without that feature, the result is the item's fallback plan, or undefined if
- * the item has none.
+ * the item has none. The plan also decides if no test case failed, but some gave no result for a student's
+ * raft.go.
  */
-export function testFor<I extends Item>(item: I, features: readonly string[]): I | PlanItem | undefined {
-  return item.kind === 'rules' && !features.includes('rpc') ? item.otherwise : item;
+export function testFor<I extends Item>(item: I, progress: SubmissionProgress): I | PlanItem | undefined {
+  if (item.kind !== 'rules') return item;
+  const contract = progress.get('contract')?.outcome;
+  if (contract?.verdict !== 'examined' || !contract.features.includes('rpc')) return item.otherwise;
+  const rules = finalOutcome(progress, 'rules');
+  const checks = rules?.verdict === 'examined' ? rules.checks : [];
+  const own = checks.filter(({ check }) => item.questions.includes(check));
+  const needsRun =
+    own.some(({ cause }) => cause === 'unmapped' || cause === 'unexplained') &&
+    own.every(({ outcome }) => outcome !== 'fail');
+  return needsRun ? (item.otherwise ?? item) : item;
 }
 
 function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus {
@@ -109,7 +119,7 @@ function checksStatus(
       state: 'not-graded',
       why: `${byLab.check} was inconclusive: ${byLab.text}`,
     };
-  const blocked = untried.filter(({ cause }) => cause === 'earlier-failure');
+  const blocked = untried.filter(({ cause }) => cause === 'earlier-failure' || cause === 'unexplained');
   if (blocked.length > 0 && byLab === undefined)
     return {
       state: 'lost',
@@ -128,7 +138,7 @@ function checksStatus(
   return { state: 'earned', shown: [{ ...noEvidence, examined }] };
 }
 
-function skippedStatus(skipped: JobSkip): ItemStatus {
+export function skippedStatus(skipped: JobSkip): ItemStatus {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
 }
 

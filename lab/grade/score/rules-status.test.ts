@@ -26,9 +26,9 @@ const withoutPlan = rubricWith(alone);
  * Returns results for two test cases. `one-vote` belongs to the rubric item, and has the given outcome.
  * `other` does not belong to the item, and fails.
  */
-const casesOutcome = (outcome: CheckResult['outcome']): JobOutcome => {
+const casesOutcome = (outcome: CheckResult['outcome'], why = 'earlier-failure'): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
-  const cause = outcome === 'not-tried' ? { cause: 'earlier-failure' } : {};
+  const cause = outcome === 'not-tried' ? { cause: why } : {};
   return {
     verdict: 'examined',
     features: [],
@@ -91,5 +91,32 @@ describe('a node that does not list rpc', () => {
     expect(next(withoutPlan, withoutRpc)).toBeUndefined();
     const why: unknown = expect.stringContaining('"rpc"');
     expect(status(withoutPlan, withoutRpc)).toMatchObject({ state: 'unsupported', why });
+  });
+});
+
+describe('a student’s raft.go', () => {
+  const grade = (rubric: Rubric, outcomes: Outcomes) =>
+    gradeOf(rubric, submission({ course: '.' }), progress(outcomes));
+
+  test.each([
+    ['cannot be mapped at all', withoutRpc],
+    ['has a message that cannot be mapped', { ...withRpc, rules: casesOutcome('not-tried', 'unmapped') }],
+    ['leaves a test case inconclusive', { ...withRpc, rules: casesOutcome('not-tried', 'unexplained') }],
+  ])('is graded by the plan if it %s, and the grade says so', (_, outcomes) => {
+    expect(next(withPlan, outcomes)).toBe('reads/deposed/1');
+    const runs = Object.fromEntries(planned.seeds.map((seed) => [`reads/deposed/${seed}`, pass]));
+    expect(grade(withPlan, { ...outcomes, ...runs })).toMatchObject({
+      earned: planned.points,
+      selection: [expect.stringContaining('reads/deposed')],
+    });
+    expect(grade(withPlan, { ...outcomes, 'reads/deposed/1': fail }).earned).toBe(0);
+  });
+
+  test('has no such note if its test cases ran', () => {
+    expect(grade(withPlan, { ...withRpc, rules: casesOutcome('pass') }).selection).toEqual([]);
+  });
+
+  test('loses nothing for an item without a plan if it cannot be mapped', () => {
+    expect(grade(withoutPlan, withoutRpc)).toMatchObject({ earned: 0, maximum: 0 });
   });
 });

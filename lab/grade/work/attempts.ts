@@ -51,5 +51,5 @@ function weightOf(check: CheckResult): number {
 
 /** Returns whether the lab or its machine prevented the check from reaching a result. */
 export function isOpen({ cause, skipped }: CheckResult): boolean {
-  return cause === 'lab' || skipped !== undefined;
+  return cause === 'lab' || (skipped !== undefined && cause !== 'unmapped');
 }

@@ -27,12 +27,12 @@ export async function runConformanceJob(
   const checks: CheckResult[] = [];
   try {
     for await (const result of testNode(node, { cases: chosen, signal, readyTimeoutMs }))
-      checks.push(toCheckResult(result));
+      checks.push(toCheckResult(result, node));
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     const text = renderNotTestable(error);
     const left = chosen.filter(({ name }) => !checks.some(({ check }) => check === name));
-    checks.push(...left.map((testCase) => notTried(testCase, causeOf(error), text)));
+    checks.push(...left.map((testCase) => notTried(testCase, causeOf(error, node), text)));
   }
   // Sort the results into the order of the test suite, which tests basic behaviour first. The first failure
   // shown is then the likely cause of the others.
@@ -41,7 +41,7 @@ export async function runConformanceJob(
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }
 
-function toCheckResult(result: TestResult): CheckResult {
+function toCheckResult(result: TestResult, node: NodeUnderTest): CheckResult {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
@@ -65,7 +65,7 @@ function toCheckResult(result: TestResult): CheckResult {
       return { ...aboutOf(testCase), section: rule, outcome: 'fail', seen, text: lines.join('\n') };
     }
     case 'inconclusive':
-      return notTried(testCase, causeOf(result), `Inconclusive: ${describeInconclusive(result)}`);
+      return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
   }
 }
 
@@ -80,9 +80,12 @@ function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''
 
 /**
  * Blames the lab for an inconclusive test if the machine was overloaded, so that the student loses no points.
+ * For a student's raft.go the cause is `unexplained`, because the lab's translation of the messages may be at
+ * fault. The item's plan then decides (`testFor`).
  */
-function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }): string {
-  return wasOverloaded ? 'lab' : 'earlier-failure';
+function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: NodeUnderTest): string {
+  if (wasOverloaded) return 'lab';
+  return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
 }
 
 function notTried(testCase: TestCase, cause: string, text: string): CheckResult {
