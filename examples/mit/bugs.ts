@@ -1,10 +1,6 @@
 /** Bugs seen in students' solutions, each as a small patch to the correct solution in this folder. */
 
-export interface Bug {
-  /** The file to patch. Each change replaces the first occurrence of `from` with `to`. */
-  readonly file: string;
-  readonly changes: readonly (readonly [from: string, to: string])[];
-}
+import { leaderTrustsLastIndex, replyWithLastIndex, type Patch } from './quirks.ts';
 
 export const bugs = {
   'vote-not-saved': {
@@ -72,6 +68,8 @@ export const bugs = {
     file: 'raft.go',
     changes: [['\t\trf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()\n', '\t\tapplyCh <- message\n']],
   },
+  /** The follower acknowledges the end of its own log, and the leader takes that as the match index. */
+  'acknowledges-own-log': { file: 'replication.go', changes: [...replyWithLastIndex, leaderTrustsLastIndex] },
   'applies-twice': {
     file: 'raft.go',
     changes: [['\t\tapplyCh <- message\n', '\t\tapplyCh <- message\n\t\tapplyCh <- message\n']],
@@ -96,4 +94,4 @@ export const bugs = {
       ],
     ],
   },
-} as const satisfies Readonly<Record<string, Bug>>;
+} as const satisfies Readonly<Record<string, Patch>>;

@@ -56,12 +56,15 @@ function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
   });
 }
 
+interface CaseResult {
+  readonly outcome: string;
+  readonly isAdvice?: boolean;
+  readonly skipCause?: string;
+}
+
 async function runSuite(folder: string, ...args: readonly string[]) {
   const { code, stdout } = await raftLab('rules', '--course', folder, '--json', ...args);
-  const json = JSON.parse(stdout) as {
-    readonly answers: readonly { readonly outcome: string; readonly isAdvice?: boolean }[];
-  };
-  return { code, results: json.answers };
+  return { code, results: (JSON.parse(stdout) as { readonly answers: readonly CaseResult[] }).answers };
 }
 
 describe.each(skeletonYears)('the skeleton of %i', (year) => {
@@ -79,11 +82,39 @@ describe.each(skeletonYears)('the skeleton of %i', (year) => {
   });
 });
 
+describe('a correct solution', () => {
+  testWithGo('with unusual fields and files passes without hints', async () => {
+    const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
+    for (const name of ['one-vote', 'acknowledges-what-came', 'snapshot-brings-state'])
+      expect(await runSuite(folder, '--only', name)).toMatchObject({
+        code: 0,
+        results: [{ outcome: 'kept' }],
+      });
+  });
+
+  testWithGo('with an unknown field skips only the test cases that need it', async () => {
+    const folder = await writeSolution(join(directory, 'checksum'), { quirk: 'snapshot-with-checksum' });
+    const { code, results } = await runSuite(folder, '--only', '7');
+    expect(code).toBe(0);
+    expect(results).toContainEqual(expect.objectContaining({ outcome: 'kept' }));
+    expect(results).toContainEqual(expect.objectContaining({ skipCause: 'unmapped' }));
+  });
+
+  testWithGo('whose messages cannot be mapped earns its points in cluster runs', async () => {
+    const folder = await writeSolution(join(directory, 'unreadable'), { quirk: 'unreadable' });
+    expect((await raftLab('rules', '--course', folder)).stderr).toMatch(
+      /^\s*AppendEntriesArgs\.Epoch: TODO # term,/m,
+    );
+    expect(await raftLab('drill', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
+  });
+});
+
 type BugName = keyof typeof bugs;
 
 /** For each bug, the conformance test case that fails and the rule that it reports. */
 const foundBySuite: Partial<Record<BugName, readonly [testCase: string, rule: string]>> = {
   'vote-not-saved': ['vote-survives-restart', 'votes-remembered'],
+  'acknowledges-own-log': ['acknowledges-what-came', 'acknowledges-the-leaders'],
   'late-append-cuts': ['late-append-deletes-nothing', 'truncates-conflicts-only'],
   'snapshot-deletes-what-follows': ['entries-behind-snapshot-stay', 'truncates-conflicts-only'],
   'catches-up-with-next-write': ['lagging-follower-brought-back', 'snapshot-sent'],

@@ -1,7 +1,8 @@
-/** Writes the sample solution into a folder in the layout of a given course year, optionally with a bug. */
+/** Writes the sample solution into a folder in the layout of a given course year, optionally with a bug or quirk. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { bugs, type Bug } from './bugs.ts';
+import { bugs } from './bugs.ts';
+import { quirks, type Patch } from './quirks.ts';
 
 /**
  * The years in which the course's skeleton code changed its layout. The 2018 skeleton uses GOPATH packages.
@@ -13,6 +14,7 @@ export const skeletonYears = [2018, 2021, 2025] as const;
 interface SolutionOptions {
   readonly year?: (typeof skeletonYears)[number];
   readonly bug?: keyof typeof bugs;
+  readonly quirk?: keyof typeof quirks;
 }
 
 const parts = ['raft.go', 'election.go', 'replication.go', 'snapshot.go'];
@@ -40,11 +42,12 @@ func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool {
 /** Writes the solution's files under `folder`, and returns the directory that contains `raft.go`. */
 export async function writeSolution(
   folder: string,
-  { year = 2025, bug }: SolutionOptions = {},
+  { year = 2025, bug, quirk }: SolutionOptions = {},
 ): Promise<string> {
   const files = new Map<string, string>();
   for (const name of parts) files.set(name, await readFile(join(import.meta.dirname, name), 'utf8'));
-  if (bug !== undefined) injectBug(bugs[bug], files);
+  if (bug !== undefined) applyPatch(bugs[bug], files);
+  for (const patch of quirk === undefined ? [] : quirks[quirk]) applyPatch(patch, files);
 
   const raft = year === 2025 ? 'src/raft1' : 'src/raft';
   const output = new Map([...files].map(([name, text]) => [`${raft}/${name}`, forYear(year, name, text)]));
@@ -57,7 +60,7 @@ export async function writeSolution(
   return join(folder, raft);
 }
 
-function injectBug({ file, changes }: Bug, files: Map<string, string>): void {
+function applyPatch({ file, changes }: Patch, files: Map<string, string>): void {
   for (const [from, to] of changes) {
     const text = files.get(file) ?? '';
     if (!text.includes(from)) throw new Error(`${file} no longer has: ${from}`);

@@ -83,11 +83,23 @@ testWithGo(
 
 /**
  * Unusual but legal behaviours that the lab must not report as bugs. Each entry has a name, a text in
- * raft.go, and the replacement for that text. The last field selects the test cases to run, by section of the
- * Raft paper.
+ * raft.go, and the replacement for that text. The last field selects the test cases to run, by name or by
+ * section of the Raft paper.
  */
 const quirks = [
   ['a response with a higher term does not set Reject', ', Reject: isOld}', '}', '5.1'],
+  [
+    'an append that begins below the commit index is answered with that index',
+    '\t\t// Entries in the snapshot are',
+    '\t\tif m.Index < r.RaftLog.committed {\n\t\t\tresponse.Index = r.RaftLog.committed\n\t\t\treturn\n\t\t}\n\t\t// Entries in the snapshot are',
+    'deposed-leader-appends-nothing',
+  ],
+  [
+    'an earlier leader gets an empty response',
+    'r.send(response)',
+    'r.send(response)\n\t\tif own := &r.msgs[len(r.msgs)-1]; isOld {\n\t\t\town.Term, own.Reject = m.Term, false\n\t\t}',
+    'old-leader-refused',
+  ],
   ['entries are sent twice', 'append(message.Entries, &own)', 'append(message.Entries, &own, &own)', '5.3'],
   [
     'a snapshot gets no response',

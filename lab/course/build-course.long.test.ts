@@ -9,14 +9,15 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { runConformanceTests } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
-import { whyNotReadable } from './choose-node.ts';
 import { goCaches } from './go-environment.ts';
+import { describeMapping, readHints, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/course did not run. They need Go.\n\n');
 
 const sample = join(import.meta.dirname, '../../examples/mit');
+const fullyMapped = { fatal: [], partial: [] };
 const minutes = 60_000;
 
 (hasGo ? describe : describe.skip)('with Go', () => {
@@ -60,20 +61,27 @@ const minutes = 60_000;
     async () => {
       const before = await readdir(folder);
       await buildCourse(folder, program);
-      expect(await whyNotReadable(program)).toEqual([]);
+      expect(await readMapping(program)).toMatchObject(fullyMapped);
       expect(await readdir(folder)).toEqual(before);
     },
     5 * minutes,
   );
 
   test(
-    'reports an unrecognised field until a hint maps it',
+    'prints a hint file for an unrecognised field, which maps it once it is filled in',
     async () => {
-      await change('CandidateId', 'Applicant');
+      await change('LastLogTerm', 'Epoch');
       await buildCourse(folder, program);
-      expect(await whyNotReadable(program)).toEqual([expect.stringContaining('RequestVoteArgs.Applicant')]);
-      await buildCourse(folder, program, { hints: { 'RequestVoteArgs.Applicant': 'from' } });
-      expect(await whyNotReadable(program)).toEqual([]);
+      const mapping = await readMapping(program);
+      expect(mapping.fatal).toEqual([expect.stringContaining('lastLogTerm')]);
+      const lines = describeMapping(mapping, {}).split('\n');
+      const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, ignored';
+      expect(lines).toContain(line);
+      const file = join(home, 'hints.yaml');
+      const printed = lines.slice(lines.lastIndexOf('')).join('\n');
+      await writeFile(file, printed.replace(line, line.replace('TODO', 'lastLogTerm')));
+      await buildCourse(folder, program, { hints: await readHints(file) });
+      expect(await readMapping(program)).toMatchObject(fullyMapped);
     },
     5 * minutes,
   );

@@ -65,7 +65,10 @@ export async function buildCourse(
         },
       );
     let { code, stderr } = await build('0');
-    if (code !== 0 && stderr.includes(needsC)) ({ code, stderr } = await build('1'));
+    if (code !== 0 && stderr.includes(needsC)) {
+      if (process.platform !== 'linux') throw new LabError('environment', whyNoCrossBuild(course, stderr));
+      ({ code, stderr } = await build('1'));
+    }
     if (code !== 0 && missingModules.test(stderr))
       throw new LabError('environment', howToGetModules(course, stderr));
     const problem = code === 0 ? undefined : whyGoFailed(stderr || '"go build" failed without a message');
@@ -78,6 +81,11 @@ export async function buildCourse(
 }
 
 const listFile = 'overlay.json';
+
+/** @param stderr Go's output, which lists the chain of imports that leads to the package with C code */
+function whyNoCrossBuild({ folder }: CourseFolder, stderr: string): string {
+  return `${folder} imports a package that contains C code, which cannot be compiled for Linux on this system. Run the lab on Linux, or remove the import from your raft package:\n\n${stderr.trim()}\n`;
+}
 
 function howToGetModules({ folder, root }: CourseFolder, stderr: string): string {
   const raft = `./${relative(root, folder)}`;

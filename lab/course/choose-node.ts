@@ -2,22 +2,18 @@
  * Chooses the cluster for the node under test. With `--course`, builds the student's folder into a program
  * first.
  */
-import { execFile } from 'node:child_process';
-import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, dirname } from 'node:path';
-import { promisify } from 'node:util';
-import { parse } from 'yaml';
-import * as z from 'zod';
+import { join } from 'node:path';
 import { chooseCluster, type ChosenCluster, type NodeChoice } from '../cluster/choose-cluster.ts';
 import { Watchdog } from '../cluster/watchdog/watchdog.ts';
-import { LabError, usage, messageOf } from '../support/lab-error.ts';
+import { LabError, usage } from '../support/lab-error.ts';
 import { buildCourse } from './build-course.ts';
-import type { Hints } from './overlay.ts';
+import { describeMapping, readHints, readMapping } from './mapping.ts';
 
 export interface ChosenNode extends ChosenCluster {
-  /** The reasons why the lab cannot interpret the messages of a student's raft.go; empty if it can. */
-  readonly unread: readonly string[];
+  /** Why the lab cannot interpret the messages of a student's raft.go, and what to do. Unset if it can. */
+  readonly unmapped?: string | undefined;
   /**
    * True for a student's raft.go. Such code saves its state through the lab's `Persister`, which flushes
    * every write.
@@ -44,7 +40,7 @@ export async function chooseNode(
   if (course === undefined) {
     if (hint !== undefined)
       throw usage('--hint requires --course: it maps the message fields of the Raft in that folder.');
-    return { ...(await chooseCluster(choice, logLine)), unread: [] };
+    return chooseCluster(choice, logLine);
   }
   rejectOtherNodeFlags(choice);
   requireImageIfNeeded(choice);
@@ -53,12 +49,13 @@ export async function chooseNode(
   const program = join(directory, 'node');
   using _ = reportProgress(logLine, `Building ${course}`);
   await buildCourse(course, program, { hints, signal });
-  const unread = await whyNotReadable(program);
+  const mapping = await readMapping(program);
+  if (mapping.fatal.length === 0 && mapping.partial.length > 0) logLine(describeMapping(mapping, hints));
   const cmd = [choice.image === undefined ? program : './node'] as const;
   return {
     ...(await chooseCluster({ ...others, cmd, directory }, logLine)),
     name: 'course',
-    unread,
+    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, hints) : undefined,
     labSyncsWrites: true,
   };
 }
@@ -66,12 +63,8 @@ export async function chooseNode(
 /**
  * Throws a usage error that explains `--hint` if the conformance tests cannot interpret the node's messages.
  */
-export function requireReadable({ unread }: Pick<ChosenNode, 'unread'>): void {
-  if (unread.length === 0) return;
-  const field = unread.map((line) => /\b\w+\.\w+/.exec(line)?.[0]).find((name) => name !== undefined);
-  throw usage(
-    `The conformance tests cannot run, because the messages of this Raft could not be mapped to Figure 2 of the paper:\n${unread.map((line) => `  - ${line}\n`).join('')}\nMap each such field in a YAML file, and pass the file with --hint. For example:\n  ${field ?? 'AppendEntriesArgs.Foo'}: prevLogTerm   # or "ignored", if your handlers work without the field\n`,
-  );
+export function requireReadable({ unmapped }: Pick<ChosenNode, 'unmapped'>): void {
+  if (unmapped !== undefined) throw usage(`${unmapped}\n`);
 }
 
 function rejectOtherNodeFlags({ cmd, mutant, variant, adapter }: NodeChoice): void {
@@ -114,50 +107,4 @@ function reportProgress(logLine: (line: string) => void, what: string): Disposab
     progressIntervalMs,
   );
   return { [Symbol.dispose]: () => clearInterval(timer) };
-}
-
-const hintsSchema = z.record(z.string().regex(/^\w+\.\w+$/), z.string().regex(/^\w+$/));
-
-/**
- * Reads the `--hint` file, which maps a student's message fields to those of Figure 2 of the Raft paper.
- * Example: `AppendEntriesArgs.Foo: prevLogTerm`.
- */
-async function readHints(file: string): Promise<Hints> {
-  try {
-    return hintsSchema.parse(parse(await readFile(file, 'utf8')));
-  } catch (error) {
-    const why = error instanceof z.ZodError ? '' : ` (${messageOf(error)})`;
-    throw usage(
-      `--hint ${file} is invalid${why}. Write one line per field, such as "AppendEntriesArgs.Foo: prevLogTerm".`,
-    );
-  }
-}
-
-const run = promisify(execFile);
-const timeoutMs = 20_000;
-
-/**
- * Asks the program built from a student's raft.go whether the lab can interpret the student's RPC types.
- * Returns the problems, or an empty list if there are none.
- *
- * On systems other than Linux the program cannot run outside a container, so the list is always empty. Any
- * problems then appear in the node's log.
- */
-export async function whyNotReadable(program: string): Promise<readonly string[]> {
-  if (process.platform !== 'linux') return [];
-  const data = await mkdtemp(join(dirname(program), 'data-'));
-  try {
-    const env = { ...process.env, RAFT_DATA: data };
-    await run(program, ['learn'], { env, timeout: timeoutMs, killSignal: 'SIGKILL' });
-    const learned = JSON.parse(await readFile(join(data, 'learned.json'), 'utf8')) as {
-      readonly Unread: readonly string[];
-    };
-    return learned.Unread;
-  } catch {
-    // The student's `Make` panicked or hung. Ignore that here, because the test run reports it in more
-    // detail.
-    return [];
-  } finally {
-    await rm(data, { recursive: true, force: true });
-  }
 }

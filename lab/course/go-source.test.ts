@@ -1,11 +1,13 @@
 import { expect, test } from '@jest/globals';
 import {
-  constantsOf,
+  identifiersIn,
   importsOf,
   hasEmptyBody,
+  onlyPrintedNames,
   packageOf,
   withImports,
   withoutPersister,
+  withoutUnusedCode,
 } from './go-source.ts';
 
 const file = `// import "not/this"
@@ -59,7 +61,7 @@ test('a comment marker inside a string does not start a comment', () => {
 test('an aliased import that only Persister used becomes a blank import', () => {
   const text =
     'package raft\nimport (s "sync"; b "bytes")\ntype Persister struct { s.Mutex }\nvar x b.Buffer\n';
-  expect(withoutPersister(text)).toContain('import (_ "sync"; b "bytes")');
+  expect(withoutPersister(text)).toContain('import (_ "os"; b "bytes")');
 });
 
 test('rewrites an import path, and changes nothing else', () => {
@@ -67,11 +69,36 @@ test('rewrites an import path, and changes nothing else', () => {
   expect(renamed).toBe(file.replace('rpc "../labrpc"', 'rpc "course/labrpc"'));
 });
 
-test('reduces a file to its constants', () => {
-  const constants = constantsOf(file);
-  expect(constants).toContain('const Debug = 0\n');
-  expect(constants).toContain('\tLast\n)');
-  expect(constants).not.toContain('func');
+test('a tester file keeps what the Raft uses, on its original lines', () => {
+  const tester = `package raft
+import ("testing"; "time"; "6.5840/labrpc"; "6.5840/tester1")
+var ( // added by the student
+	floor, jitter = 300, 150
+)
+func randomTimeout() time.Duration { return time.Duration(floor) }
+type clock struct{}
+func (clock) now() {}
+func (rf *Raft) dump() { _ = clock{} }
+type config struct { net *labrpc.Network }
+func (cfg *config) crash() { tester.Crash() }
+func make_config(t *testing.T) *config { return nil }
+func unused() {}
+`;
+  const raft = 'package raft\nfunc Make() { config := randomTimeout(); config.unused() }\n';
+  const lines = tester.split('\n');
+  expect(withoutUnusedCode([tester], ['Raft', ...identifiersIn(raft)])[0]?.split('\n')).toEqual([
+    lines[0],
+    'import (_ "os"; "time"; _ "os"; _ "os")',
+    ...lines.slice(2, 9),
+    ...lines.slice(9).map(() => ''),
+  ]);
+});
+
+test('finds the fields that are only printed or assigned', () => {
+  const code = `debugLog(topic, "%v %v", args.Trace, rf.at(args.Nested))
+args.Sent = now(); appendLog(args.Entries); if args.Flag == true {}
+log("x", func() { use(args.Inner) })`;
+  expect(onlyPrintedNames([code])).toEqual(['Trace', 'Sent']);
 });
 
 test('a method that contains only comments counts as not implemented', () => {
@@ -106,7 +133,7 @@ func (ps *Persister) SaveRaftState(state []byte) {
   expect(rest).toHaveLength(text.split('\n').length);
   expect(rest.filter((line) => line !== '')).toEqual([
     'package raft',
-    'import _ "sync"',
+    'import _ "os"',
     'import "bytes"',
     'func (rf *Raft) persist() {',
     '	state := new(bytes.Buffer)',

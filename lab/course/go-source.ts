@@ -1,4 +1,4 @@
-/** A minimal parser for students' Go files. It recognises imports, constants and empty methods. */
+/** A minimal parser for students' Go files. It recognises imports, top-level declarations and empty methods. */
 
 export interface Import {
   readonly path: string;
@@ -39,7 +39,7 @@ export function importsOf(text: string): Import[] {
   return imports;
 }
 
-function withoutComments(text: string): string {
+export function withoutComments(text: string): string {
   return text.replaceAll(token, (found) => (isComment(found) ? found.replaceAll(/[^\n]+/g, ' ') : found));
 }
 
@@ -56,42 +56,147 @@ export function packageOf(text: string): string {
   return keyword?.name === 'package' && name !== undefined ? name.name : 'raft';
 }
 
-/**
- * Returns a Go file with only the constants of `text`. The build uses such files in place of the course's
- * tester files, because some students' code refers to the tester's constants.
- */
-export function constantsOf(text: string): string {
-  const constants = withoutComments(text).match(/^const\s+(?:\([^]*?^\)|.*$)/gm) ?? [];
-  return [`package ${packageOf(text)}`, 'import "time"', 'var _ time.Duration', ...constants, ''].join(
-    '\n\n',
-  );
+interface Declaration {
+  readonly start: number;
+  readonly end: number;
+  /** The names that it declares. For a method, the name of its receiver's type. */
+  readonly names: readonly string[];
+  readonly code: string;
+}
+
+const keywords = new Set(['func', 'type', 'var', 'const']);
+
+/** Returns the top-level declarations other than imports. Each one extends to the start of the next. */
+function declarationsOf(text: string): Declaration[] {
+  const starts: number[] = [];
+  let depth = 0;
+  for (const { name, at } of tokensOf(text)) {
+    if (depth === 0 && keywords.has(name) && /(?:^|\n)[ \t]*$/.test(text.slice(Math.max(0, at - 80), at)))
+      starts.push(at);
+    depth += Number('({['.includes(name)) - Number(')}]'.includes(name));
+  }
+  return starts.map((start, index) => {
+    const end = starts[index + 1] ?? text.length;
+    const code = withoutComments(text.slice(start, end));
+    const receiver = /^func\s*\((?:\s*\w+[\s*])?[\s*]*(\w+)/.exec(code)?.[1];
+    const lists = /^(?:type|var|const)\s*\(/.test(code)
+      ? code.matchAll(/^[ \t]+(\w+(?:\s*,\s*\w+)*)/gm)
+      : code.matchAll(/^\w+\s+(\w+(?:\s*,\s*\w+)*)/g);
+    const names = [...lists].flatMap(([, list = '']) => list.split(/\s*,\s*/));
+    return { start, end, code, names: receiver === undefined ? names : [receiver] };
+  });
+}
+
+/** Returns the identifiers in the code, except those after a dot, which name fields and methods. */
+export function identifiersIn(text: string): string[] {
+  const tokens = [...tokensOf(text)].map(({ name }) => name);
+  return tokens.filter((name, at) => /^[\p{L}_]/u.test(name) && tokens[at - 1] !== '.');
+}
+
+/** Matches code that needs the parts of the course's tester that the lab does not provide. */
+export const testerCode = /\blabrpc\.(?:Make)?Network\b|\btesting\.T\b/;
+
+export function namesDeclaredIn(text: string): string[] {
+  return declarationsOf(text).flatMap(({ names }) => names);
 }
 
 /**
- * Matches the `Persister` type, its constructor and its methods. A declaration ends on its first line, or at
- * the first unindented closing brace.
+ * Removes from the course's files every declaration that the student's Raft does not use, preserving line
+ * numbers. What a student has added to these files, or keeps in a file of the same name, thus remains.
+ * @param roots the names that the Raft uses directly
+ * @param replaced the names that the lab declares itself
  */
-const persister =
-  /^(?:type Persister struct|func MakePersister|func \(\w+ \*?Persister\))(?:.*\}$|[^]*?^\})/gm;
+export function withoutUnusedCode(
+  files: readonly string[],
+  roots: readonly string[],
+  replaced: readonly string[] = [],
+): string[] {
+  const declarations = files.map(declarationsOf);
+  const all = declarations.flat();
+  const testerTypes = all.filter(({ code }) => /^type\b/.test(code) && testerCode.test(code));
+  const unusable = new Set([...replaced, ...testerTypes.flatMap(({ names }) => names)]);
+  const isUsable = ({ names, code }: Declaration): boolean =>
+    !testerCode.test(code) && !names.some((name) => unusable.has(name));
+  const used = new Set(roots);
+  const kept = new Set<Declaration>();
+  for (let size = -1; size < kept.size;) {
+    size = kept.size;
+    for (const declaration of all) {
+      if (kept.has(declaration) || !declaration.names.some((name) => used.has(name))) continue;
+      if (!isUsable(declaration)) continue;
+      kept.add(declaration);
+      for (const name of identifiersIn(declaration.code)) used.add(name);
+    }
+  }
+  return files.map((text, index) =>
+    without(
+      text,
+      (declarations[index] ?? []).filter((declaration) => !kept.has(declaration)),
+    ),
+  );
+}
+
+function without(text: string, removed: readonly Declaration[]): string {
+  const blank = (rest: string, { start, end }: Declaration): string =>
+    rest.slice(0, start) + rest.slice(start, end).replaceAll(/[^\n]+/g, '') + rest.slice(end);
+  return withoutUnusedImports(removed.reduceRight(blank, text));
+}
+
+/**
+ * Go rejects unused imports, and the imported package may be missing from a submission. So each unused import
+ * is replaced by a blank import of a standard package.
+ */
+function withoutUnusedImports(text: string): string {
+  const code = withoutComments(text);
+  return importsOf(text).reduceRight((changed, { path, at, alias }) => {
+    // The package in the course's folder tester1 is named tester, and so on.
+    const name = alias?.name ?? /(\w+?)\d*$/.exec(path.replace(/\/v\d+$/, ''))?.[1] ?? '.';
+    const isUsed = /^[._]$/.test(name) || new RegExp(String.raw`\b${name}\d*\.[A-Z]`).test(code);
+    return isUsed
+      ? changed
+      : `${changed.slice(0, alias?.at ?? at - 1)}_ "os"${changed.slice(at + path.length + 1)}`;
+  }, text);
+}
 
 /**
  * Removes the course's `Persister` from a file, preserving line numbers and any code that the student added.
- * Returns undefined if the file does not declare it.
+ * Returns undefined if the file does not declare `Persister`.
  */
 export function withoutPersister(text: string): string | undefined {
   if (!/^type Persister struct/m.test(text)) return undefined;
-  const rest = text.replaceAll(persister, (declaration) => declaration.replaceAll(/[^\n]+/g, ''));
-  // Imports that only `Persister` used get the alias "_", because Go would otherwise reject them as unused.
-  const code = withoutComments(rest);
-  return importsOf(rest).reduceRight((changed, { path, at, alias }) => {
-    const name = alias?.name ?? path.slice(path.lastIndexOf('/') + 1);
-    const isUsed = !/^\w+$/.test(name) || new RegExp(String.raw`\b${name}\.[A-Z]`).test(code);
-    return isUsed ? changed : `${changed.slice(0, alias?.at ?? at - 1)}_ ${changed.slice(at - 1)}`;
-  }, rest);
+  const removed = declarationsOf(text).filter(({ names }) => /^(?:Make)?Persister$/.test(names.join()));
+  return without(text, removed);
 }
 
 /** Returns whether the body of a method is empty or contains only comments. */
 export function hasEmptyBody(text: string, method: string): boolean {
   const code = withoutComments(text);
   return new RegExp(String.raw`^func\s*\([^)]*\)\s*${method}\([^{]*\{\s*\}`, 'm').test(code);
+}
+
+/**
+ * Returns the exported names that the code never reads as a field, except as an argument of a logging call. A
+ * call counts as logging if its name says so and a string comes before the field.
+ */
+export function onlyPrintedNames(files: readonly string[]): string[] {
+  const names = new Set<string>();
+  const read = new Set<string>();
+  for (const text of files) {
+    const tokens = [...tokensOf(text)].map(({ name }) => name);
+    const open: { readonly mayLog: boolean; logs: boolean }[] = [];
+    for (const [at, name] of tokens.entries()) {
+      const [previous = '', next, afterNext] = [tokens[at - 1], tokens[at + 1], tokens[at + 2]];
+      const inner = open.at(-1);
+      if (name === '(' || name === '{')
+        open.push({ mayLog: name === '(' && /print|log|debug|trace|info|warn/i.test(previous), logs: false });
+      else if (name === ')' || name === '}') open.pop();
+      else if (name.startsWith('"') && inner?.mayLog === true) inner.logs = true;
+      else if (/^[A-Z]/.test(name)) {
+        names.add(name);
+        const isAssigned = next === '=' && afterNext !== '=';
+        if (previous === '.' && !isAssigned && inner?.logs !== true) read.add(name);
+      }
+    }
+  }
+  return [...names.difference(read)];
 }

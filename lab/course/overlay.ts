@@ -5,8 +5,18 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { importPath, sourcesIn, type CourseFolder } from './course-folder.ts';
-import { constantsOf, importsOf, withImports, withoutPersister } from './go-source.ts';
+import { importPath, sourcesIn, type CourseFolder, type SourceFile } from './course-folder.ts';
+import {
+  identifiersIn,
+  importsOf,
+  namesDeclaredIn,
+  onlyPrintedNames,
+  testerCode,
+  withImports,
+  withoutComments,
+  withoutPersister,
+  withoutUnusedCode,
+} from './go-source.ts';
 
 /** Maps a file's path to the contents that Go compiles in its place. Null hides the file. */
 export type Overlay = Map<string, string | null>;
@@ -20,12 +30,19 @@ export type Hints = Readonly<Record<string, string>>;
 const bridge = join(import.meta.dirname, 'bridge');
 /**
  * Returns the `go.mod` for a folder that has none. `isNew` means that the code is for the course of 2025 or
- * later. The Go version matters, because Go 1.22 changed the scope of loop variables.
+ * later. The Go version matters: 1.21 added `min` and `max`, and 1.22 changed the scope of loop variables.
  */
 const goMod = (module: string, isNew: boolean): string =>
-  `module ${module}\n\ngo ${isNew ? '1.22' : '1.20'}\n`;
+  `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`;
 /** The course's tester files, which are in the same folder as `raft.go`. */
-const testers = /^(?:config|server|test|proxy)\.go$/;
+const isTester = ({ path, text }: SourceFile): boolean =>
+  /^(?:config|server|test|proxy)\.go$/.test(basename(path)) || testerCode.test(text);
+
+/**
+ * Some students debug with this replacement for `sync.Mutex`. Its older versions report false deadlocks under
+ * a newer Go, and every version ends the process after a long pause, so the lab turns it off.
+ */
+const deadlockDetector = 'github.com/sasha-s/go-deadlock';
 
 /** @returns the overlay, and the import path of the program */
 export async function overlayFor(
@@ -35,19 +52,26 @@ export async function overlayFor(
   if (course.skeleton === 'tinykv') return overlayForTinyKv(course, hints);
   const { folder, source, files, packageName } = course;
   const overlay: Overlay = new Map();
-  for (const { path, text } of files)
-    if (testers.test(basename(path)) && !/^func \(\w+ \*?Raft\)/m.test(text))
-      overlay.set(path, constantsOf(text));
+  const testers = files.filter(isTester);
+  const used = files.flatMap((file) => (isTester(file) ? [] : identifiersIn(file.text)));
+  const pruned = withoutUnusedCode(textsOf(testers), ['Make', 'Raft', 'init', ...used]);
+  for (const [at, { path, text }] of testers.entries()) overlay.set(path, pruned[at] ?? text);
+  if (files.some(({ text }) => importsOf(text).some(({ path }) => path === deadlockDetector)))
+    overlay.set(
+      join(folder, 'raft-lab-deadlock.go'),
+      `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
+    );
 
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints));
+  await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
+  overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints, onlyPrintedNames(textsOf(files))));
   const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
   if (course.isGenerated)
     overlay.set(join(course.root, 'go.mod'), goMod(course.module, imported.includes('raftapi')));
   const tester = imported.find((name) => /^tester\d*$/.test(name));
   if (tester === undefined) {
     for (const { path, text } of files) {
-      const rest = withoutPersister(text);
+      const rest = withoutPersister(overlay.get(path) ?? text);
       if (rest !== undefined) overlay.set(path, rest);
     }
     const persister = await readFile(join(bridge, 'tester1/persister.go'), 'utf8');
@@ -55,7 +79,10 @@ export async function overlayFor(
       join(folder, 'raft-lab-persister.go'),
       persister.replace('package tester', `package ${packageName}`),
     );
-  } else await replacePackage(overlay, join(source, tester), 'tester1');
+  } else {
+    await replacePackage(overlay, join(source, tester), 'tester1');
+    await keepAdditions(overlay, join(source, tester), 'tester', files);
+  }
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
 
@@ -81,7 +108,8 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
     await replacePackage(overlay, join(source, name), from);
   const calls = ['RequestVoteArgs', 'AppendEntriesArgs', 'InstallSnapshotArgs'];
   const ignored = Object.fromEntries(calls.map((call) => [`${call}.Message`, 'ignored']));
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...ignored }));
+  const own = { ...ignored, 'Reply.MatchIndex': 'matchIndex' };
+  overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }, []));
   const program = await addNode(overlay, course, {
     ...Object.fromEntries(Object.keys(packages).map((name) => [name, join(source, name)])),
     ...{ student: folder, eraftpb: join(root, 'proto/pkg/eraftpb') },
@@ -126,11 +154,37 @@ async function replacePackage(overlay: Overlay, folder: string, name: string): P
       overlay.set(join(folder, file), await readFile(join(bridge, name, file), 'utf8'));
 }
 
-function goHints(hints: Hints): string {
-  const lines = Object.entries(hints).map(
-    ([field, part]) => `\t${JSON.stringify(field)}: ${JSON.stringify(part)},\n`,
+const textsOf = (files: readonly SourceFile[]): string[] => files.map(({ text }) => text);
+
+/**
+ * Restores the declarations that a student has added to a package that the lab replaces, if the Raft uses
+ * them.
+ * @param name the package's name in the student's code
+ */
+async function keepAdditions(
+  overlay: Overlay,
+  folder: string,
+  name: string,
+  raft: readonly SourceFile[],
+): Promise<void> {
+  const own = [...overlay].flatMap(([path, text]) =>
+    dirname(path) === folder ? namesDeclaredIn(text ?? '') : [],
   );
-  return `package labrpc\n\nvar hints = map[string]string{\n${lines.join('')}}\n`;
+  const selectors = raft.flatMap(({ path, text }) => [
+    ...withoutComments(overlay.get(path) ?? text).matchAll(new RegExp(String.raw`\b${name}\.(\w+)`, 'g')),
+  ]);
+  const missing = selectors.map(([, used = '']) => used).filter((used) => !own.includes(used));
+  if (missing.length === 0) return;
+  const files = await sourcesIn(folder);
+  const additions = withoutUnusedCode(textsOf(files), missing, own);
+  for (const [at, { path }] of files.entries())
+    overlay.set(join(folder, `student-${basename(path)}`), additions[at] ?? null);
+}
+
+/** Generates bridge/labrpc/hints.go. */
+function goHints(hints: Hints, onlyPrinted: readonly string[]): string {
+  const names = Object.fromEntries(onlyPrinted.map((name) => [name, true]));
+  return `package labrpc\n\nvar hints = map[string]string${JSON.stringify(hints)}\n\nvar onlyPrinted = map[string]bool${JSON.stringify(names)}\n`;
 }
 
 /** Rewrites GOPATH-style imports, such as "../labrpc" or "labrpc", to module paths. */

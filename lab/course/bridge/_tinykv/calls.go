@@ -58,7 +58,10 @@ type InstallSnapshotArgs struct {
 type Reply struct {
 	Term    uint64
 	Success bool
-	Message Message
+	// MatchIndex is set if the follower acknowledges less than the whole append. As in etcd, a follower may
+	// answer an append that begins below its commit index with that index, and ignore the entries.
+	MatchIndex uint64
+	Message    Message
 }
 
 // Other carries a request or response that Figure 2 does not define, such as a student's own pre-vote.
@@ -96,7 +99,14 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *Reply) {
 		message.Entries = append(message.Entries, &entries[i])
 	}
 	response := rf.handleRequest(args.LeaderId, message)
-	*reply = Reply{response.Term, agrees(response, args.Term), Message{response}}
+	*reply = Reply{Term: response.Term, Success: agrees(response, args.Term), Message: Message{response}}
+	// As in etcd, a follower may answer an earlier leader with an empty response, which acknowledges nothing.
+	if term, _ := rf.GetState(); uint64(term) > args.Term && (response.Index == 0 || len(entries) == 0) {
+		reply.Success = false
+	}
+	if response.Index < args.PrevLogIndex+uint64(len(entries)) {
+		reply.MatchIndex = response.Index
+	}
 }
 
 func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *Reply) {
@@ -104,7 +114,7 @@ func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *Reply) {
 	message.MsgType, message.Term = eraftpb.MessageType_MsgSnapshot, args.Term
 	message.Snapshot = rf.disk.snapshotAt(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)
 	response := rf.handleRequest(args.LeaderId, message)
-	*reply = Reply{response.Term, agrees(response, args.Term), Message{response}}
+	*reply = Reply{Term: response.Term, Success: agrees(response, args.Term), Message: Message{response}}
 }
 
 func isResponse(kind eraftpb.MessageType) bool {
@@ -159,7 +169,7 @@ func (rf *Raft) send(message eraftpb.Message) {
 		go func() {
 			var reply RequestVoteReply
 			if rf.peers[to-1].Call("Raft.RequestVote", &args, &reply) {
-				rf.handleResponse(to, eraftpb.MessageType_MsgRequestVoteResponse, Reply{reply.Term, reply.VoteGranted, reply.Message}, 0)
+				rf.handleResponse(to, eraftpb.MessageType_MsgRequestVoteResponse, Reply{Term: reply.Term, Success: reply.VoteGranted, Message: reply.Message}, 0)
 			}
 		}()
 	case eraftpb.MessageType_MsgHeartbeat:

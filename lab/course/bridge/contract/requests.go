@@ -43,7 +43,7 @@ type Problem struct {
 	Status int     `json:"status"`
 	Type   string  `json:"type"`
 	Title  string  `json:"title"`
-	Leader *string `json:"leader,omitempty"`
+	Leader *string `json:"leader"`
 }
 
 func (p Problem) Error() string { return p.Title }

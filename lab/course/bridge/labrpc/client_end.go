@@ -31,6 +31,7 @@ const (
 // ClientEnd is how the student's code calls one peer.
 type ClientEnd struct {
 	peer, address string
+	number        int // the student's number for the peer
 	local         *Server
 	fake          FakeHandler // if set, handles the calls in place of a real peer
 
@@ -44,7 +45,7 @@ type ClientEnd struct {
 
 // Dial creates the ClientEnd for a peer, and keeps it connected.
 func Dial(peer, address string, local *Server) *ClientEnd {
-	e := &ClientEnd{peer: peer, address: address, local: local, waiting: map[uint64]chan []byte{}}
+	e := &ClientEnd{peer: peer, address: address, number: local.numberOf(peer), local: local, waiting: map[uint64]chan []byte{}}
 	if peer != local.Me {
 		go e.keepConnected()
 	}
@@ -52,10 +53,10 @@ func Dial(peer, address string, local *Server) *ClientEnd {
 }
 
 // A FakeHandler fills in the reply to an RPC. It returns false to simulate a lost message.
-type FakeHandler func(method string, args, reply reflect.Value) bool
+type FakeHandler func(to int, method string, args, reply reflect.Value) bool
 
 // NewFakeEnd creates a ClientEnd whose RPCs go to a handler instead of the network.
-func NewFakeEnd(handler FakeHandler) *ClientEnd { return &ClientEnd{fake: handler} }
+func NewFakeEnd(to int, handler FakeHandler) *ClientEnd { return &ClientEnd{number: to, fake: handler} }
 
 func (e *ClientEnd) keepConnected() {
 	for ; ; time.Sleep(50 * time.Millisecond) {
@@ -96,7 +97,7 @@ func (e *ClientEnd) keepConnected() {
 func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...interface{}) bool {
 	name = name[strings.LastIndex(name, ".")+1:] // "Raft.RequestVote"
 	if e.local == nil {
-		ok := e.fake != nil && e.fake(name, reflect.Indirect(reflect.ValueOf(args)), reflect.Indirect(reflect.ValueOf(reply)))
+		ok := e.fake != nil && e.fake(e.number, name, reflect.Indirect(reflect.ValueOf(args)), reflect.Indirect(reflect.ValueOf(reply)))
 		return ok || unreachable()
 	}
 	<-e.local.ready
@@ -109,7 +110,13 @@ func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...
 		return unreachable()
 	}
 	method := e.local.method(name)
-	request := method.request(reflect.Indirect(reflect.ValueOf(args)))
+	request := line{"type": "Raft." + name}
+	if !e.local.isOpaque {
+		request = method.request(reflect.Indirect(reflect.ValueOf(args)))
+	}
+	if request["term"] == nil {
+		request["ledTerm"] = e.local.LedTerm()
+	}
 	request["id"], request["from"], request["method"] = id, e.local.Me, name
 	request["gob"], request["gobFrom"] = packed(args), e.local.Me
 	e.writing.Lock()
@@ -120,7 +127,7 @@ func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...
 		connection.Close()
 	}
 	text := e.await(id, connection, response)
-	return text != nil && e.local.decodeResponse(method, text, reflect.Indirect(reflect.ValueOf(args)), reply)
+	return text != nil && e.local.decodeResponse(method, text, reflect.Indirect(reflect.ValueOf(args)), e.number, reply)
 }
 
 // unreachable returns false after a random delay, as the course's network does.

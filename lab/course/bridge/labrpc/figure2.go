@@ -3,8 +3,6 @@ package labrpc
 import (
 	"fmt"
 	"reflect"
-	"regexp"
-	"sort"
 	"strings"
 )
 
@@ -18,210 +16,149 @@ type fieldSpec struct {
 
 // figure2 lists the fields of each Raft message. The order matters, because each field of a student's struct
 // is assigned to the first match. The loose pattern for "term" must come after specific ones such as
-// "prevLogTerm".
+// "prevLogTerm". extras.go has the meanings of the other fields of a request.
 var figure2 = map[string][]fieldSpec{
 	"RequestVote": {
-		{"lastLogTerm", `(last|log).*t(er|re)m`, isNumber, false},
-		{"lastLogIndex", `last.*(ind|idx)`, isNumber, false},
+		{"lastLogTerm", `(last|latest|log).*t(er|re)m`, isNumber, false},
+		{"lastLogIndex", `(last|latest).*(ind|idx)|log(ind|idx)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
-		{"from", sender + `|cand`, isNumber, true},
 	},
 	"RequestVote response": {
 		{"term", `t(er|re)m`, isNumber, false},
-		{"voteGranted", `vote|grant|` + yes, isBool, false},
+		{"voteGranted", `^(is|has|get)?vote(d|for|granted|result)?$|grant|` + yes, isBool, false},
 	},
 	"AppendEntries": {
 		{"entries", ``, isEntries, false},
-		{"leaderCommit", `commit`, isNumber, false},
-		{"prevLogTerm", `(pre|last).*t(er|re)m`, isNumber, false},
-		{"prevLogIndex", `(pre|last).*(ind|idx)`, isNumber, false},
+		{"leaderCommit", `comm?it`, isNumber, false},
+		{"prevLogTerm", `(pre|last).*t(er|re)m|term.*(before|pre)`, isNumber, false},
+		{"prevLogIndex", `(pre|last).*(ind|idx)|(ind|idx).*(before|pre)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
-		{"from", sender + `|lead`, isNumber, true},
 	},
 	"AppendEntries response": {
-		{"term", `^(?:cur|current|my|now|new|reply|follower|peer|server)?t(er|re)m$`, isNumber, false},
+		{"term", ownTerm, isNumber, false},
 		{"success", yes, isBool, false},
+		{"matchIndex", onlyByHint, isNumber, true},
+		{"nextIndex", onlyByHint, isNumber, true},
 	},
 	"InstallSnapshot": {
 		{"data", ``, isBytes, false},
 		{"lastIncludedTerm", `(last|incl|snap).*t(er|re)m`, isNumber, false},
 		{"lastIncludedIndex", `(last|incl|snap).*(ind|idx)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
-		{"from", sender + `|lead`, isNumber, true},
 		{"offset", `offset`, isNumber, true},
 		{"done", `done`, isBool, true},
+		// Some students send the command of the snapshot's last entry. The lab returns it with the snapshot.
+		{"command", `(last|incl).*(cmd|command)`, isAnything, true},
 	},
 	"InstallSnapshot response": {
-		{"term", `^(?:cur|current|my|now|new|reply|follower|peer|server)?t(er|re)m$`, isNumber, false},
+		{"term", ownTerm, isNumber, false},
 	},
 	"entry": {
 		{"term", `t(er|re)m`, isNumber, false},
 		{"command", ``, isAnything, false},
-		{"index", `ind|idx`, isNumber, true},
 		// Some students use the course's ApplyMsg struct as their log entry, so an entry may have this field.
-		{"commandValid", `^(command)?valid$`, isBool, true},
+		{"commandValid", `^(command)?valid$|commandvalid$`, isBool, true},
 	},
 }
 
 const (
-	sender = `^(server|peer|node|from|sender|my|src)?(id|index)?$|^me$`
-	yes    = `^(is)?(succ|ok$|accept|agree)`
+	ownTerm    = `^(curr?|current|my|now|new|reply|resp|response|follower|receiver|peer|server|node)?t(er|re)m$`
+	yes        = `^(is)?(succ|ok$|accept|agree)`
+	onlyByHint = `^ ` // matches no name
 )
 
-func isNumber(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
-func isBool(t reflect.Type) bool     { return t.Kind() == reflect.Bool }
-func isAnything(t reflect.Type) bool { return t.Kind() == reflect.Interface && t.NumMethod() == 0 }
-func isBytes(t reflect.Type) bool {
-	return t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
-}
-func isEntries(t reflect.Type) bool {
-	return t.Kind() == reflect.Slice && pointedAt(t.Elem()).Kind() == reflect.Struct
+// A shape maps the fields of a Figure 2 message to those of a student's struct.
+type shape struct {
+	fields map[string]field // by JSON name
+	others []field          // the fields that Figure 2 does not have
+	gaps   []problem        // the fields of Figure 2 that could not be mapped
 }
 
-func pointedAt(t reflect.Type) reflect.Type {
-	if t.Kind() == reflect.Ptr {
-		return t.Elem()
-	}
-	return t
+// A problem is a reason why a message cannot be mapped.
+type problem struct {
+	Text string
+	// Hints lists the fields that a --hint file could describe to solve the problem, with their possible
+	// meanings.
+	Hints map[string][]string
 }
 
-// A shape maps each Figure 2 field to the index of the matching field in a student's struct.
-type shape map[string]int
-
-// readShape maps the fields of a student's struct to those of a Figure 2 message. It also returns a problem
-// description for each field that could not be mapped. An ambiguous field is never guessed, because a wrong
-// guess could make a correct node fail a test.
-func readShape(structure reflect.Type, call string) (shape, []string) {
-	found, problems := shape{}, []string{}
-	if structure.Kind() != reflect.Struct {
-		return found, []string{fmt.Sprintf("%s is not a struct", structure)}
-	}
-	isTaken := map[int]bool{}
+// readShape maps the fields of a student's struct to those of a Figure 2 message. An ambiguous field is never
+// guessed, because a wrong guess could make a correct node fail a test.
+func readShape(structure reflect.Type, call string) shape {
+	s := shape{fields: map[string]field{}, others: fieldsOf(structure)}
+	var missing []fieldSpec
 	for _, part := range figure2[call] {
-		fields := candidates(structure, part, isTaken)
-		if len(fields) == 1 {
-			found[part.jsonName], isTaken[fields[0]] = fields[0], true
-		} else if len(fields) > 1 {
-			names := []string{}
-			for _, field := range fields {
-				isTaken[field] = true
-				names = append(names, fieldName(structure, field))
-			}
-			problems = append(problems, fmt.Sprintf("%s is ambiguous: it could be any of %s", part.jsonName, strings.Join(names, ", ")))
+		if found := candidates(s.others, part); len(found) == 1 {
+			s.take(part.jsonName, found[0])
 		} else if !part.isOptional {
-			problems = append(problems, fmt.Sprintf("%s has no field for %s", structure.Name(), part.jsonName))
+			missing = append(missing, part)
 		}
 	}
-	if strings.HasSuffix(call, "response") {
-		return found, problems // extra response fields are allowed; model.go fills them in
-	}
-	for i := 0; i < structure.NumField(); i++ {
-		name := fieldName(structure, i)
-		if hints[name] == "ignored" {
-			usedHints[name] = true
-		} else if !isTaken[i] && structure.Field(i).PkgPath == "" {
-			problems = append(problems, name+" matches no field of Figure 2")
+	for _, part := range missing {
+		var suitable []field
+		for _, f := range s.others {
+			if _, hint := f.hint(); hint == "" && part.hasType(f.kind) {
+				suitable = append(suitable, f)
+			}
 		}
-	}
-	return found, problems
-}
-
-// usedHints records which entries of the user's --hint file matched a message field.
-var usedHints = map[string]bool{}
-
-// candidates returns the indexes of the struct fields that could be the given Figure 2 field. If the user's
-// --hint file or an exact name selects a field, only that one is returned. Otherwise all fields whose names
-// match the pattern are returned.
-func candidates(structure reflect.Type, part fieldSpec, isTaken map[int]bool) (fields []int) {
-	names := regexp.MustCompile(part.names)
-	for i := 0; i < structure.NumField(); i++ {
-		field, name := structure.Field(i), strings.ToLower(strings.Replace(structure.Field(i).Name, "_", "", -1))
-		hint := hints[fieldName(structure, i)]
-		if hint == part.jsonName && part.hasType(field.Type) {
-			usedHints[fieldName(structure, i)] = true
-			return []int{i}
-		}
-		if isTaken[i] || hint != "" || field.PkgPath != "" || !part.hasType(field.Type) {
+		// Every log entry has a term, so an entry's only number is its term, whatever the name.
+		if call == "entry" && part.jsonName == "term" && len(suitable) == 1 && !suitable[0].matches(`ind|idx`) {
+			s.take("term", suitable[0])
 			continue
 		}
-		if name == strings.ToLower(part.jsonName) {
-			return []int{i}
+		gap := problem{fmt.Sprintf("%s has no field that is clearly %s", structure.Name(), part.jsonName), map[string][]string{}}
+		for _, f := range suitable {
+			gap.Hints[f.name] = append([]string{part.jsonName}, meaningsFor(f, call)...)
 		}
-		if names.MatchString(name) {
-			fields = append(fields, i)
+		s.gaps = append(s.gaps, gap)
+	}
+	return s
+}
+
+func (s *shape) take(jsonName string, taken field) {
+	s.fields[jsonName] = taken
+	var others []field
+	for _, f := range s.others {
+		if f.name != taken.name {
+			others = append(others, f)
 		}
 	}
-	return fields
+	s.others = others
 }
 
-func fieldName(structure reflect.Type, field int) string {
-	return structure.Name() + "." + structure.Field(field).Name
+func (s shape) has(jsonName string) bool { return s.fields[jsonName].path != nil }
+
+// get returns the value of a numeric field, in the student's numbering. It returns 0 if there is no such
+// field.
+func (s shape) get(message reflect.Value, jsonName string) int64 {
+	if !s.has(jsonName) {
+		return 0
+	}
+	return number(s.fields[jsonName].of(message))
 }
 
-// A method describes an RPC handler of the student's Raft: its struct types, and how their fields map to
-// Figure 2.
-type method struct {
-	name, call               string // call is the RPC's name in Figure 2, or empty for other RPCs
-	args, reply, entry       reflect.Type
-	inArgs, inReply, inEntry shape
-	isByValue                bool // the handler takes its arguments by value
-}
-
-// readMethods finds the RPC handlers of the student's Raft, and lists the problems that prevent mapping them
-// to Figure 2.
-func readMethods(raft reflect.Type) (map[string]*method, []string) {
-	methods, problems := map[string]*method{}, []string{}
-	hasMethod := map[string]bool{}
-	for i := 0; i < raft.NumMethod(); i++ {
-		handler := raft.Method(i).Type
-		if handler.NumIn() != 3 || handler.NumOut() != 0 || handler.In(2).Kind() != reflect.Ptr || pointedAt(handler.In(1)).Kind() != reflect.Struct {
+// candidates returns the fields that could be the given Figure 2 field. If the user's --hint file or an exact
+// name selects a field, only that one is returned. Otherwise the least deeply nested fields whose names match
+// the pattern are returned.
+func candidates(fields []field, part fieldSpec) (found []field) {
+	for _, f := range fields {
+		if _, hint := f.hint(); hint == part.jsonName && part.hasType(f.kind) {
+			return []field{f}
+		}
+	}
+	for _, f := range fields {
+		if _, hint := f.hint(); hint != "" || !part.hasType(f.kind) || part.names == onlyByHint {
 			continue
 		}
-		m := &method{name: raft.Method(i).Name, call: callOf(raft.Method(i).Name), args: pointedAt(handler.In(1)), reply: handler.In(2).Elem()}
-		m.isByValue = m.args == handler.In(1)
-		methods[m.name] = m
-		if m.call == "" {
-			problems = append(problems, fmt.Sprintf("the method %s matches no RPC of Figure 2", m.name))
-			continue
-		}
-		if hasMethod[m.call] {
-			problems = append(problems, fmt.Sprintf("several methods match %s", m.call))
-		}
-		hasMethod[m.call] = true
-		var ofArgs, ofReply, ofEntry []string
-		m.inArgs, ofArgs = readShape(m.args, m.call)
-		m.inReply, ofReply = readShape(m.reply, m.call+" response")
-		if at, hasEntries := m.inArgs["entries"]; hasEntries {
-			m.entry = pointedAt(m.args.Field(at).Type.Elem())
-			m.inEntry, ofEntry = readShape(m.entry, "entry")
-		}
-		problems = append(append(append(problems, ofArgs...), ofReply...), ofEntry...)
-	}
-	for _, call := range []string{"RequestVote", "AppendEntries"} {
-		if !hasMethod[call] {
-			problems = append(problems, "there is no method "+call)
+		switch {
+		case f.words == strings.ToLower(part.jsonName):
+			return []field{f}
+		case !f.matches(part.names):
+		case len(found) == 0 || f.depth < found[0].depth:
+			found = []field{f}
+		case f.depth == found[0].depth:
+			found = append(found, f)
 		}
 	}
-	for name, part := range hints {
-		if !usedHints[name] {
-			problems = append(problems, fmt.Sprintf("--hint maps %s to %s, but that field does not exist or has an unsuitable type", name, part))
-		}
-	}
-	sort.Strings(problems)
-	return methods, problems
-}
-
-func callOf(method string) string {
-	name := strings.ToLower(method)
-	switch {
-	case strings.Contains(name, "pre") || strings.Contains(name, "timeout"):
-		return ""
-	case strings.Contains(name, "snap"):
-		return "InstallSnapshot"
-	case strings.Contains(name, "vote"):
-		return "RequestVote"
-	case strings.Contains(name, "append"):
-		return "AppendEntries"
-	}
-	return ""
+	return found
 }

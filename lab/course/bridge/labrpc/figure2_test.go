@@ -2,8 +2,9 @@ package labrpc
 
 import (
 	"encoding/json"
+	"fmt"
 	"reflect"
-	"regexp"
+	"sort"
 	"strings"
 	"testing"
 )
@@ -39,41 +40,77 @@ func (student) RequestVote(*struct {
 
 func (student) AppendEntries(args AppendEntriesArgs, _ *AppendEntriesReply) {}
 
-// fieldsIn extracts the names of struct fields from the problem messages, and joins them with spaces.
-func fieldsIn(problems []string) string {
-	return strings.Join(regexp.MustCompile(`\w+\.\w+`).FindAllString(strings.Join(problems, "\n"), -1), " ")
+// withState sets the hints and the traits for one test.
+func withState(t *testing.T, given map[string]string, learned Traits) {
+	hints, traits = given, learned
+	t.Cleanup(func() { hints, traits = map[string]string{}, Traits{} })
 }
 
-func TestUnrecognisedFieldsAreReported(t *testing.T) {
-	_, problems := readMethods(reflect.TypeOf(student{}))
-	if len(problems) != 2 || fieldsIn(problems) != "AppendEntriesArgs.PreLogTrm AppendEntriesArgs.PrvLogIndex" {
-		t.Errorf("got %q", problems)
-	}
-	for _, call := range []string{"RequestVote", "AppendEntries"} {
-		if len(figure2[call]) == 0 {
-			t.Errorf("figure2 has no entry for %s", call)
+var withoutOddFields = map[string]string{"AppendEntriesArgs.PreLogTrm": "ignored", "AppendEntriesArgs.PrvLogIndex": "ignored"}
+
+// fieldsIn lists the fields for which the problems offer hints.
+func fieldsIn(problems []problem) string {
+	var names []string
+	for _, p := range problems {
+		for name := range p.Hints {
+			names = append(names, name)
 		}
 	}
+	sort.Strings(names)
+	return strings.Join(names, " ")
+}
+
+func TestUnrecognisedFieldsPreventOnlySending(t *testing.T) {
+	all := readMethods(reflect.TypeOf(student{}))
+	fatal, partial := all.problems()
+	if len(fatal) > 0 || fieldsIn(partial) != "AppendEntriesArgs.PreLogTrm AppendEntriesArgs.PrvLogIndex" {
+		t.Errorf("got %v and %v", fatal, partial)
+	}
+	if request := all["AppendEntries"].request(reflect.ValueOf(AppendEntriesArgs{LeaderTerm: 4})); request["term"] != int64(4) {
+		t.Errorf("got %v", request)
+	}
+	s := serverFor(student{})
+	if response := s.respond([]byte(`{"type":"AppendEntries","id":1,"from":"n2","term":4}`)); response["unmapped"] == nil {
+		t.Errorf("got %v", response)
+	}
+	if response := s.respond([]byte(`{"type":"RequestVote","id":2,"from":"n2","term":4}`)); response["voteGranted"] != false {
+		t.Errorf("got %v", response)
+	}
+}
+
+func TestAFieldThatIsOnlyPrintedNeedsNoValue(t *testing.T) {
+	onlyPrinted["PreLogTrm"] = true
+	defer delete(onlyPrinted, "PreLogTrm")
+	if _, partial := readMethods(reflect.TypeOf(student{})).problems(); fieldsIn(partial) != "AppendEntriesArgs.PrvLogIndex" {
+		t.Errorf("got %v", partial)
+	}
+}
+
+func serverFor(raft interface{}) *Server {
+	s := NewServer("n1", []string{"n1", "n2", "n3"})
+	s.Term, s.OnLeader = func() int { return 0 }, func(string, int) {}
+	s.Use(reflect.ValueOf(raft))
+	return s
 }
 
 func TestAmbiguousFieldsAreReported(t *testing.T) {
-	type VoteArgs struct{ MyTerm, YourTerm, CandidateId, LastLogIndex, LastLogTerm int }
-	if _, problems := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote"); len(problems) != 1 || fieldsIn(problems) != "VoteArgs.MyTerm VoteArgs.YourTerm" {
-		t.Errorf("got %q", problems)
+	type VoteArgs struct{ MyTerm, YourTerm, LastLogIndex, LastLogTerm int }
+	gaps := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote").gaps
+	if fieldsIn(gaps) != "VoteArgs.MyTerm VoteArgs.YourTerm" || gaps[0].Hints["VoteArgs.MyTerm"][0] != "term" {
+		t.Errorf("got %v", gaps)
 	}
-	hints["VoteArgs.MyTerm"], hints["VoteArgs.YourTerm"] = "term", "ignored"
-	defer func() { hints = map[string]string{} }()
-	if shape, problems := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote"); len(problems) > 0 || shape["term"] != 0 {
-		t.Errorf("got %v, %q", shape, problems)
+	withState(t, map[string]string{"VoteArgs.MyTerm": "term", "VoteArgs.YourTerm": "ignored"}, Traits{})
+	if shape := readShape(reflect.TypeOf(VoteArgs{}), "RequestVote"); len(shape.gaps) > 0 || shape.fields["term"].name != "VoteArgs.MyTerm" {
+		t.Errorf("got %v", shape)
 	}
 }
 
 func TestAnUnusedHintIsReported(t *testing.T) {
-	hints["AppendEntriesArgs.Missing"] = "term"
-	defer func() { hints = map[string]string{} }()
-	_, problems := readMethods(reflect.TypeOf(student{}))
-	if !strings.Contains(fieldsIn(problems), "AppendEntriesArgs.Missing") {
-		t.Errorf("got %q", problems)
+	for name, meaning := range map[string]string{"AppendEntriesArgs.Missing": "term", "AppendEntriesArgs.PreLogTrm": "hasEntries"} {
+		withState(t, map[string]string{name: meaning}, Traits{})
+		if fatal, _ := readMethods(reflect.TypeOf(student{})).problems(); !strings.Contains(describe(fatal), name) {
+			t.Errorf("got %v", fatal)
+		}
 	}
 }
 
@@ -82,35 +119,102 @@ func TestRejectedIsNotMappedToSuccess(t *testing.T) {
 		Term     int
 		Rejected bool
 	}
-	if _, problems := readShape(reflect.TypeOf(Reply{}), "AppendEntries response"); len(problems) != 1 {
-		t.Errorf("got %q", problems)
+	if gaps := readShape(reflect.TypeOf(Reply{}), "AppendEntries response").gaps; len(gaps) != 1 {
+		t.Errorf("got %v", gaps)
+	}
+}
+
+type Header struct{ Term, LeaderId int }
+
+type SnapshotArgs struct {
+	Header
+	LeaderCommit int
+	Snapshot     *struct {
+		Index, Term int
+		Data        []byte
+	}
+}
+
+type nesting struct{ student }
+
+func (nesting) InstallSnapshot(*SnapshotArgs, *struct{ Term int }) {}
+
+func TestNestedFieldsAreMapped(t *testing.T) {
+	m := readMethods(reflect.TypeOf(nesting{}))["InstallSnapshot"]
+	if problems := m.whyNotSent(); len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	args := m.read(fieldsOfLine([]byte(`{"term":7,"lastIncludedIndex":20,"lastIncludedTerm":3,"data":"ab"}`)), 2, 0)
+	if got := jsonOf(args); got != `{"Term":7,"LeaderId":2,"LeaderCommit":20,"Snapshot":{"Index":20,"Term":3,"Data":"YWI="}}` {
+		t.Errorf("got %s", got)
+	}
+	if request := m.request(args); request["lastIncludedTerm"] != int64(3) || request["term"] != int64(7) || request["data"] != "ab" {
+		t.Errorf("got %v", request)
+	}
+}
+
+func TestExtraFieldsAreExplainedBySamples(t *testing.T) {
+	type Args struct {
+		Laeder, Dest, Size, Sequence, FirstTerm int
+		IsEmpty, IsRetry, PreVote, IsPing       bool
+	}
+	samples := []sample{
+		{reflect.ValueOf(Args{5, 0, 0, 1, 1, true, false, false, true}), situation{from: 5, to: 0, count: 0}},
+		{reflect.ValueOf(Args{5, 1, 1, 2, 1, false, false, false, false}), situation{from: 5, to: 1, count: 1}},
+		{reflect.ValueOf(Args{5, 2, 3, 3, 1, false, true, false, false}), situation{from: 5, to: 2, count: 3}},
+		{reflect.ValueOf(Args{5, 3, 0, 4, 1, true, false, false, false}), situation{from: 5, to: 3, count: 0}},
+	}
+	expected := []extra{{Meaning: "from"}, {Meaning: "to"}, {Meaning: "entryCount"}, {}, {}, {"flag", [3]string{"false", "true"}}, {}, {}, {"flag", [3]string{"false", "false", "true"}}}
+	for i, f := range fieldsOf(reflect.TypeOf(Args{})) {
+		if got := explain(f, "AppendEntries", samples); got != expected[i] {
+			t.Errorf("%s: got %v, expected %v", f.name, got, expected[i])
+		}
+	}
+}
+
+type FlaggedArgs struct {
+	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
+	Entries                                       []Entry
+	IsSnapshot                                    bool
+}
+
+type flagging struct{ student }
+
+func (flagging) AppendEntries(*FlaggedArgs, *AppendEntriesReply) {}
+
+func TestAFlagWithAnUnseenValueIsNotRead(t *testing.T) {
+	withState(t, nil, Traits{Extras: map[string]extra{"AppendEntries FlaggedArgs.IsSnapshot": {"flag", [3]string{"false", "false"}}}})
+	m := readMethods(reflect.TypeOf(flagging{}))["AppendEntries"]
+	for _, isSet := range []bool{false, true} {
+		if request := m.request(reflect.ValueOf(FlaggedArgs{IsSnapshot: isSet})); (request["unmapped"] != nil) != isSet {
+			t.Errorf("got %v", request)
+		}
+	}
+}
+
+func TestAnOpaqueRequestNamesTheLeader(t *testing.T) {
+	withState(t, nil, Traits{OtherRPCs: []string{"PreVote"}})
+	s, leader := serverFor(student{}), ""
+	s.OnLeader = func(name string, term int) { leader = fmt.Sprint(name, " ", term) }
+	s.respond(textOfLine(line{"type": "Raft.AppendEntries", "method": "AppendEntries", "id": 1, "from": "n2", "gobFrom": "n2", "ledTerm": 3, "gob": packed(AppendEntriesArgs{})}))
+	if !s.isOpaque || leader != "n2 3" {
+		t.Errorf("got %q", leader)
 	}
 }
 
 // Converting a request to the lab's format and back must give the original request.
 func TestRequestRoundTrip(t *testing.T) {
-	defer func() { origin.Append = position{} }()
-	origin.Append = position{-1, -1}
-	hints["AppendEntriesArgs.PreLogTrm"], hints["AppendEntriesArgs.PrvLogIndex"] = "ignored", "ignored"
-	defer func() { hints = map[string]string{} }()
-	methods, problems := readMethods(reflect.TypeOf(student{}))
-	if len(problems) > 0 {
-		t.Fatal(problems)
-	}
-	method := methods["AppendEntries"]
+	withState(t, withoutOddFields, Traits{Append: position{-1, -1}})
+	method := readMethods(reflect.TypeOf(student{}))["AppendEntries"]
 	for _, sent := range []AppendEntriesArgs{
 		{LeaderTerm: 5, LeaderId: 2, PrevLogIdx: -1, PrevLogTerm: -1, LeaderCommit: -1},
 		{LeaderTerm: 5, LeaderId: 2, PrevLogIdx: 6, PrevLogTerm: 4, LeaderCommit: 3, Entries: []*Entry{{`{"do":"get"}`, 5}, {nil, 5}}},
 	} {
-		request := method.request(reflect.ValueOf(sent))
-		request["from"] = "n3"
-		var message map[string]json.RawMessage
-		json.Unmarshal(textOfLine(request), &message)
+		message := fieldsOfLine(textOfLine(method.request(reflect.ValueOf(sent))))
 		if index := numberIn(message["prevLogIndex"]); index != int64(sent.PrevLogIdx)+1 {
 			t.Errorf("the lab receives prevLogIndex %d", index)
 		}
-		var received AppendEntriesArgs
-		method.read(message, []string{"n1", "n2", "n3"}, reflect.ValueOf(&received).Elem())
+		received := method.read(message, 2, 0).Interface()
 		if !reflect.DeepEqual(received, sent) {
 			t.Errorf("got %+v, expected %+v", received, sent)
 		}
@@ -118,9 +222,7 @@ func TestRequestRoundTrip(t *testing.T) {
 }
 
 func TestTheSentinelEntryIsNotSent(t *testing.T) {
-	hints["AppendEntriesArgs.PreLogTrm"], hints["AppendEntriesArgs.PrvLogIndex"] = "ignored", "ignored"
-	defer func() { hints = map[string]string{} }()
-	methods, _ := readMethods(reflect.TypeOf(student{}))
+	methods := readMethods(reflect.TypeOf(student{}))
 	sent := AppendEntriesArgs{LeaderTerm: 5, PrevLogIdx: -1, Entries: []*Entry{{nil, 0}, {"one", 4}}}
 	request := methods["AppendEntries"].request(reflect.ValueOf(sent))
 	if entries := request["entries"].([]line); request["prevLogIndex"] != int64(0) || len(entries) != 1 || entries[0]["term"] != int64(4) {

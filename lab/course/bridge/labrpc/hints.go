@@ -4,3 +4,6 @@ package labrpc
 // "prevLogTerm". The user supplies hints for fields that are not recognised automatically. The build
 // generates this file from the --hint file.
 var hints = map[string]string{}
+
+// onlyPrinted holds the names that the student's code reads, as fields, only to print them, or never.
+var onlyPrinted = map[string]bool{}

@@ -1,141 +1,116 @@
 package labrpc
 
 import (
-	"encoding/json"
 	"reflect"
-	"sync"
+	"time"
 )
 
-// models supply the response fields that the lab's fake followers omit. A fake follower sends only the fields
-// of Figure 2, but a student's leader may expect more, such as XTerm, ConflictIndex or an error name. Those
-// values are taken from a model: a separate instance of the student's Raft that acts as a follower.
-type models struct {
-	sync.Mutex
-	// A follower with an empty log, used to generate rejections. These rejections make the leader resend from
-	// the first entry, which is safe whatever the real follower's log contains.
-	empty reflect.Value
-	// The template for successful replies: a follower's reply to an append of the entries 1 to acceptedIndex.
-	accepted reflect.Value
+// A model is a spare instance of the student's Raft, without network or disk. The bridge sends it requests to
+// find out what a follower of this implementation replies.
+type model struct {
+	raft    reflect.Value
+	methods methods
 }
 
-const acceptedIndex = 3
+// The cluster of a model. Its numbers are unlikely to occur in a message for another reason.
+const (
+	modelPeers  = 7
+	modelID     = 5
+	modelSender = 6
+	// A handler that has not returned after this long is taken to hang.
+	modelTimeout = 2 * time.Second
+)
 
-// decodeResponse fills in the student's reply from a peer's response, and reports whether it could.
-func (s *Server) decodeResponse(m *method, text []byte, args reflect.Value, reply interface{}) bool {
-	var response struct {
-		Gob                  []byte
-		Term                 int64
-		VoteGranted, Success bool
-	}
-	if json.Unmarshal(text, &response) != nil {
-		return false
-	}
-	if response.Gob != nil {
-		return unpack(response.Gob, reply)
-	}
-	if m.call == "" {
-		return false
-	}
-	to := reflect.New(m.reply).Elem()
-	if requestTerm := number(args.Field(m.inArgs["term"])); response.Term <= requestTerm {
-		s.fillFromModel(m, args, response.Success, to)
-	}
-	for jsonName, at := range m.inReply {
-		switch jsonName {
-		case "term":
-			setNumber(to.Field(at), response.Term)
-		case "voteGranted":
-			to.Field(at).SetBool(response.VoteGranted)
-		case "success":
-			to.Field(at).SetBool(response.Success)
-		}
-	}
-	// Copy the reply through gob as the course's network does, so that zero values do not overwrite the
-	// caller's fields. Some student solutions rely on that.
-	return unpack(packed(to.Interface()), reply)
+// A MakeModel creates an instance of the student's Raft. The RPCs that it sends go to handler.
+type MakeModel func(peers, me int, handler FakeHandler) reflect.Value
+
+func (s *Server) newModel() model { return model{s.Model(modelPeers, modelID, nil), s.methods} }
+
+// An exchange is a request to a model and its reply. The reply is the zero reflect.Value if the handler
+// panicked, hung or exited its goroutine.
+type exchange struct {
+	*method
+	request, response reflect.Value
+	from, to          int
+	term              int64 // the receiver's term after the request
 }
 
-func (s *Server) fillFromModel(m *method, args reflect.Value, isSuccess bool, to reflect.Value) {
-	s.models.Lock()
-	defer s.models.Unlock()
-	switch {
-	case m.call == "InstallSnapshot":
-		model := s.Model(nil)
-		defer stopModel(model)
-		if modelReply := m.callModel(model, args); modelReply.IsValid() {
-			to.Set(modelReply)
-		}
-	case m.call == "AppendEntries" && isSuccess:
-		s.accept(m, args, to)
-	case m.call == "AppendEntries":
-		if !s.models.empty.IsValid() {
-			s.models.empty = s.Model(nil)
-		}
-		without := reflect.New(m.args).Elem()
-		without.Set(args)
-		without.Field(m.inArgs["entries"]).Set(reflect.Zero(args.Field(m.inArgs["entries"]).Type()))
-		if modelReply := m.callModel(s.models.empty, without); modelReply.IsValid() && !modelReply.Field(m.inReply["success"]).Bool() {
-			to.Set(modelReply)
-		}
-	}
-}
+// How a request's term differs from the model's current term.
+const (
+	laterTerm   = 1000
+	sameTerm    = 0
+	earlierTerm = -100
+)
 
-// accept builds a successful AppendEntries reply from a template. Log indexes in the reply are adjusted to
-// this request, because some students' leaders take the match index from the reply.
-func (s *Server) accept(m *method, args reflect.Value, to reflect.Value) {
-	if !s.models.accepted.IsValid() {
-		model := s.Model(nil)
-		defer stopModel(model)
-		first := reflect.New(m.args).Elem()
-		setNumber(first.Field(m.inArgs["prevLogIndex"]), origin.Append.Index)
-		setNumber(first.Field(m.inArgs["prevLogTerm"]), origin.Append.Term)
-		entries := first.Field(m.inArgs["entries"])
-		entries.Set(reflect.MakeSlice(entries.Type(), acceptedIndex, acceptedIndex))
-		for i := 0; i < acceptedIndex; i++ {
-			m.setEntry(entries.Index(i), int64(i+1), 1, nil)
-		}
-		if s.models.accepted = m.callModel(model, first); !s.models.accepted.IsValid() {
-			s.models.accepted = reflect.New(m.reply).Elem()
-		}
-	}
-	to.Set(s.models.accepted)
-	last := number(args.Field(m.inArgs["prevLogIndex"])) + int64(args.Field(m.inArgs["entries"]).Len())
-	moveIndexes(to, last)
-}
-
-func moveIndexes(reply reflect.Value, last int64) {
-	for i := 0; i < reply.NumField(); i++ {
-		field := reply.Field(i)
-		if field.Kind() == reflect.Struct {
-			moveIndexes(field, last)
-		} else if isNumber(field.Type()) && field.CanSet() {
-			if beyond := number(field) - acceptedIndex - origin.Append.Index; beyond == 0 || beyond == 1 {
-				setNumber(field, last+beyond)
-			}
-		}
-	}
-}
-
-// callModel sends a request to a model (a spare instance of the student's Raft). The request gets a term
-// above the model's term, so that the model does not reject it as stale. The result is the zero reflect.Value
-// if the handler panics or exits its goroutine.
-func (m *method) callModel(model, args reflect.Value) (reply reflect.Value) {
-	done := make(chan bool)
+// send gives the model a copy of a request, with a term relative to the model's own.
+func (d model) send(m *method, args reflect.Value, termOffset int64) exchange {
+	done := make(chan exchange, 1)
 	go func() {
-		defer close(done)
-		defer func() { recover() }()
-		request := reflect.New(m.args)
-		request.Elem().Set(args)
-		term := model.MethodByName("GetState").Call(nil)[0]
-		setNumber(request.Elem().Field(m.inArgs["term"]), number(term)+1000)
-		reply = call(model.MethodByName(m.name), m.pass(request))
+		e := exchange{method: m, from: modelSender, to: modelID}
+		defer func() { recover(); done <- e }()
+		e.request, e.term = copyOf(args), number(d.raft.MethodByName("GetState").Call(nil)[0])
+		setNumber(m.inArgs.fields["term"].in(e.request), e.term+termOffset)
+		if termOffset > 0 {
+			e.term += termOffset
+		}
+		e.response = call(d.raft.MethodByName(m.name), m.pass(copyOf(e.request).Addr()))
 	}()
-	<-done
-	return reply
+	select {
+	case e := <-done:
+		return e
+	case <-time.After(modelTimeout):
+		return exchange{method: m}
+	}
 }
 
-func stopModel(model reflect.Value) {
-	if kill := model.MethodByName("Kill"); kill.IsValid() {
-		kill.Call(nil)
+func copyOf(message reflect.Value) reflect.Value {
+	copied := reflect.New(message.Type())
+	unpack(packed(message.Interface()), copied.Interface())
+	return copied.Elem()
+}
+
+// The log that fill gives to a model. The indexes, the terms and the number of entries in the second append
+// all differ, so the value of a field in a reply shows which of them the field repeats.
+const (
+	modelCommit     = 30
+	modelMiddle     = 40
+	modelLast       = 60
+	modelFirstTerm  = 70
+	modelSecondTerm = 80
+)
+
+// fill sends the model its log in two appends, and returns the second.
+func (d model) fill() exchange {
+	d.append(0, 0, modelMiddle, laterTerm)
+	return d.append(modelMiddle, modelFirstTerm, modelLast, laterTerm)
+}
+
+// append sends the model the entries of its log after previous, up to last.
+func (d model) append(previous, previousTerm, last, termOffset int64) exchange {
+	entries, commit := []line{}, 0
+	for index := previous + 1; index <= last; index++ {
+		entries = append(entries, line{"term": modelFirstTerm + (modelSecondTerm-modelFirstTerm)*oneIf(index > modelMiddle), "command": "model"})
+	}
+	if previous > 0 {
+		commit = modelCommit
+	}
+	request := line{"prevLogIndex": previous, "prevLogTerm": previousTerm, "entries": entries, "leaderCommit": commit}
+	return d.sendLine(kindOf("AppendEntries", len(entries)), request, modelSender, termOffset)
+}
+
+func (d model) requestVote(from int, termOffset int64) exchange {
+	return d.sendLine("RequestVote", line{"lastLogIndex": modelLast, "lastLogTerm": modelSecondTerm}, from, termOffset)
+}
+
+func (d model) sendLine(kind string, request line, from int, termOffset int64) exchange {
+	m := d.methods.handlerFor(kind)
+	e := d.send(m, m.read(fieldsOfLine(textOfLine(request)), from, modelID), termOffset)
+	e.from = from
+	return e
+}
+
+func (d model) stop() {
+	if kill := d.raft.MethodByName("Kill"); kill.IsValid() && kill.Type().NumIn() == 0 {
+		go kill.Call(nil) // in the background, because a handler that panicked may still hold the lock
 	}
 }

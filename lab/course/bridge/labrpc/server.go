@@ -18,43 +18,46 @@ const inOrderFor = 50 * time.Millisecond
 type Server struct {
 	Me    string
 	peers []string // indexed by the student's peer numbers
-	// OnRequest is called for each request that gets a response, with its sender and term.
-	OnRequest func(call, from string, term int)
+	// OnLeader is called for each request which shows that its sender leads a term.
+	OnLeader func(leader string, term int)
 	// Term returns the node's current term.
 	Term func() int
-	// Model creates a spare instance of the student's Raft, with an empty log and no disk. The RPCs that this
-	// instance sends go to handler instead of the network.
-	Model func(handler FakeHandler) reflect.Value
+	// LedTerm returns the latest term in which the node was seen to lead, without calling the student's code.
+	LedTerm func() int
+	Model   MakeModel
 
-	ready   chan bool // closed once Use has set raft
-	raft    reflect.Value
-	methods map[string]*method
-	chunks  chunks
-	models  models
+	ready     chan bool // closed once Use has set raft
+	raft      reflect.Value
+	methods   methods
+	isOpaque  bool // the lab can read none of the node's messages, so they are sent as gob only
+	chunks    chunks
+	templates templates
 }
 
 // NewServer creates a server without a Raft, because the ClientEnds must exist before the student's Make is
 // called.
 func NewServer(me string, peers []string) *Server {
-	return &Server{Me: me, peers: peers, ready: make(chan bool)}
+	return &Server{Me: me, peers: peers, ready: make(chan bool), templates: templates{byKind: map[string]exchange{}}}
 }
 
-// Use sets the student's Raft that handles requests, and unblocks the RPCs that were waiting for it. It
-// returns the reasons, if any, why the lab cannot interpret that Raft's messages.
-func (s *Server) Use(raft reflect.Value) []string {
+// Use sets the student's Raft that handles requests, and unblocks the RPCs that were waiting for it. If the
+// lab cannot interpret that Raft's messages, it returns the reason.
+func (s *Server) Use(raft reflect.Value) string {
 	defer close(s.ready)
-	s.raft = raft
-	return s.read(raft)
+	s.raft, s.methods = raft, readMethods(raft.Type())
+	fatal, _ := s.methods.problems()
+	s.isOpaque = len(fatal) > 0
+	return describe(fatal)
 }
 
-func (s *Server) read(raft reflect.Value) (problems []string) {
-	s.methods, problems = readMethods(raft.Type())
-	if len(problems) > 0 {
-		for _, method := range s.methods {
-			method.call = "" // send all RPCs as opaque gob
+// numberOf returns the student's number for a peer.
+func (s *Server) numberOf(peer string) int {
+	for i, name := range s.peers {
+		if name == peer {
+			return i
 		}
 	}
-	return problems
+	return 0
 }
 
 // method returns the description of the named RPC handler, or a placeholder if the name is unknown. While the
@@ -105,34 +108,44 @@ func (s *Server) serve(connection net.Conn) {
 	}
 }
 
+// An envelope holds the fields of a request line that the server needs, whatever the RPC.
+type envelope struct {
+	Type, From, Method, GobFrom string
+	ID                          json.Number
+	Term, PrevLogIndex          int64
+	Entries                     []struct{}
+	Gob                         []byte
+	LedTerm                     int64 // set in place of Term if the request could not be mapped
+}
+
 // respond handles one request line. It returns nil if the student's Raft has no handler for it.
 func (s *Server) respond(text []byte) line {
 	<-s.ready
-	var envelope struct {
-		Type, From, Method, GobFrom string
-		ID                          json.Number
-		Term                        int
-		Gob                         []byte
-	}
-	if json.Unmarshal(text, &envelope) != nil {
+	var request envelope
+	if json.Unmarshal(text, &request) != nil {
 		return nil
 	}
-	call, response := envelope.Type, line{}
+	response := line{}
 	// Use the gob payload only if it names the same sender as the JSON fields. The two differ if the lab has
 	// resent a captured message under another sender's name, because the lab edits only the JSON.
-	if envelope.Method != "" && envelope.GobFrom == envelope.From {
-		reply := s.handle(envelope.Method, envelope.Gob)
+	if request.Method != "" && request.GobFrom == request.From {
+		reply := s.handle(request.Method, request.Gob)
 		if !reply.IsValid() {
 			return nil
 		}
-		response = s.method(envelope.Method).encodeResponse(reply, envelope.Term, s.Term())
+		if response["term"] = s.Term(); !s.isOpaque {
+			response = s.method(request.Method).encodeResponse(reply, request, int64(s.Term()))
+		}
 		response["gob"] = packed(reply.Interface())
-		call = callOf(envelope.Method)
-	} else if response = s.respondToLab(envelope.Type, text); response == nil {
+	} else if response = s.respondToLab(request, fieldsOfLine(text)); response == nil {
 		return nil
 	}
-	s.OnRequest(call, envelope.From, envelope.Term)
-	response["re"] = envelope.ID
+	if request.Type == "AppendEntries" || request.Type == "InstallSnapshot" {
+		s.OnLeader(request.From, int(request.Term))
+	} else if request.LedTerm > 0 {
+		s.OnLeader(request.From, int(request.LedTerm))
+	}
+	response["re"] = request.ID
 	return response
 }
 
@@ -155,38 +168,40 @@ func call(method, args reflect.Value) reflect.Value {
 	return reply.Elem()
 }
 
-func (s *Server) respondToLab(kind string, text []byte) line {
-	var request map[string]json.RawMessage
-	json.Unmarshal(text, &request)
-	if kind != "InstallSnapshot" {
-		return s.dispatch(kind, request)
+func (s *Server) respondToLab(request envelope, fields map[string]json.RawMessage) line {
+	if request.Type != "InstallSnapshot" {
+		return s.dispatch(request, fields)
 	}
-	whole, nextOffset := s.chunks.add(request)
+	whole, nextOffset := s.chunks.add(fields)
 	if whole != nil {
-		return s.dispatch(kind, whole)
+		return s.dispatch(request, whole)
 	}
 	// The student's Raft accepts only whole snapshots. For each chunk before the last, give that Raft a
 	// heartbeat instead, so that it does not start an election.
-	response := s.dispatch("AppendEntries", map[string]json.RawMessage{
-		"from": request["from"], "term": request["term"], "prevLogIndex": request["lastIncludedIndex"], "prevLogTerm": request["lastIncludedTerm"],
+	request.Type = "AppendEntries"
+	response := s.dispatch(request, map[string]json.RawMessage{
+		"term": fields["term"], "prevLogIndex": fields["lastIncludedIndex"], "prevLogTerm": fields["lastIncludedTerm"],
 	})
-	if response == nil {
-		return nil
+	if response == nil || response["unmapped"] != nil {
+		return response
 	}
 	return line{"term": response["term"], "nextOffset": nextOffset}
 }
 
-func (s *Server) dispatch(kind string, request map[string]json.RawMessage) line {
-	for _, method := range s.methods {
-		if method.call != kind {
-			continue
-		}
-		args := reflect.New(method.args)
-		method.read(request, s.peers, args.Elem())
-		reply := call(s.raft.MethodByName(method.name), method.pass(args))
-		return method.encodeResponse(reply, int(numberIn(request["term"])), s.Term())
+func (s *Server) dispatch(request envelope, fields map[string]json.RawMessage) line {
+	if s.isOpaque || figure2[request.Type] == nil {
+		return nil
 	}
-	return nil
+	m := s.methods.handlerFor(kindOf(request.Type, len(request.Entries)))
+	if m == nil {
+		return line{"term": s.Term(), "unmapped": noHandler(request.Type).Text}
+	}
+	if problems := m.whyNotSent(); len(problems) > 0 {
+		return line{"term": s.Term(), "unmapped": describe(problems)}
+	}
+	args := m.read(fields, s.numberOf(request.From), s.numberOf(s.Me))
+	reply := call(s.raft.MethodByName(m.name), m.pass(args.Addr()))
+	return m.encodeResponse(reply, request, int64(s.Term()))
 }
 
 // pass dereferences the arguments if the handler takes them by value.
@@ -195,20 +210,6 @@ func (m *method) pass(args reflect.Value) reflect.Value {
 		return args.Elem()
 	}
 	return args
-}
-
-// encodeResponse converts a student's reply to the format of docs/rpc.md. That format requires the node's
-// current term. Many student solutions reply with an outdated term or with none, so the term is corrected
-// here.
-func (m *method) encodeResponse(reply reflect.Value, requestTerm, own int) line {
-	response := line{"term": int64(0)}
-	m.inReply.write(reply, response)
-	if response["voteGranted"] == true || response["success"] == true {
-		response["term"] = requestTerm
-	} else if response["term"].(int64) < int64(own) {
-		response["term"] = own
-	}
-	return response
 }
 
 // chunks assembles a snapshot. The lab sends snapshots in chunks, but a student's raft.go expects a single

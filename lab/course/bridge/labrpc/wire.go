@@ -12,34 +12,52 @@ type line map[string]interface{}
 
 // isIndex reports whether a message field holds a log index.
 func isIndex(jsonName string) bool {
-	return strings.HasSuffix(jsonName, "Index") || jsonName == "index" || jsonName == "leaderCommit"
+	return strings.HasSuffix(jsonName, "Index") || jsonName == "leaderCommit"
 }
 
-// request converts a student's RPC arguments to the lab's format.
+// kindOf returns the kind of a request with count entries, as handlerFor takes it.
+func kindOf(call string, count int) string {
+	if call == "AppendEntries" && count == 0 {
+		return "heartbeat"
+	}
+	return call
+}
+
+// entriesIn returns the entries of a request. Only an append has any.
+func (m *method) entriesIn(args reflect.Value) reflect.Value {
+	if !m.inArgs.has("entries") {
+		return reflect.ValueOf([]struct{}{})
+	}
+	return m.inArgs.fields["entries"].of(args)
+}
+
+// lastIndexIn returns the index of the last entry of an append, in the student's numbering.
+func (m *method) lastIndexIn(args reflect.Value) int64 {
+	return m.inArgs.get(args, "prevLogIndex") + int64(m.entriesIn(args).Len())
+}
+
+// request converts a student's RPC arguments to the lab's format. If that is impossible, the field "unmapped"
+// gives the reason.
 func (m *method) request(args reflect.Value) line {
-	if m.call == "" {
-		return line{"type": "Raft." + m.name}
+	problems := append(m.whyNotRead(), m.unseenFlags(args)...)
+	if m.inArgs.get(args, "offset") != 0 {
+		problems = append(problems, problem{Text: m.name + " sends a snapshot in chunks"})
 	}
-	request := line{"type": m.call, "term": 0}
-	switch m.call { // defaults for fields that an unfinished Raft does not send yet
-	case "RequestVote":
-		request["lastLogIndex"], request["lastLogTerm"] = 0, 0
-	case "AppendEntries":
-		request["prevLogIndex"], request["prevLogTerm"], request["entries"], request["leaderCommit"] = 0, 0, []line{}, 0
-	case "InstallSnapshot":
-		request["lastIncludedIndex"], request["lastIncludedTerm"], request["data"] = 0, 0, ""
+	if len(problems) > 0 {
+		return line{"type": "Raft." + m.name, "unmapped": describe(problems)}
 	}
+	request := line{"type": m.call}
 	m.inArgs.write(args, request)
 	if m.call == "InstallSnapshot" {
 		request["offset"], request["done"] = 0, true // a student's raft.go sends a snapshot in one message
 	}
-	if at, hasEntries := m.inArgs["entries"]; hasEntries {
-		entries := []line{}
+	if m.call == "AppendEntries" {
+		entries, own := []line{}, m.entriesIn(args)
 		// Some students keep a dummy entry before the first real one, and send it like any other. Skip it.
-		first := origin.Append.Index - number(args.Field(m.inArgs["prevLogIndex"]))
-		for i := int(atLeastZero(first)); i < args.Field(at).Len(); i++ {
-			entry := line{"term": 0, "command": nil}
-			m.inEntry.write(reflect.Indirect(args.Field(at).Index(i)), entry)
+		first := traits.Append.Index - m.inArgs.get(args, "prevLogIndex")
+		for i := int(atLeastZero(first)); i < own.Len(); i++ {
+			entry := line{}
+			m.inEntry.write(own.Index(i), entry)
 			entries = append(entries, entry)
 		}
 		request["entries"] = entries
@@ -47,45 +65,36 @@ func (m *method) request(args reflect.Value) line {
 	return request
 }
 
-// write copies the Figure 2 fields of a student's struct into a message.
+// write copies the Figure 2 fields of a student's request or entry into a message.
 func (s shape) write(from reflect.Value, to line) {
-	for jsonName, at := range s {
-		switch field := from.Field(at); jsonName {
-		case "from", "index", "commandValid", "entries":
-		case "command":
+	for jsonName, f := range s.fields {
+		switch field := f.of(from); {
+		case jsonName == "command":
 			to[jsonName] = field.Interface()
 			if text, isText := field.Interface().(string); isText && strings.HasPrefix(text, "{") && json.Valid([]byte(text)) {
 				to[jsonName] = json.RawMessage(text)
 			}
-		case "data":
+		case jsonName == "data":
 			to[jsonName] = textOf(field.Bytes())
-		default:
-			switch {
-			case field.Kind() == reflect.Bool:
-				to[jsonName] = field.Bool()
-			case isIndex(jsonName):
-				to[jsonName] = atLeastZero(number(field) - originOf(jsonName).Index)
-			default:
-				to[jsonName] = atLeastZero(number(field))
-			}
+		case isIndex(jsonName):
+			to[jsonName] = atLeastZero(number(field) - originOf(jsonName).Index)
+		case isNumber(f.kind):
+			to[jsonName] = atLeastZero(number(field))
 		}
 	}
 }
 
-// read fills in the student's RPC arguments from a request in the lab's format.
-func (m *method) read(request map[string]json.RawMessage, peers []string, args reflect.Value) {
-	for jsonName, at := range m.inArgs {
-		switch field := args.Field(at); jsonName {
-		case "from":
-			for i, name := range peers {
-				if name == textIn(request[jsonName]) {
-					setNumber(field, int64(i))
-				}
-			}
+// read builds the student's RPC arguments from a request in the lab's format.
+func (m *method) read(request map[string]json.RawMessage, from, to int) reflect.Value {
+	args := reflect.New(m.args).Elem()
+	for jsonName, f := range m.inArgs.fields {
+		switch field := f.in(args); jsonName {
 		case "data":
 			field.SetBytes(bytesOf(textIn(request[jsonName])))
 		case "entries":
 			m.readEntries(request, field)
+		case "command":
+			setCommand(field, request[jsonName])
 		case "offset":
 		case "done":
 			field.SetBool(true)
@@ -99,6 +108,8 @@ func (m *method) read(request map[string]json.RawMessage, peers []string, args r
 			setNumber(field, value)
 		}
 	}
+	m.fillExtras(part{m.inArgs, m.call}, args, situation{from, to, m.entriesIn(args).Len(), m.inArgs.get(args, "lastIncludedIndex")})
+	return args
 }
 
 func (m *method) readEntries(request map[string]json.RawMessage, to reflect.Value) {
@@ -112,29 +123,26 @@ func (m *method) readEntries(request map[string]json.RawMessage, to reflect.Valu
 	}
 	to.Set(reflect.MakeSlice(to.Type(), len(entries), len(entries)))
 	for i, entry := range entries {
-		m.setEntry(to.Index(i), numberIn(request["prevLogIndex"])+int64(i)+1, entry.Term, commandOf(entry.Command))
+		own, fields := to.Index(i), m.inEntry.fields
+		setNumber(fields["term"].in(own), entry.Term)
+		setCommand(fields["command"].in(own), entry.Command)
+		if m.inEntry.has("commandValid") {
+			fields["commandValid"].in(own).SetBool(true)
+		}
+		index := numberIn(request["prevLogIndex"]) + int64(i) + 1 + traits.Append.Index
+		m.fillExtras(part{m.inEntry, "entry"}, own, situation{count: int(oneIf(commandOf(entry.Command) != nil)), index: index})
 	}
 }
 
-func (m *method) setEntry(to reflect.Value, index, term int64, command interface{}) {
-	if to.Kind() == reflect.Ptr {
-		to.Set(reflect.New(m.entry))
-		to = to.Elem()
+func setCommand(field reflect.Value, raw json.RawMessage) {
+	if command := commandOf(raw); command != nil {
+		field.Set(reflect.ValueOf(command))
 	}
-	for jsonName, at := range m.inEntry {
-		switch field := to.Field(at); jsonName {
-		case "term":
-			setNumber(field, term)
-		case "index":
-			setNumber(field, index+origin.Append.Index)
-		case "commandValid":
-			field.SetBool(true)
-		case "command":
-			if command != nil {
-				field.Set(reflect.ValueOf(command))
-			}
-		}
-	}
+}
+
+func fieldsOfLine(text []byte) (fields map[string]json.RawMessage) {
+	json.Unmarshal(text, &fields)
+	return fields
 }
 
 // commandOf converts a command back to the string that was passed to Start. A no-op is nil.
@@ -146,21 +154,6 @@ func commandOf(raw json.RawMessage) interface{} {
 		return textIn(raw)
 	}
 	return string(raw)
-}
-
-func number(value reflect.Value) int64 {
-	if value.Kind() >= reflect.Uint {
-		return int64(value.Uint())
-	}
-	return value.Int()
-}
-
-func setNumber(value reflect.Value, number int64) {
-	if value.Kind() >= reflect.Uint {
-		value.SetUint(uint64(number))
-	} else {
-		value.SetInt(number)
-	}
 }
 
 // atLeastZero turns a negative number into 0. Some students use -1 as the index or term of an empty log.

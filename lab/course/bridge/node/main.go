@@ -4,10 +4,10 @@ package main
 import (
 	"fmt"
 	"log"
+	"math/rand"
 	"net/http"
 	"os"
 	"os/exec"
-	"reflect"
 	"sort"
 	"strconv"
 	"strings"
@@ -22,9 +22,12 @@ import (
 const pollInterval = 10 * time.Millisecond
 
 func main() {
+	// The course's tester seeds the generator, and Go does so by itself only since 1.20. Without a seed, all
+	// nodes would draw the same election timeouts.
+	rand.Seed(time.Now().UnixNano() ^ int64(os.Getpid())<<32)
 	data := os.Getenv("RAFT_DATA")
 	if len(os.Args) > 1 && os.Args[1] == "learn" {
-		orDie(labrpc.Learn(data, func(handler labrpc.FakeHandler) reflect.Value { return modelOf(3, 0, handler) }))
+		orDie(labrpc.Learn(data, modelOf))
 		return
 	}
 	me := os.Getenv("RAFT_ID")
@@ -37,15 +40,17 @@ func main() {
 	snapshotEvery, _ := strconv.Atoi(os.Getenv("RAFT_SNAPSHOT_ENTRIES"))
 	service := newService(me, snapshotEvery)
 	server := labrpc.NewServer(me, voters)
-	server.OnRequest = service.onRequest
+	server.OnLeader, server.LedTerm = service.onLeader, service.ledTerm
 	server.Term = func() int { term, _ := service.pollState(); return term }
-	server.Model = func(handler labrpc.FakeHandler) reflect.Value { return modelOf(len(voters), number, handler) }
+	server.Model = modelOf
 
 	if !countsFromZero && !labrpc.Recall(data) {
-		// Run this program again as a helper process that detects how the student numbers log entries. The
+		// Run this program again as a helper process that detects the conventions of the student's Raft. The
 		// helper's errors are ignored: if the student's Raft crashes there, it will crash again below, and
 		// that crash is reported.
-		exec.Command(os.Args[0], "learn").Run()
+		program, err := os.Executable()
+		orDie(err)
+		exec.Command(program, "learn").Run()
 		labrpc.Recall(data)
 	}
 	persister, applyCh := newPersister(), newApplyCh(0)
@@ -56,10 +61,10 @@ func main() {
 	if service.student.canSnapshot() {
 		service.features = append(service.features, "snapshot")
 	}
-	if problems := server.Use(service.student.raft); len(problems) == 0 {
+	if problem := server.Use(service.student.raft); problem == "" {
 		service.features = append(service.features, "rpc")
 	} else {
-		fmt.Printf("raft-lab: no feature rpc: %s\n", strings.Join(problems, "; "))
+		fmt.Printf("raft-lab: no feature rpc: %s\n", problem)
 	}
 	close(service.made)
 	handler := contract.Handler{

@@ -105,13 +105,23 @@ func (s *service) knownLeader() *string {
 	return nil
 }
 
-// onRequest learns the current leader from incoming RPCs.
-func (s *service) onRequest(call, from string, term int) {
+// onLeader learns the current leader from incoming RPCs.
+func (s *service) onLeader(leader string, term int) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	if (call == "AppendEntries" || call == "InstallSnapshot") && term > s.leaderTerm {
-		s.leader, s.leaderTerm = from, term
+	if term > s.leaderTerm {
+		s.leader, s.leaderTerm = leader, term
 	}
+}
+
+// ledTerm returns the term in which this node was leader at the last poll, or 0.
+func (s *service) ledTerm() int {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	if s.leads {
+		return s.term
+	}
+	return 0
 }
 
 // requestSnapshot serves POST /snapshot.

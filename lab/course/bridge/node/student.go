@@ -13,6 +13,8 @@ type student struct {
 	raft, persister reflect.Value
 	// Whether the course's snapshot tests reject an entry that is applied twice, as they have since 2022.
 	hasStrictTester bool
+	// Whether ApplyMsg has a field for a snapshot.
+	deliversSnapshots bool
 }
 
 // makeStudent calls Make(peers, me, persister, applyCh). Any further parameters get zero values.
@@ -30,14 +32,19 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	// shows that the code is from 2022 or later. Code with CondInstallSnapshot could be from 2021, and code
 	// without SnapshotValid is older. TinyKV (countsFromZero) is never checked strictly.
 	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
-	return student{made, persister, isStrict}
+	empty := message{reflect.New(pointedAt(messages.Type().Elem()))}
+	return student{made, persister, isStrict, empty.snapshotField().Type() == reflect.TypeOf([]byte{})}
+}
+
+func pointedAt(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Ptr {
+		return t.Elem()
+	}
+	return t
 }
 
 func hasField(of reflect.Type, name string) bool {
-	if of.Kind() == reflect.Ptr {
-		of = of.Elem()
-	}
-	_, ok := of.FieldByName(name)
+	_, ok := pointedAt(of).FieldByName(name)
 	return ok
 }
 
@@ -53,7 +60,7 @@ func newApplyCh(capacity int) reflect.Value {
 func modelOf(peers, me int, handler labrpc.FakeHandler) reflect.Value {
 	ends := make([]*labrpc.ClientEnd, peers)
 	for i := range ends {
-		ends[i] = labrpc.NewFakeEnd(handler)
+		ends[i] = labrpc.NewFakeEnd(i, handler)
 	}
 	persister, messages := newPersister(), newApplyCh(0)
 	persister.MethodByName("Forget").Call(nil)
@@ -76,7 +83,16 @@ func (s student) start(command string) (term int, leads bool) {
 	return int(results[1].Int()), results[2].Bool()
 }
 
-func (s student) canSnapshot() bool { return hasSnapshots && s.raft.MethodByName("Snapshot").IsValid() }
+// canSnapshot reports whether the Raft has the snapshot API that the course has prescribed since 2021. Earlier
+// solutions may have a method named Snapshot that works differently.
+func (s student) canSnapshot() bool {
+	method := s.raft.MethodByName("Snapshot")
+	if !hasSnapshots || !method.IsValid() {
+		return false
+	}
+	signature := method.Type()
+	return signature.NumIn() == 2 && signature.In(0) == reflect.TypeOf(0) && signature.In(1) == reflect.TypeOf([]byte{}) && s.deliversSnapshots
+}
 
 func (s student) snapshot(index int, data []byte) {
 	s.raft.MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
@@ -106,8 +122,10 @@ func (m message) field(names ...string) reflect.Value {
 	return reflect.ValueOf(0)
 }
 
+func (m message) snapshotField() reflect.Value { return m.field("Snapshot", "SnapshotData") }
+
 func (m message) snapshot() []byte {
-	if data := m.field("Snapshot", "SnapshotData"); data.Kind() == reflect.Slice {
+	if data := m.snapshotField(); data.Kind() == reflect.Slice {
 		return data.Bytes()
 	}
 	return nil

@@ -24,3 +24,23 @@ func AnnotateContinuousColor(tag, short, details, _ string) { Annotate(tag, shor
 func AnnotateContinuousEnd(_ string) {}
 
 func GetAnnotateTimestamp() int64 { return 0 }
+
+func GetAnnotatorTimestamp() int64 { return 0 }
+
+func AnnotatePoint(tag, short, details string) { Annotate(tag, short, details) }
+
+func AnnotateInfoInterval(_ int64, short, details string) { AnnotateInfo(short, details) }
+
+func PostAnnotatorInfoInterval(_ int64, short, details string) { AnnotateInfo(short, details) }
+
+func AnnotateCheckerBegin(details string) { Annotate("checker", "begin", details) }
+
+func AnnotateCheckerEnd(short, details, _ string) { Annotate("checker", short, details) }
+
+func AnnotateCheckerSuccess(short, details string) { Annotate("checker", short, details) }
+
+func AnnotateCheckerNeutral(short, details string) { Annotate("checker", short, details) }
+
+func AnnotateCheckerFailure(short, details string) { Annotate("checker", short, details) }
+
+func AnnotateCheckerFailureBeforeExit(short, details string) { Annotate("checker", short, details) }

@@ -1,0 +1,119 @@
+/**
+ * Unusual but legal designs seen in students' solutions, each as a small patch to the correct solution in this
+ * folder. The lab must accuse none of them.
+ */
+
+export interface Patch {
+  /** The file to patch or create. Each change replaces the first occurrence of `from` with `to`. */
+  readonly file: string;
+  readonly changes: readonly (readonly [from: string, to: string])[];
+}
+
+export const replyWithLastIndex = [
+  ['\tConflictIndex int\n', '\tConflictIndex int\n\tLastIndex int\n'],
+  ['\tif last := args.PrevLogIndex', '\treply.LastIndex = rf.lastIndex()\n\tif last := args.PrevLogIndex'],
+] as const;
+
+export const leaderTrustsLastIndex = [
+  'rf.matched(peer, args.PrevLogIndex+len(entries))',
+  'rf.matched(peer, min(reply.LastIndex, rf.lastIndex()))',
+] as const;
+
+export const quirks = {
+  /** The lab can map all of these without hints. */
+  unusual: [
+    // A misspelt sender, and a flag without which the follower ignores the entries.
+    {
+      file: 'replication.go',
+      changes: [
+        ['\tLeaderId     int\n', '\tLaeder int\n'],
+        ['\tLeaderCommit int\n', '\tLeaderCommit int\n\tIsLoaded bool\n'],
+        ['entries, rf.commitIndex}', 'entries, rf.commitIndex, len(entries) > 0}'],
+        [
+          '\treply.Success = true\n',
+          '\treply.Success = true\n\tif !args.IsLoaded {\n\t\targs.Entries = nil\n\t}\n',
+        ],
+      ],
+    },
+    // The reply holds the end of the follower's log, which the leader does not use.
+    { file: 'replication.go', changes: replyWithLastIndex },
+    // A status code in place of VoteGranted.
+    {
+      file: 'election.go',
+      changes: [
+        ['\tVoteGranted bool\n', '\tStatus string\n'],
+        ['reply.VoteGranted = true', 'reply.Status = "yes"'],
+        ['!reply.VoteGranted', 'reply.Status != "yes"'],
+      ],
+    },
+    // A snapshot in a nested struct, sent with the leader's commit index.
+    {
+      file: 'snapshot.go',
+      changes: [
+        [
+          '\tLastIncludedIndex int\n\tLastIncludedTerm  int\n\tData              []byte\n}',
+          '\tLeaderCommit int\n\tSnapshot Image\n}\n\ntype Image struct {\n\tIndex, Term int\n\tData []byte\n}',
+        ],
+        ['args.LastIncludedTerm, args.Data', 'args.Snapshot.Term, args.Snapshot.Data'],
+        ...Array.from({ length: 4 }, () => ['args.LastIncludedIndex', 'args.Snapshot.Index'] as const),
+      ],
+    },
+    {
+      file: 'replication.go',
+      changes: [
+        [
+          'rf.snapshotIndex, rf.log[0].Term, rf.snapshot}',
+          'rf.commitIndex, Image{rf.snapshotIndex, rf.log[0].Term, rf.snapshot}}',
+        ],
+      ],
+    },
+    // The student's own config.go has a variable, uses max, and creates a log file that must not exist yet.
+    {
+      file: 'config.go',
+      changes: [
+        [
+          '',
+          `package raft
+
+import (
+	"os"
+
+	"6.5840/tester1"
+)
+
+var electionAfter = max(3*heartbeatEvery, 0)
+
+func init() {
+	if _, err := os.OpenFile("raft.log", os.O_CREATE|os.O_EXCL, 0o644); err != nil {
+		panic(err)
+	}
+	tester.AnnotateInfoInterval(tester.GetAnnotatorTimestamp(), "started", "")
+}
+`,
+        ],
+      ],
+    },
+    { file: 'raft.go', changes: [['\telectionAfter  = ', '\t_ = ']] },
+  ],
+  /** The lab cannot fill in this field, so it cannot send snapshots. */
+  'snapshot-with-checksum': [
+    {
+      file: 'snapshot.go',
+      changes: [
+        ['\tData              []byte\n', '\tData []byte\n\tChecksum int\n'],
+        ['> rf.commitIndex {', '> rf.commitIndex && args.Checksum == len(args.Data) {'],
+      ],
+    },
+    { file: 'replication.go', changes: [['Term, rf.snapshot}', 'Term, rf.snapshot, len(rf.snapshot)}']] },
+  ],
+  /** The lab cannot tell which field is the term, so it can read no append. */
+  unreadable: [
+    {
+      file: 'replication.go',
+      changes: [
+        ['\tTerm         int\n', '\tEpoch int\n'],
+        ...Array.from({ length: 2 }, () => ['args.Term', 'args.Epoch'] as const),
+      ],
+    },
+  ],
+} as const satisfies Readonly<Record<string, readonly Patch[]>>;

@@ -1,0 +1,205 @@
+package labrpc
+
+import (
+	"time"
+)
+
+const (
+	electionTimeout = 5 * time.Second // any working Raft wins an election within this time
+	appendTimeout   = 3 * time.Second // and sends a new entry within this time
+	stepTimeout     = time.Second
+	learnerCommand  = "learn"
+)
+
+// Learn finds out the Traits of a student's Raft, and saves them in the folder data. It starts an instance
+// with an empty log, lets it win an election and replicate some entries, and compares its messages with what
+// is known to be true. Learn must run in a separate process, because many students' Rafts cannot be stopped.
+func Learn(data string, makeModel MakeModel) error {
+	traits = Traits{Handlers: map[string]string{}, Extras: map[string]extra{}, PeerFields: map[string]string{}, Outcomes: map[string]outcomeField{}}
+	l := &learner{Server: NewServer("leader", make([]string, modelPeers))}
+	l.Model, l.peers[modelID] = makeModel, l.Me
+	l.leader = makeModel(modelPeers, modelID, l.handle)
+	l.methods = readMethods(l.leader.Type())
+	close(l.ready)
+	isComplete := l.learnVotes() && l.learnAppends()
+	if isComplete {
+		l.learnMore()
+	}
+	l.update(func() { traits.Fatal, traits.Partial = l.methods.problems() })
+	// Save the traits now, because the last step sends requests that can crash a faulty Raft.
+	if err := saveTraits(data); err != nil || !isComplete || len(traits.Fatal) > 0 {
+		return err
+	}
+	l.learnAcknowledgement()
+	return saveTraits(data)
+}
+
+// isAnswerable reports whether every field of Figure 2 is mapped. Extra fields may still be unknown.
+func (m *method) isAnswerable() bool {
+	_, hasOutcome := traits.Outcomes[m.name]
+	return m.call != "" && len(m.inArgs.gaps)+len(m.inEntry.gaps) == 0 && (hasOutcome || len(m.inReply.gaps) == 0)
+}
+
+// learnVotes waits for the election. It returns false if there is nothing more to learn.
+func (l *learner) learnVotes() bool {
+	isHopeless := func(r request) bool {
+		l.traitsLock.RLock()
+		defer l.traitsLock.RUnlock()
+		for _, f := range r.inArgs.others {
+			if _, hint := f.hint(); hint == "" && f.matches(preVote) {
+				return true
+			}
+		}
+		return r.call == "" || traits.Handlers["RequestVote"] == r.name && !r.isAnswerable()
+	}
+	leads := func() bool { return l.leader.MethodByName("GetState").Call(nil)[1].Bool() }
+	l.waitUntil(electionTimeout, func() bool { return len(l.sent(isHopeless)) > 0 || leads() })
+	votes, isElected := l.sent(func(r request) bool { return r.call == "RequestVote" }), leads()
+	if len(votes) > 0 {
+		l.update(func() { traits.Vote = votes[0].position("lastLog") })
+	}
+	// Without a won election, the samples may be pre-votes only.
+	l.learnFromRequests(isElected)
+	return isElected
+}
+
+// learnAppends waits for the first append with entries. No append is answered yet.
+func (l *learner) learnAppends() bool {
+	var appends []request
+	l.waitUntil(appendTimeout, func() bool {
+		appends = l.sent(func(r request) bool { return r.call == "" || r.hasEntries() || len(r.inArgs.gaps) > 0 })
+		if len(appends) == 0 {
+			l.start(1)
+		}
+		return len(appends) > 0
+	})
+	l.learnFromRequests(true)
+	if len(appends) == 0 || !appends[0].hasEntries() || len(appends[0].inArgs.gaps)+len(appends[0].inEntry.gaps) > 0 {
+		return false
+	}
+	l.update(func() {
+		traits.Append = appends[0].position("prevLog")
+		l.learnOutcome(appends[0].method)
+		if heartbeat := l.methods.handlerFor("heartbeat"); heartbeat != appends[0].method {
+			l.learnOutcome(heartbeat)
+		}
+	})
+	return appends[0].isAnswerable()
+}
+
+// learnMore collects more kinds of appends if the first ones leave a doubt: heartbeats, and appends of
+// different lengths further on in the log. Most solutions need none, and their nodes start sooner.
+func (l *learner) learnMore() {
+	m, hasDoubt := l.methods.handlerFor("AppendEntries"), false
+	for _, p := range m.parts() {
+		for _, f := range p.others {
+			hasDoubt = hasDoubt || !contains([]string{"from", "to", "ignored"}, m.extra(f, p.call).Meaning) && !f.matches(entryIndex)
+		}
+	}
+	for _, other := range l.methods {
+		hasDoubt = hasDoubt || other != m && other.call == "AppendEntries" || other.call == ""
+	}
+	if hasDoubt && l.replicate(1) && l.replicate(3) {
+		isIdle := func(r request) bool { return r.call == "AppendEntries" && !r.hasEntries() }
+		before := len(l.sent(isIdle))
+		l.waitUntil(stepTimeout, func() bool { return len(l.sent(isIdle)) > before+modelPeers })
+	}
+	l.learnFromRequests(true)
+}
+
+// learnFromRequests updates the handlers and, if the requests are reliable samples, the meanings of the extra
+// fields.
+func (l *learner) learnFromRequests(areSamples bool) {
+	requests := l.sent(func(request) bool { return true })
+	l.update(func() {
+		samples := map[*method]map[string][]sample{}
+		for _, r := range requests {
+			l.noteHandler(r)
+			if samples[r.method] == nil {
+				samples[r.method] = map[string][]sample{}
+			}
+			own, entries := samples[r.method], r.entriesIn(r.args)
+			own[r.call] = append(own[r.call], sample{r.args, situation{from: modelID, to: r.to, count: entries.Len()}})
+			for i := 0; i < entries.Len() && r.inEntry.has("command"); i++ {
+				commands := int(oneIf(r.inEntry.fields["command"].of(entries.Index(i)).Interface() == learnerCommand))
+				index := r.inArgs.get(r.args, "prevLogIndex") + 1 + int64(i)
+				own["entry"] = append(own["entry"], sample{entries.Index(i), situation{count: commands, index: index}})
+			}
+		}
+		for m, own := range samples {
+			for _, p := range m.parts() {
+				for _, f := range p.others {
+					if _, hint := f.hint(); areSamples && hint == "" && len(own[p.call]) > 0 {
+						m.noteExtra(f, p.call, explain(f, p.call, own[p.call]))
+					}
+				}
+			}
+		}
+	})
+}
+
+func (m *method) noteExtra(f field, call string, e extra) {
+	// Some leaders leave the index field of their entries unset. Filling it in does no harm.
+	if e.Meaning == "" && call == "entry" && isNumber(f.kind) && f.matches(entryIndex) {
+		return
+	}
+	traits.Extras[m.name+" "+f.name] = e
+	if call == "AppendEntries" && (e.Meaning == "from" || e.Meaning == "to") {
+		traits.PeerFields[f.words] = e.Meaning
+	}
+}
+
+// noteHandler records which method a request was sent to. Heartbeats may have a method of their own.
+func (l *learner) noteHandler(r request) {
+	kind := kindOf(r.call, r.entriesIn(r.args).Len())
+	known := traits.Handlers[kind]
+	switch {
+	case r.call != "" && (known == "" || kind == "heartbeat" && known == traits.Handlers["AppendEntries"]):
+		traits.Handlers[kind] = r.name
+	case r.call != "" && (known == r.name || r.name == traits.Handlers["AppendEntries"]):
+	case !contains(traits.OtherRPCs, r.name):
+		traits.OtherRPCs = append(traits.OtherRPCs, r.name)
+	}
+}
+
+// learnOutcome looks for the field that tells acceptance from rejection in a reply without a boolean for
+// that, such as a status code. A field qualifies if a model gives it different values in the two cases.
+func (l *learner) learnOutcome(m *method) {
+	if len(m.inArgs.gaps) > 0 || len(m.inReply.gaps) != 1 || !m.inReply.has("term") {
+		return
+	}
+	d := l.newModel()
+	defer d.stop()
+	var accepted, rejected []exchange
+	if m.call == "RequestVote" {
+		accepted = []exchange{d.requestVote(modelSender, laterTerm)}
+		rejected = []exchange{d.requestVote(modelID-2, sameTerm), d.requestVote(modelSender, earlierTerm)}
+	} else {
+		const beyond = 2 * modelLast
+		accepted = []exchange{d.fill(), d.append(modelLast, modelSecondTerm, modelLast, laterTerm)}
+		rejected = []exchange{
+			d.append(modelMiddle, modelFirstTerm, modelLast, earlierTerm), d.append(modelLast, modelSecondTerm, modelLast, earlierTerm),
+			d.append(beyond, modelSecondTerm, beyond+1, laterTerm), d.append(modelLast, modelSecondTerm+1, modelLast+1, laterTerm),
+		}
+	}
+	for _, f := range m.inReply.others {
+		found := outcomeField{f.name, m.valuesOf(f, accepted), m.valuesOf(f, rejected)}
+		isDistinct := (f.isFlag() || f.matches(yes+`|grant`)) && len(found.Accepted) > 0 && len(found.Rejected) > 0
+		for _, value := range found.Accepted {
+			isDistinct = isDistinct && !contains(found.Rejected, value)
+		}
+		if isDistinct {
+			traits.Outcomes[m.name] = found
+			return
+		}
+	}
+}
+
+func (m *method) valuesOf(f field, exchanges []exchange) (values []string) {
+	for _, e := range exchanges {
+		if e.method == m && e.response.IsValid() {
+			values = append(values, jsonOf(f.of(e.response)))
+		}
+	}
+	return values
+}

@@ -1,0 +1,96 @@
+/** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
+import { execFile } from 'node:child_process';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { parse } from 'yaml';
+import * as z from 'zod';
+import { messageOf, usage } from '../support/lab-error.ts';
+import type { Hints } from './overlay.ts';
+
+interface Mapping {
+  /** The problems that prevent all test cases. */
+  readonly fatal: readonly string[];
+  /** The problems that prevent only the test cases that need the affected message. */
+  readonly partial: readonly string[];
+  /** The possible meanings of each field that a hint could describe. */
+  readonly choices: ReadonlyMap<string, readonly string[]>;
+}
+
+/** The part of `Traits` (bridge/labrpc/traits.go) that lists the problems. Go writes an empty list as null. */
+const problems = z
+  .array(z.object({ Text: z.string(), Hints: z.record(z.string(), z.array(z.string())).nullable() }))
+  .nullable()
+  .transform((list) => list ?? []);
+const traitsSchema = z.object({ Fatal: problems, Partial: problems });
+
+const fullMapping: Mapping = { fatal: [], partial: [], choices: new Map() };
+
+const run = promisify(execFile);
+const timeoutMs = 30_000;
+
+/**
+ * Asks the program built from a student's raft.go which of the student's RPC fields it cannot map.
+ *
+ * On systems other than Linux the program cannot run outside a container, so no problems are found. They then
+ * appear in the node's log, and as skipped test cases.
+ */
+export async function readMapping(program: string): Promise<Mapping> {
+  if (process.platform !== 'linux') return fullMapping;
+  const data = await mkdtemp(join(dirname(program), 'data-'));
+  try {
+    const env = { ...process.env, RAFT_DATA: data };
+    await run(program, ['learn'], { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: Infinity });
+    const traits = traitsSchema.parse(JSON.parse(await readFile(join(data, 'learned.json'), 'utf8')));
+    const choices = new Map<string, readonly string[]>();
+    for (const { Hints } of [...traits.Fatal, ...traits.Partial])
+      for (const [field, meanings] of Object.entries(Hints ?? {}))
+        choices.set(field, [...new Set([...meanings, ...(choices.get(field) ?? [])])]);
+    const [fatal = [], partial = []] = [traits.Fatal, traits.Partial].map((list) => [
+      ...new Set(list.map(({ Text }) => Text)),
+    ]);
+    return { fatal, partial, choices };
+  } catch {
+    // The student's code panicked or hung. Ignore that here, because the test run reports it in more detail.
+    return fullMapping;
+  } finally {
+    await rm(data, { recursive: true, force: true });
+  }
+}
+
+/** Lists the problems, followed by a hint file to start from. That file includes the `given` hints. */
+export function describeMapping({ fatal, partial, choices }: Mapping, given: Hints): string {
+  const effect = fatal.length > 0 ? 'The conformance tests cannot run' : 'Some conformance tests are skipped';
+  const list = [
+    `${effect}, because these parts of your messages could not be mapped to Figure 2 of the paper:`,
+    ...[...fatal, ...partial].map((problem) => `  - ${problem}`),
+  ];
+  if (choices.size === 0) return [...list, '"raft-lab test" works without this mapping.'].join('\n');
+  return [
+    ...list,
+    '',
+    'Save these lines as hints.yaml, replace each TODO with one of the listed meanings, and add --hint hints.yaml.',
+    '"ignored" leaves a field at its zero value; choose it only if your handlers work without the field.',
+    '',
+    ...Object.entries(given).map(([field, meaning]) => `${field}: ${meaning}`),
+    ...[...choices].map(([field, meanings]) => `${field}: TODO # ${meanings.join(', ')}`),
+  ].join('\n');
+}
+
+const hintsSchema = z.record(z.string().regex(/^\w+(?:\.\w+)+$/), z.string().regex(/^\w+$/));
+
+/**
+ * Reads the `--hint` file, which maps a student's message fields to those of Figure 2 of the Raft paper.
+ * Example: `AppendEntriesArgs.Foo: prevLogTerm`.
+ */
+export async function readHints(file: string): Promise<Hints> {
+  try {
+    const hints = hintsSchema.parse(parse(await readFile(file, 'utf8')));
+    return Object.fromEntries(Object.entries(hints).filter(([, meaning]) => meaning !== 'TODO'));
+  } catch (error) {
+    const why = error instanceof z.ZodError ? '' : ` (${messageOf(error)})`;
+    throw usage(
+      `--hint ${file} is invalid${why}. Write one line per field, such as "AppendEntriesArgs.Foo: prevLogTerm".`,
+    );
+  }
+}
