@@ -115,18 +115,25 @@ function hasSameContent(a: LogEntry, b: LogEntry): boolean {
   return hasSameCommand(a, b) && isSameJson(a.configuration, b.configuration);
 }
 
-/** Tries the cheap comparisons first, because every entry that a leader sends again is compared with its first copy. */
+/**
+ * Compares JSON values without serializing them, because every entry that a leader sends again is compared
+ * with its first copy. A node may serialize the fields of a command in any order.
+ */
 function isSameJson(a: unknown, b: unknown): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b) || canonicalJson(a) === canonicalJson(b);
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
+    return (a ?? null) === (b ?? null);
+  if (a === b) return true;
+  const fields = definedFields(a);
+  const others = new Map(definedFields(b));
+  return (
+    Array.isArray(a) === Array.isArray(b) &&
+    fields.length === others.size &&
+    fields.every(([name, value]) => others.has(name) && isSameJson(value, others.get(name)))
+  );
 }
 
-/** Sorts the keys of objects, because a node may serialize the fields of a command in any order. */
-function canonicalJson(value: unknown): string {
-  return JSON.stringify(value ?? null, (_, part: unknown) =>
-    part instanceof Object && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).toSorted())
-      : part,
-  );
+function definedFields(value: object): readonly (readonly [string, unknown])[] {
+  return Object.entries(value).filter(([, field]) => field !== undefined);
 }
 
 function wordsIn({ command }: LogEntry): readonly string[] {
