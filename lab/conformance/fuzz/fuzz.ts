@@ -7,7 +7,6 @@ import { conclude } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
-import { defaultHarnessSettings } from '../harness/settings.ts';
 import { describeSteps } from '../report/describe-steps.ts';
 import { createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
 import { wasSpoiledByStall } from '../runner/run-case.ts';
@@ -19,9 +18,9 @@ import { withCauses } from '../shrink/same-violation.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import type { Scenario } from '../steps/steps.ts';
-import { generateSteps } from './generate-steps.ts';
 import type { ExpectedFailures, Failure } from '../../check/expected/expected-failures.ts';
 import { failsAsExpected, failureOf } from '../runner/expected-results.ts';
+import { generateScenario, supply } from './generate-scenario.ts';
 
 export interface FuzzOptions {
   /** The seed of the first sequence. Each further sequence uses the next number. */
@@ -52,12 +51,6 @@ interface SearchResult extends Pick<FuzzSummary, 'inconclusive' | 'expected'> {
     (Scenario & { readonly seed: number; readonly result: FailedResult<CheckName> }) | undefined;
 }
 
-/**
- * Upper bounds for one sequence of steps. The fake leaders can append at most `pairs` writes to each of the
- * keys x and y. The node gets at most `requests` client requests. No generated sequence reaches these bounds.
- */
-const supply = { pairs: 25, requests: 40 };
-const snapshotEntries = 8;
 /** The time limit for shrinking a failing sequence. */
 const shrinkMs = 60_000;
 const seedCount = 2 ** 32;
@@ -72,7 +65,7 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   const { failing, ...counts } = await search(runner, options, skippedDiskSteps === undefined);
   const summary = { ...summaryOf(counts), skippedDiskSteps };
   if (failing === undefined) return { summary, reproducer: undefined };
-  const { seed, voters } = failing;
+  const { seed, voters, snapshotEntries } = failing;
   const first = { scenario: failing, result: failing.result };
   // The steps must not shrink to an accepted violation, which would then take the place of the new one.
   const violations = withCauses(failing.result.rule).filter(
@@ -120,17 +113,6 @@ async function search(
   { firstSeed, atATime, signal, expected: list }: FuzzOptions,
   hasDiskFaults: boolean,
 ): Promise<SearchResult> {
-  const profileRequest = { voters: defaultHarnessSettings.voters, wantsSnapshot: false, supply };
-  const { features } = await runner.profiles.get(profileRequest);
-  const scenarioOf = async (seed: number): Promise<Scenario> => {
-    const steps = generateSteps(seed, features, hasDiskFaults);
-    // Some bugs need an even number of voters.
-    if (steps[0]?.do !== 'behind') return { voters: seed % 2 === 0 ? 4 : 5, snapshotEntries, steps };
-    // The step `behind` gives the fake peers a snapshot that the lab has recorded from the node. The lab can
-    // record a snapshot only in a cluster of five voters. If the recording failed, drop the step.
-    const { commands } = await runner.profiles.get({ ...profileRequest, wantsSnapshot: true });
-    return { voters: 5, snapshotEntries, steps: commands.snapshot === undefined ? steps.slice(1) : steps };
-  };
   const inconclusive: string[] = [];
   const passed: SearchResult['passed'][number][] = [];
   const expected: Failure[] = [];
@@ -139,7 +121,7 @@ async function search(
   const isFinished = (): boolean => failing !== undefined || signal.aborted;
   /** @returns true if the result was not recorded, because the sequence has to run again alone */
   const runSeed = async (seed: number, stop: AbortSignal, isProvisional: boolean): Promise<boolean> => {
-    const scenario = await scenarioOf(seed);
+    const scenario = await generateScenario(runner, seed, hasDiskFaults);
     const options = { signal: stop, acceptsInconclusive: true, isProvisional };
     const result = await runner.run(stepsCase(scenario, supply), options);
     if (isProvisional && wasSpoiledByStall(result)) return true;
