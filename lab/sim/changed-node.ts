@@ -11,11 +11,12 @@ import type { ChangedNode } from './world/world.ts';
  * of that design from which a variant departs on purpose. The cluster-wide invariants always apply.
  */
 const waivedBy: Readonly<Record<string, readonly RaftRuleName[]>> = {
-  'lease-reads': ['reads-need-round', 'votes-answered'],
+  'lease-reads': ['reads-need-round', 'votes-answered', 'votes-for-newer-logs'],
   'no-leader-stickiness': ['leader-defended'],
   'no-check-quorum': ['leader-has-quorum'],
+  'waits-for-all-votes': ['learns-from-votes'],
   'refuses-votes-silently': ['votes-answered'],
-  'ignores-older-terms': ['votes-answered'],
+  'ignores-older-terms': ['votes-answered', 'learns-from-votes'],
   'heartbeats-with-full-commit': ['commit-as-acknowledged'],
   'commits-to-own-last-entry': ['follower-commit'],
   'installs-redundant-snapshots': ['installs-news'],

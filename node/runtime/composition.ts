@@ -8,6 +8,7 @@ import type { Settings } from '../settings.ts';
 import { openFileLog } from '../storage/file-log.ts';
 import type { OpenStorage } from '../storage/storage.ts';
 import { Driver, type Core, type DriverOptions, type StateMachine } from './driver.ts';
+import type { Feature } from './node-status.ts';
 import type { AcknowledgeAt, AtDeadline } from './requests.ts';
 
 /** The settings that affect how a node behaves towards its peers. */
@@ -16,6 +17,8 @@ export type Tuning = Pick<Settings, 'heartbeatMs' | 'electionMs' | 'snapshotEntr
 export interface Composition {
   /** Replaces settings from the environment, as an implementation with built-in constants does. */
   readonly tune?: (configured: Tuning) => Tuning;
+  /** Features of the contract that the node does not list in its status, because it does not meet them. */
+  readonly omittedFeatures?: readonly Feature[];
   /** Creates the Raft core. A mutant can return a subclass that intercepts the core's inputs and effects. */
   readonly createRaft: (options: RaftOptions) => Core;
   readonly rules: Rules;

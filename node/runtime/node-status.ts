@@ -4,16 +4,19 @@ import type { Core, StateMachine } from './driver.ts';
 
 const features = ['idempotency', 'membership', 'joint', 'snapshot', 'transfer', 'trace', 'rpc'] as const;
 
+export type Feature = (typeof features)[number];
+
 export interface NodeStatus extends Omit<RaftStatus, 'outgoing'> {
-  readonly features: typeof features;
+  readonly features: readonly Feature[];
   readonly appliedIndex: number;
   readonly appliedHash: string;
 }
 
-export function nodeStatus(raft: Core, registers: StateMachine): NodeStatus {
+export function nodeStatus(raft: Core, registers: StateMachine, omitted?: readonly Feature[]): NodeStatus {
   const { appliedIndex, appliedHash } = registers;
   const { outgoing: _outgoing, ...status } = raft.status;
-  return { ...status, features, appliedIndex, appliedHash };
+  const listed = omitted === undefined ? features : features.filter((feature) => !omitted.includes(feature));
+  return { ...status, features: listed, appliedIndex, appliedHash };
 }
 
 /** The response body of `GET /membership`. */

@@ -41,6 +41,7 @@ export class Node {
   readonly #registers: StateMachine;
   readonly #requests: Requests;
   readonly #driver: Driver;
+  readonly #omittedFeatures: Composition['omittedFeatures'];
 
   constructor(options: NodeOptions) {
     const { names, composition, incarnation, tickMs, storage, nowMs, onError } = options;
@@ -63,6 +64,7 @@ export class Node {
     });
     const registers = composition.createRegisters();
     this.#raft = raft;
+    this.#omittedFeatures = composition.omittedFeatures;
     this.#registers = registers;
     this.#requests = new Requests({
       incarnation,
@@ -110,7 +112,7 @@ export class Node {
 
   /** The node's status. Still available after a fatal error. */
   get status(): NodeStatus {
-    return nodeStatus(this.#raft, this.#registers);
+    return nodeStatus(this.#raft, this.#registers, this.#omittedFeatures);
   }
 
   /** Restores the state machine from the persisted state. Call this before any other method. */

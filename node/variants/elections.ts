@@ -1,6 +1,7 @@
 /** Variants that differ in elections and in the handling of terms. */
 import { isVoter, members } from '../core/configuration.ts';
 import { countVotes as tally } from '../core/election.ts';
+import type { Input } from '../core/effects.ts';
 import type { Outgoing } from '../core/messages.ts';
 import { countVotes } from '../core/quorum.ts';
 import { committedPosition, hearsLeader, isFromRemoved } from '../core/voting.ts';
@@ -48,6 +49,8 @@ export const elections: Variants = {
   },
   'no-leader-stickiness': {
     rules: { hearsLeader: () => false },
+    // The contract's feature `membership` requires stickiness, so that a removed node cannot disrupt the others.
+    parts: () => ({ omittedFeatures: ['membership', 'joint'] }),
     // A lease is safe only if the voters are sticky.
     tune: (tuning) => ({ ...tuning, leaseReads: false }),
     hooks: () => ({
@@ -68,6 +71,29 @@ export const elections: Variants = {
       },
     },
   },
+  'waits-for-all-votes': {
+    hooks(state) {
+      const held = new Map<string, Input>();
+      return {
+        step(input, next) {
+          const isVote = input.kind === 'message' && input.message.kind === 'vote' && !input.message.pre;
+          if (isVote && state.role.kind === 'candidate' && input.message.term === state.term)
+            held.set(input.from, input);
+          else next(input);
+          if (held.size === 0) return;
+          const { role, configuration, electionElapsed, timing } = state;
+          const isComplete = members(configuration).every(
+            (node) => node === state.id || !isVoter(configuration, node) || held.has(node),
+          );
+          if (role.kind === 'candidate' && !isComplete && electionElapsed < timing.electionTicksMin / 2)
+            return;
+          for (const vote of held.values()) next(vote);
+          held.clear();
+        },
+      };
+    },
+  },
+  'refuses-repeated-vote': { rules: { mayVote: (votedFor) => votedFor === null } },
   'repeats-vote-requests': {
     hooks(state) {
       const requests = new Map<string, Outgoing>();

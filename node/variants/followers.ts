@@ -33,7 +33,7 @@ function followSender({ from, message }: ReceivedAppend, next: Step): void {
 
 function acknowledgePart(state: State, { from, message }: ReceivedAppend, matched: LogIndex): void {
   const offered = message.previous.index + message.entries.length;
-  const ack: PartialAck = { kind: 'append-ack', term: state.term, matched, offered };
+  const ack: PartialAck = { kind: 'append-ack', term: message.term, matched, offered };
   state.outbox.sendWhenDurable(from, ack);
 }
 
@@ -107,6 +107,33 @@ export const followers: Variants = {
   },
   'refuses-below-commit': refusesBelow(({ commit }) => commit),
   'refuses-below-snapshot': refusesBelow(({ snapshot }) => snapshot?.base.index ?? 0),
+  'truncates-when-refusing': {
+    hooks: (state) => ({
+      step(input, next) {
+        next(input);
+        const previous = currentAppend(state, input)?.message.previous;
+        if (previous === undefined || previous.index <= state.commit) return;
+        if ((state.log.termAt(previous.index) ?? previous.term) === previous.term) return;
+        state.log.truncate(previous.index);
+        state.durability.truncated(previous.index);
+      },
+    }),
+  },
+  'acknowledges-nothing-to-old-leader': {
+    // Heartbeats are still refused, because a response in the old term would confirm the old leader's reads.
+    hooks: (state) => ({
+      step(input, next) {
+        if (
+          input.kind === 'message' &&
+          input.message.kind === 'append' &&
+          input.message.term < state.term &&
+          input.message.entries.length > 0
+        )
+          acknowledgePart(state, { from: input.from, message: input.message }, 0);
+        else next(input);
+      },
+    }),
+  },
   'commits-to-own-last-entry': {
     rules: { followerCommit: (leaderCommit, _verified, last) => Math.min(leaderCommit, last) },
     // The follower's rule is safe only because no leader sends a commit index beyond the matching entries.

@@ -1,4 +1,4 @@
-/** Questions about the core's state that several variants ask. */
+/** Queries of the core's state that several variants share. */
 import type { NodeId } from '../core/ids.ts';
 import type { Progress } from '../core/progress.ts';
 import type { State } from '../core/state.ts';

@@ -14,6 +14,7 @@ function scaled(tuning: Tuning, heartbeatFactor: number, electionFactor: number)
 export const timing: Variants = {
   'fixed-timeouts': { tune: (tuning) => ({ ...tuning, heartbeatMs: 50, electionMs: [150, 300] }) },
   'short-timeouts': { tune: (tuning) => scaled(tuning, 1 / 2, 2 / 3) },
+  'tight-timeouts': { tune: (tuning) => ({ ...tuning, heartbeatMs: 75, electionMs: [100, 200] }) },
   'long-timeouts': { tune: (tuning) => scaled(tuning, 2, 3) },
   'campaigns-soon-after-start': {
     hooks(state) {

@@ -1,0 +1,67 @@
+/** `lab/sim/variants.long.test.ts` tests the other variants, in whole clusters. */
+import { expect, test } from '@jest/globals';
+import { votersOnly } from '../core/configuration.ts';
+import type { Entry } from '../core/entry.ts';
+import { compose } from '../mutants/mutant.ts';
+import { encodeCommand } from '../registers/command.ts';
+import { referenceComposition, type Composition } from '../runtime/composition.ts';
+import { combine, variants, withNeeded } from './variants.ts';
+
+const nodeWith = (...names: string[]): Composition => compose(combine(names), referenceComposition);
+
+test('a variant brings the variants that it needs, and the order of the names does not matter', () => {
+  expect(withNeeded(['ignores-older-terms', 'no-no-op'])).toEqual([
+    'no-no-op',
+    'no-pre-vote',
+    'no-leader-stickiness',
+    'ignores-older-terms',
+  ]);
+  expect(withNeeded(Object.keys(variants).toReversed())).toEqual(Object.keys(variants));
+});
+
+test('term-zero-is-local follows a leader of term 0, which the reference node refuses', () => {
+  const leaderAfterHeartbeat = ({ createRaft, rules }: Composition): string | null => {
+    const start = { index: 0, term: 0 };
+    const raft = createRaft({
+      ...{ id: 'n1', incarnation: 1, keptEntries: 0, rules, random: () => 0 },
+      timing: { heartbeatTicks: 1, electionTicksMin: 5, electionTicksMax: 10, catchUpTicks: 10 },
+      recovered: {
+        hardState: { term: 3, votedFor: null, commit: 0 },
+        base: start,
+        entries: [],
+        configuration: votersOnly(['n1', 'n2', 'n3']),
+        snapshot: null,
+      },
+    });
+    raft.step({
+      kind: 'message',
+      from: 'n2',
+      message: { kind: 'heartbeat', term: 0, round: 1, commit: 0, sent: start },
+    });
+    return raft.status.leader;
+  };
+  expect(leaderAfterHeartbeat(nodeWith())).toBeNull();
+  expect(leaderAfterHeartbeat(nodeWith('term-zero-is-local'))).toBe('n2');
+});
+
+test('drops-duplicate-commands skips a repeated command, even after a snapshot', () => {
+  const write = (index: number, request: number, value: string): Entry => {
+    const command = encodeCommand({
+      incarnation: 1,
+      request,
+      session: null,
+      operation: { kind: 'write', key: 'x', value },
+    });
+    return { index, term: 1, payload: { kind: 'command', command } };
+  };
+  const valueAfterRepeat = ({ createRegisters }: Composition): string | null => {
+    const [first, restored] = [createRegisters(), createRegisters()];
+    first.apply(write(1, 1, 'one'));
+    first.apply(write(2, 2, 'two'));
+    restored.restore(first.snapshot());
+    restored.apply(write(3, 1, 'one'));
+    return restored.read('x');
+  };
+  expect(valueAfterRepeat(nodeWith())).toBe('one');
+  expect(valueAfterRepeat(nodeWith('drops-duplicate-commands'))).toBe('two');
+});
