@@ -15,6 +15,8 @@ import { measureDiagnosis } from '../sim/campaign/diagnosis-accuracy.ts';
 import { outOfReach } from '../sim/campaign/out-of-reach.ts';
 import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../sim/campaign/power.ts';
 import { conformancePower } from '../sim/campaign/conformance-power.ts';
+import { runVariantCampaign } from '../sim/campaign/variant-campaign.ts';
+import { describeTally, exitCodeOfTally, type VariantTally } from '../sim/campaign/variant-tally.ts';
 import type { CampaignOptions } from '../sim/campaign/workers.ts';
 import { interruptSignal } from './interrupt.ts';
 import { readResults } from './read-results.ts';
@@ -42,6 +44,7 @@ export async function campaign(options: SimCommandOptions): Promise<number> {
   if (options.mutants) return await mutantBank(runs, options);
   if (options.power) return await power({ ...runs, rate: realRate }, options);
   if (options.rules) return await rules(runs, options);
+  if (options.variants) return await variantCampaign(runs, options);
   if (options.mine) return await mine({ ...runs, rate: realRate }, options);
   return await manySeeds(runs, options);
 }
@@ -119,6 +122,15 @@ async function rules(runs: CampaignOptions, { table }: SimCommandOptions): Promi
   if (page === undefined) return 3;
   await showPage(page, table);
   return 0;
+}
+
+/** Checks that the conformance tests accuse no combination of variants. */
+async function variantCampaign(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
+  const file = await resultFile<VariantTally | null>(options, 'sim-variants.json', null);
+  const { sample, only } = options;
+  const tally = await runVariantCampaign(runs, { sample, only }, file);
+  process.stdout.write(options.json ? jsonOf(tally) : describeTally(tally));
+  return exitCodeOfTally(tally, runs);
 }
 
 /**

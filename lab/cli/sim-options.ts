@@ -13,6 +13,9 @@ export interface SimCommandOptions {
   readonly table?: string;
   readonly power: boolean;
   readonly rules: boolean;
+  readonly variants: boolean;
+  readonly sample?: number;
+  readonly only?: string;
   readonly mine: boolean;
   readonly figures?: string;
   readonly nodes: number;

@@ -25,7 +25,10 @@ export interface SimRunOptions {
   readonly keepGoing?: boolean | undefined;
   /** Whether the nodes print trace lines, which are then checked too (`docs/trace.md`). */
   readonly traced?: boolean | undefined;
-  /** Whether the messages between the nodes are captured and checked. */
+  /**
+   * Whether the messages between the nodes are captured and checked. Use it only with `blackBox`: the capture
+   * pairs responses with requests, which needs a network that neither reorders nor shortens messages.
+   */
   readonly captured?: boolean | undefined;
   /** Replaces the generated schedule. Used only with `blackBox`. */
   readonly schedule?: Plan['schedule'] | undefined;

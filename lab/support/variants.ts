@@ -2,6 +2,7 @@
  * The names and descriptions of the variants: legal behaviours of the reference node that can be switched on
  * in any combination. Their code is in `node/variants`.
  */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { usage } from './lab-error.ts';
 import { similarNames } from './similar-names.ts';
 import listed from './variants.json' with { type: 'json' };
@@ -32,4 +33,18 @@ export function variantsNamed(list: string): readonly string[] {
   throw usage(
     `Unknown variant "${unknown}". Similar names: ${similarNames(unknown, variants).join(', ')}. Separate several names with commas. docs/variants.md lists all variants.`,
   );
+}
+
+/**
+ * The chances that a variant is part of a random combination; each seed picks one. Small combinations are
+ * needed too, because one variant can hide the behaviour of another.
+ */
+const densities = [0.05, 0.1, 0.2, 0.4] as const;
+
+/** Returns a random combination of at least one variant. */
+export function randomVariants(seed: number): readonly string[] {
+  const random = seededRandom(forkSeed(seed, 'variants'));
+  const density = random.pick(densities);
+  const certain = random.int(0, variants.length - 1);
+  return variants.filter((_, at) => random.chance(density) || at === certain).map(({ name }) => name);
 }

@@ -1,13 +1,14 @@
 /**
  * Checks the conformance tests for false positives (`make correct-nodes`). The tests run repeatedly against
- * correct nodes, so no test case may fail. Every second round runs under CPU load. Each round's result is
- * saved, so that `--resume` can continue after an interruption.
+ * correct nodes, so no test case may fail. Every second round runs under CPU load. The nodes include random
+ * combinations of variants, each for one round. Each round's result is saved, so that `--resume` can continue after an interruption.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
 import { replaceFile } from '../../support/replace-file.ts';
+import { randomVariants } from '../../support/variants.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
@@ -20,6 +21,8 @@ interface Round {
   readonly node: string;
   readonly round: number;
   readonly seconds: number;
+  /** The number of test cases that passed. */
+  readonly passed: number;
   /** The report of the failed test cases; empty if none failed. */
   readonly falsePositive: string;
   /** The inconclusive test cases, each with its unmet precondition. */
@@ -31,6 +34,7 @@ interface CorrectNode {
   readonly name: string;
   readonly cmd?: string;
   readonly course?: string;
+  readonly variant?: string;
 }
 
 const root = join(import.meta.dirname, '../../..');
@@ -45,21 +49,31 @@ const otherDesign = (variant: string): CorrectNode => ({
 });
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '10' }, resume: { type: 'boolean', default: false } },
+  options: {
+    rounds: { type: 'string', default: '10' },
+    combinations: { type: 'string', default: '20' },
+    'first-seed': { type: 'string', default: '1' },
+    resume: { type: 'boolean', default: false },
+  },
 });
 const rounds = Number(values.rounds);
+const combinations = Array.from({ length: Number(values.combinations) }, (_, at) => {
+  const variant = randomVariants(Number(values['first-seed']) + at).join(',');
+  return { name: `variants ${variant}`, variant, rounds: 1 };
+});
 const nodes = [
   { name: 'reference', rounds: 3 * rounds },
   ...['', 'takes-one-entry', 'votes-in-the-old-term', 'commits-to-its-end'].map(otherDesign),
   { name: 'course', course: join(root, 'examples/mit') },
   { name: 'python', cmd: `python3 ${join(root, 'examples/python/node.py')}` },
+  ...combinations,
 ].map((node) => ({ rounds, ...node }));
 
 using interrupt = interruptSignal();
 const isInterrupted = (): boolean => interrupt.signal.aborted;
 const allRounds: Round[] = values.resume ? await readResults(file, []) : [];
 // Each round tests every node once, so that there are results for all nodes even after an interruption.
-for (let round = 1; round <= 3 * rounds; round += 1)
+for (let round = 1; round <= Math.max(1, 3 * rounds); round += 1)
   for (const node of nodes) {
     const isDone = allRounds.some((done) => done.node === node.name && done.round === round);
     if (round > node.rounds || isDone || isInterrupted()) continue;
@@ -68,9 +82,11 @@ for (let round = 1; round <= 3 * rounds; round += 1)
     if (isInterrupted()) break;
     allRounds.push(latest);
     await replaceFile(file, `${JSON.stringify(allRounds, null, 2)}\n`);
-    const { falsePositive, inconclusive, seconds } = latest;
+    const { falsePositive, inconclusive, seconds, passed } = latest;
     logLine(
-      [`${node.name}, round ${round}: ${seconds} s`, ...inconclusive, falsePositive].join('\n').trimEnd(),
+      [`${node.name}, round ${round}: ${passed} passed in ${seconds} s`, ...inconclusive, falsePositive]
+        .join('\n')
+        .trimEnd(),
     );
   }
 const failed = allRounds.filter(({ falsePositive }) => falsePositive !== '');
@@ -92,6 +108,7 @@ async function runRound({ name, ...choice }: CorrectNode, round: number): Promis
   }
   return {
     ...{ node: name, round, seconds: Math.round((performance.now() - began) / 1_000) },
+    passed: results.filter(({ outcome }) => outcome === 'passed').length,
     falsePositive: failedCases(results).length > 0 ? renderSuiteResult(results, name) : '',
     inconclusive: results.flatMap((result) =>
       result.outcome === 'inconclusive'

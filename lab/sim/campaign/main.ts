@@ -3,13 +3,15 @@
  * summary of the run to the main thread.
  */
 import { parentPort } from 'node:worker_threads';
+import { checkCombination, type CombinationTask } from './check-combination.ts';
 import { runSeed, type SeedTask } from './seed-summary.ts';
 
 const port = parentPort;
 if (port === null)
   throw new Error('This file is a worker thread of `raft-lab sim`. Run that command instead.');
-port.on('message', (task: SeedTask) => {
+port.on('message', (task: SeedTask | CombinationTask) => {
   // If a run throws, the lab has a bug. The unhandled rejection terminates this thread, and the main thread
   // reports the error.
-  void runSeed(task).then((summary) => port.postMessage(summary));
+  const running = 'variants' in task ? checkCombination(task) : runSeed(task);
+  void running.then((summary) => port.postMessage(summary));
 });

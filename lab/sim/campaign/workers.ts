@@ -5,6 +5,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
+import type { CombinationResult, CombinationTask } from './check-combination.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
 
 /** Heap limit per thread. A run that captures all messages can need half a gigabyte. */
@@ -79,21 +80,40 @@ export class Workers implements AsyncDisposable {
     tasks: Iterable<RunRequest>,
     onRun?: (run: FinishedRun) => unknown,
   ): Promise<readonly FinishedRun[]> {
-    const { nodes, durationMs, rate, signal } = this.#runs;
-    const left = Iterator.from(tasks);
+    const { nodes, durationMs, rate } = this.#runs;
     const finished: FinishedRun[] = [];
+    await this.#distribute(tasks, async (worker, request) => {
+      const task = { nodes, durationMs, rate, ...request };
+      const run = { ...(await oneRun<SeedSummary>(worker, task)), task };
+      finished.push(run);
+      return await onRun?.(run);
+    });
+    return finished;
+  }
+
+  /** Like `run`, for tasks that run the conformance tests against a combination of variants. */
+  checkCombinations(
+    tasks: Iterable<CombinationTask>,
+    onResult: (result: CombinationResult) => Promise<void>,
+  ): Promise<void> {
+    return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
+  }
+
+  /** Gives each idle worker the next task, until `work` returns true. */
+  async #distribute<Task>(
+    tasks: Iterable<Task>,
+    work: (worker: Worker, task: Task) => Promise<unknown>,
+  ): Promise<void> {
+    const left = Iterator.from(tasks);
     let isEnough = false;
     await Promise.all(
       this.#workers.map(async (worker) => {
         for (const task of left) {
-          if (signal.aborted || isEnough) return;
-          const run = await oneRun(worker, { nodes, durationMs, rate, ...task });
-          finished.push(run);
-          if ((await onRun?.(run)) === true) isEnough = true;
+          if (this.#runs.signal.aborted || isEnough) return;
+          if ((await work(worker, task)) === true) isEnough = true;
         }
       }),
     );
-    return finished;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -108,11 +128,11 @@ export function* withConsecutiveSeeds(task: RunRequest, seeds: number): Generato
 
 export const hasFailed = ({ verdict }: SeedSummary): boolean => verdict === 'fail';
 
-async function oneRun(worker: Worker, task: SeedTask): Promise<FinishedRun> {
+async function oneRun<Result>(worker: Worker, task: SeedTask | CombinationTask): Promise<Result> {
   worker.postMessage(task);
   try {
-    const [summary] = (await once(worker, 'message')) as [SeedSummary];
-    return { ...summary, task };
+    const [result] = (await once(worker, 'message')) as [Result];
+    return result;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new LabError('environment', `The simulator could not run seed ${task.seed}: ${reason}`, { cause });

@@ -1,0 +1,85 @@
+import { expect, test } from '@jest/globals';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { withVariants } from '../changed-node.ts';
+import { checkCombination, generatedSteps } from './check-combination.ts';
+import { casesOf, runVariantCampaign } from './variant-campaign.ts';
+import { addResult, describeAccusation, emptyTally, exitCodeOfTally } from './variant-tally.ts';
+
+test('an accusation is reduced to the variants that cause it, and is reported once', async () => {
+  const culprits = ['no-no-op', 'waits-for-disk'];
+  // The two variants together stand for a node that a test case fails.
+  const nodeWith = (names: readonly string[]) =>
+    culprits.every((name) => names.includes(name)) ? mutantNamed('votes-twice') : withVariants(names);
+  const variants = ['no-no-op', 'no-pre-vote', 'no-pipelining', 'waits-for-disk', 'snapshots-often'];
+  const task = { seed: 1, variants, cases: ['one-vote'], known: [] };
+  const result = await checkCombination(task, nodeWith);
+  expect(result.accusations).toMatchObject([{ testCase: 'one-vote', variants: culprits, failsAlone: true }]);
+
+  const tally = emptyTally({});
+  const [replay] = addResult(tally, result).map((each) =>
+    describeAccusation(each, {}).split(' sim ').at(-1)?.split(' '),
+  );
+  expect(replay).toEqual([
+    '--variants',
+    '--first-seed',
+    '1',
+    '--seeds',
+    '1',
+    '--variant',
+    "'no-no-op,waits-for-disk'",
+    '--only',
+    'one-vote',
+  ]);
+  expect(
+    addResult(tally, await checkCombination({ ...task, seed: 2, known: tally.accusations }, nodeWith)),
+  ).toEqual([]);
+  expect(tally.accusedSeeds).toEqual([1, 2]);
+  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(1);
+}, 60_000);
+
+test('a campaign is inconclusive if it was interrupted, or checked nothing on a combination', () => {
+  const tally = emptyTally({});
+  addResult(tally, { seed: 1, outcomes: [['a', 'passed']], accusations: [] });
+  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 1 })).toBe(0);
+  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(3);
+  addResult(tally, {
+    seed: 2,
+    outcomes: [
+      ['a', 'skipped'],
+      ['b', 'inconclusive'],
+    ],
+    accusations: [],
+  });
+  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(3);
+});
+
+test('consecutive samples cover every test case, and each includes the generated steps', () => {
+  const sample = 50;
+  const samples = Array.from({ length: Math.ceil(allCases.length / sample) }, (_, at) =>
+    casesOf(7 + at, { sample }),
+  );
+  expect(new Set(samples.flat())).toEqual(new Set(casesOf(7, {})));
+  for (const cases of samples) expect([cases.length, cases.at(-1)]).toEqual([sample + 1, generatedSteps]);
+});
+
+test('an unknown test case, or earlier results of other flags, is a usage error', async () => {
+  const runs = {
+    nodes: 5,
+    durationMs: 1,
+    rate: 1,
+    firstSeed: 1,
+    seeds: 1,
+    mutant: undefined,
+    workers: 1,
+    signal: new AbortController().signal,
+    logLine: () => undefined,
+  };
+  const keep = (): Promise<void> => Promise.resolve();
+  await expect(runVariantCampaign(runs, { only: 'one-vot' }, { earlier: null, keep })).rejects.toMatchObject({
+    code: 'usage',
+  });
+  await expect(
+    runVariantCampaign(runs, {}, { earlier: emptyTally({ sample: 5 }), keep }),
+  ).rejects.toMatchObject({ code: 'usage' });
+});
