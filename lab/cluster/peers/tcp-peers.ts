@@ -1,10 +1,9 @@
 /** Fake peers over TCP, for a node that runs as a process or in a container. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
-import * as tls from 'node:tls';
+import type { Server, Socket } from 'node:net';
 import { messageOf } from '../../support/lab-error.ts';
-import { parseAddress } from '../proxy/address.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { openEach, type PeerAddresses, type PeerEvents, type FakePeer } from './peer-simulator.ts';
+import { createPeerServer, dialNode } from './peer-sockets.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { rpcLines } from '../protocols/rpc-lines.ts';
 import type { PeerProtocol, ConnectionCodec } from '../protocols/peer-protocol.ts';
@@ -27,6 +26,8 @@ class TcpPeer implements FakePeer {
   readonly #incoming = new Set<Socket>();
   /** The connection on which this peer sends RPCs to the node, while it is open. */
   #outgoing: { readonly socket: Socket; readonly translator: ConnectionCodec } | undefined;
+  /** Set while an RPC that ends its connection has no response. Later RPCs wait, to stay in order. */
+  #closing: Promise<void> | undefined;
   #calls = 0;
   #isOver = false;
   readonly #open = new Map<number, (response: RpcResponse | undefined) => void>();
@@ -36,17 +37,18 @@ class TcpPeer implements FakePeer {
     this.#node = node;
     this.#events = events;
     this.#protocol = protocol;
-    const accept = (socket: Socket): void => this.#accept(socket);
-    this.server =
-      protocol.tls === undefined
-        ? createServer({ noDelay: true }, accept)
-        : tls.createServer({ ...protocol.tls, noDelay: true }, accept);
+    this.server = createPeerServer(protocol, (socket) => this.#accept(socket));
+    this.server.on('connection', (socket) => {
+      this.#incoming.add(socket);
+      socket.once('close', () => this.#incoming.delete(socket));
+    });
   }
 
   call(call: Call, isHeartbeat: boolean): Promise<RpcResponse | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
-    return new Promise((resolve) => {
-      const { socket, translator } = (this.#outgoing ??= this.#dial());
+    if (this.#closing !== undefined) return this.#closing.then(() => this.call(call, isHeartbeat));
+    const { socket, translator } = (this.#outgoing ??= this.#dial());
+    const response = new Promise<RpcResponse | undefined>((resolve) => {
       const id = ++this.#calls;
       const bytes = translator.writeCall(id, call, isHeartbeat);
       if (bytes === undefined) resolve(undefined);
@@ -55,6 +57,13 @@ class TcpPeer implements FakePeer {
         socket.write(bytes);
       }
     });
+    if (this.#protocol.endsConnection?.(call) === true)
+      this.#closing = response.then(() => {
+        socket.destroy();
+        this.#outgoing = undefined;
+        this.#closing = undefined;
+      });
+    return response;
   }
 
   hangUp(): void {
@@ -68,13 +77,7 @@ class TcpPeer implements FakePeer {
 
   #dial(): { readonly socket: Socket; readonly translator: ConnectionCodec } {
     const { node, name } = this.#node;
-    const address = parseAddress(node);
-    // Do not verify the node's certificate. The lab tests only its Raft behaviour.
-    const tlsOptions = { ...address, ...this.#protocol.tls, rejectUnauthorized: false };
-    const socket =
-      this.#protocol.tls === undefined
-        ? connect({ ...address, noDelay: true })
-        : tls.connect(tlsOptions).setNoDelay();
+    const socket = dialNode(this.#protocol, node);
     const translator = this.#protocol.open({ from: this.#name, to: name });
     this.#read(socket, (data) => {
       for (const { re, response } of translator.readResponses(data)) {
@@ -92,8 +95,6 @@ class TcpPeer implements FakePeer {
   }
 
   #accept(socket: Socket): void {
-    this.#incoming.add(socket);
-    socket.once('close', () => this.#incoming.delete(socket));
     const translator = this.#protocol.open({ from: this.#node.name, to: this.#name });
     const lose = (): void => {
       if (this.#protocol.respondsInOrder) socket.destroy();
@@ -108,6 +109,8 @@ class TcpPeer implements FakePeer {
         };
         this.#events.onCall(this.#name, call, respond, lose);
       }
+      // A fake peer serves only Raft. Closing the connection keeps the node from waiting for a response.
+      if (translator.isOtherProtocol === true) socket.destroy();
     });
   }
 

@@ -9,6 +9,8 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 export interface PeerProtocol {
   /** The TLS settings, if connections are encrypted. */
   readonly tls?: SecureContextOptions | undefined;
+  /** The unencrypted byte that precedes the TLS handshake. */
+  readonly byteBeforeTls?: number | undefined;
   /**
    * Whether responses carry no ID and must therefore arrive in the order of their RPCs. If so, the lab must
    * close the connection when it drops a message, or later responses would be matched to the wrong RPCs.
@@ -16,6 +18,8 @@ export interface PeerProtocol {
   readonly respondsInOrder: boolean;
   /** The bytes that start each connection. */
   readonly greeting: Buffer;
+  /** Whether later RPCs need a new connection. */
+  endsConnection?(call: Call): boolean;
   /**
    * Returns the codec for one connection.
    * @param hasBegun whether the connection's `greeting` bytes have already been sent
@@ -34,6 +38,8 @@ export interface Ends {
  * They throw a descriptive error on invalid data.
  */
 export interface ConnectionCodec {
+  /** Whether the connection belongs to another protocol of a shared port. It then yields no messages. */
+  readonly isOtherProtocol?: boolean;
   readCalls(bytes: Buffer): readonly ParsedCall[];
   readResponses(bytes: Buffer): readonly ParsedResponse[];
   /**

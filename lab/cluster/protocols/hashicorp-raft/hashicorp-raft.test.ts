@@ -1,6 +1,8 @@
+import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import { hashicorpRaft } from './hashicorp-raft.ts';
+import { pack } from './msgpack.ts';
 
 const names = new Map([
   ['n1', 'n1:7001'],
@@ -62,7 +64,53 @@ test('a heartbeat carries no log position or entries', () => {
   expect(read?.call).toMatchObject({ term: 7, prevLogIndex: 0, entries: [], leaderCommit: 0 });
 });
 
-test('rejects a connection that does not start with the adapter’s first byte, and names the byte', () => {
-  const other = opened().writeCall(1, append, false) ?? Buffer.of();
-  expect(() => opened(7).readCalls(other)).toThrow('byte 7');
+test('reads no messages from a connection that starts with another byte than the adapter’s', () => {
+  const codec = opened(1);
+  const raft = opened(1).writeCall(1, append, false) ?? Buffer.of();
+  expect([...codec.readCalls(Buffer.of(2)), ...codec.readCalls(raft), ...codec.readResponses(raft)]).toEqual(
+    [],
+  );
+  expect(codec.isOtherProtocol).toBe(true);
 });
+
+test('does not mistake other bytes for an RPC with empty fields', () => {
+  expect(() => opened().readCalls(Buffer.of(1, 0, 0, 0))).toThrow('MessagePack');
+});
+
+/** Long enough for several Zstandard blocks, of which some repeat a single byte. */
+const state = Buffer.concat([
+  Buffer.alloc(300_000),
+  Buffer.from(Array.from({ length: 500 }, (_, n) => n * n).join()),
+]);
+const sized = (frame: Buffer): Buffer => Buffer.concat([pack(state.length).subarray(1), frame]);
+
+test.each([
+  ['with gzip', gzipSync(state), state.length],
+  ['with Zstandard', sized(zstdCompressSync(state)), state.length],
+  [
+    'with a checksum',
+    sized(zstdCompressSync(state, { params: { [constants.ZSTD_c_checksumFlag]: 1 } })),
+    state.length,
+  ],
+  ['before it was stored', gzipSync(state), undefined],
+])(
+  'finds the end of a snapshot that was compressed %s, and keeps its stated size',
+  (_, data, uncompressedSize) => {
+    const snapshot: Call = {
+      ...{
+        type: 'InstallSnapshot',
+        term: 7,
+        lastIncludedIndex: 9,
+        lastIncludedTerm: 6,
+        offset: 0,
+        done: true,
+      },
+      ...{ data: data.toString('latin1'), uncompressedSize },
+      configuration: { voters: ['n1', 'n2'], learners: [], index: 1 },
+    };
+    const bytes = opened().writeCall(1, snapshot, false) ?? Buffer.of();
+    const callee = opened();
+    const read = [...bytes].flatMap((byte) => callee.readCalls(Buffer.of(byte)));
+    expect(read).toEqual([{ id: 1, call: snapshot, bytes }]);
+  },
+);

@@ -11,21 +11,25 @@ export interface HashicorpRaft {
   readonly library: 'hashicorp-raft';
   /**
    * The byte that starts each Raft connection, if the system multiplexes several protocols on one port, as
-   * Consul and rqlite do.
+   * rqlite does. With TLS, this is the first byte after the handshake.
    */
   readonly firstByte?: number | undefined;
   /** The certificates for the fake peers, if the connections are encrypted. */
   readonly tls?: Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
+  /** The unencrypted byte that precedes the TLS handshake, if the system sends one. */
+  readonly byteBeforeTls?: number | undefined;
 }
 
 /** @param names each node's advertised address */
 export function hashicorpRaft(
   names: ReadonlyMap<NodeId, string>,
-  { firstByte, tls }: HashicorpRaft,
+  { firstByte, tls, byteBeforeTls }: HashicorpRaft,
 ): PeerProtocol {
   const messages = new Messages(names);
   return {
-    ...{ respondsInOrder: true, tls },
+    ...{ respondsInOrder: true, tls, byteBeforeTls },
+    // A decompressor may read past the end of the snapshot. The library never reuses such a connection.
+    endsConnection: (call) => call.uncompressedSize !== undefined,
     greeting: firstByte === undefined ? Buffer.of() : Buffer.of(firstByte),
     open: (ends, hasBegun = false) => new Connection(ends, messages, hasBegun ? undefined : firstByte),
   };
@@ -38,6 +42,7 @@ interface OpenCall {
 }
 
 class Connection implements ConnectionCodec {
+  isOtherProtocol = false;
   readonly #ends: Ends;
   readonly #messages: Messages;
   /** The RPCs that have no response yet, oldest first. */
@@ -55,11 +60,11 @@ class Connection implements ConnectionCodec {
   }
 
   readCalls(bytes: Buffer): ParsedCall[] {
+    const first = this.#partial.calls[0] ?? bytes[0];
+    if (this.#firstByte !== undefined && first !== undefined)
+      this.isOtherProtocol ||= first !== this.#firstByte;
     return this.#read('calls', bytes, (from) => {
-      if (this.#firstByte !== undefined && from.natural(1) !== this.#firstByte)
-        throw new Error(
-          `a connection does not start with the byte ${this.#firstByte}, which is the adapter's firstByte`,
-        );
+      if (this.#firstByte !== undefined) from.bytes(1);
       const call = this.#messages.readCall(from, this.#ends.from);
       this.#firstByte = undefined;
       const id = ++this.#calls;
@@ -101,6 +106,7 @@ class Connection implements ConnectionCodec {
   }
 
   #read<Message>(which: 'calls' | 'responses', bytes: Buffer, next: (from: Unpacker) => Message) {
+    if (this.isOtherProtocol) return [];
     const messages: (Message & { readonly bytes: Buffer })[] = [];
     const partial = this.#partial;
     partial[which] = Buffer.concat([partial[which], bytes]);

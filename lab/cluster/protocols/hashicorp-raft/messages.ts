@@ -6,6 +6,7 @@
 import type { RpcResponse, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
+import { readSnapshotData } from './snapshot-data.ts';
 
 /** The RPC types, indexed by the byte that starts an RPC. */
 const types = ['AppendEntries', 'RequestVote', 'InstallSnapshot', 'TimeoutNow', 'RequestPreVote'] as const;
@@ -50,11 +51,14 @@ export class Messages {
       }
       case 'InstallSnapshot': {
         const { voters, learners } = readConfiguration(fields.Configuration);
+        const size = number(fields.Size);
+        const data = readSnapshotData(from, size);
         return {
           ...{ type, term, offset: 0, done: true },
           lastIncludedIndex: last.lastLogIndex,
           lastIncludedTerm: last.lastLogTerm,
-          data: from.bytes(number(fields.Size)).toString('latin1'),
+          data: data.toString('latin1'),
+          ...(data.length !== size && { uncompressedSize: size }),
           configuration: { voters, learners, index: number(fields.ConfigurationIndex) },
         };
       }
@@ -93,7 +97,7 @@ export class Messages {
         const data = Buffer.from(call.data, 'latin1');
         const { configuration = { voters: [...this.#addresses.keys()], learners: [], index: 1 } } = call;
         const fields = {
-          ...{ SnapshotVersion: 1, Term, Leader, Size: data.length },
+          ...{ SnapshotVersion: 1, Term, Leader, Size: Number(call.uncompressedSize ?? data.length) },
           ...{ LastLogIndex: call.lastIncludedIndex, LastLogTerm: call.lastIncludedTerm },
           Configuration: this.#writeConfiguration(configuration),
           ConfigurationIndex: configuration.index,

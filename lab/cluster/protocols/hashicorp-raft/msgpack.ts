@@ -25,6 +25,11 @@ export class Unpacker {
     this.#bytes = bytes;
   }
 
+  /** The bytes that have not been read. */
+  get rest(): Buffer {
+    return this.#bytes.subarray(this.at);
+  }
+
   bytes(length: number): Buffer {
     const from = this.at;
     if (from + length > this.#bytes.length) throw new UnfinishedMessage();
@@ -38,7 +43,10 @@ export class Unpacker {
   }
 
   fields(): Fields {
-    return (this.value() ?? {}) as Fields;
+    const value = this.value() ?? {};
+    if (typeof value !== 'object' || Buffer.isBuffer(value) || isList(value))
+      throw new Error('a message is not a MessagePack map');
+    return value;
   }
 
   text(): string {

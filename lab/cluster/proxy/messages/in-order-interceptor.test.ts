@@ -117,3 +117,16 @@ test('a fault that starts in the middle of a request hits the next request', () 
   send(written(2));
   expect(responses).toEqual([1]);
 });
+
+test('another protocol on the port passes a fault, and leaves no gap in the capture', () => {
+  const other = connection();
+  other.send(Buffer.of(2));
+  impose({ how: 'lose' });
+  // Without the first byte of the connection, these bytes would be a valid RPC.
+  other.send(other.written(1).subarray(1));
+  expect(other.ended).toEqual([]);
+  messageCapture.lift('f');
+  const raft = connection();
+  raft.send(raft.written(1));
+  expect(recorded()).toEqual(['delivered']);
+});

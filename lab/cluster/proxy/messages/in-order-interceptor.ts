@@ -21,6 +21,8 @@ export class InOrderInterceptor extends Interceptor {
   /** Parses requests while faults are active. */
   #reader: ConnectionCodec | undefined;
   #hasBegun = false;
+  /** Whether the connection belongs to another protocol of a shared port. Its bytes are not RPCs. */
+  #isOtherProtocol = false;
   /** How many bytes of the current, incomplete request have arrived. */
   #partialBytes = 0;
 
@@ -34,7 +36,9 @@ export class InOrderInterceptor extends Interceptor {
     const { connection, side } = this.options;
     const { from, to, faults } = connection;
     let passedBytes = 0;
-    if (side === 'response' || faults.size === 0) this.#reader = undefined;
+    const { greeting } = this.#protocol;
+    if (!this.#hasBegun) this.#isOtherProtocol = !greeting.equals(bytes.subarray(0, greeting.length));
+    if (side === 'response' || faults.size === 0 || this.#isOtherProtocol) this.#reader = undefined;
     else
       for (const request of this.#callsIn(bytes)) {
         const fault = faultOn(faults, this.flow, request.call, false);
