@@ -26,7 +26,14 @@ function endpoint(calls: Partial<Adapter> = {}, send = () => Promise.resolve(ok)
     ...calls,
   };
   const client = { origin: 'http://127.0.0.1:1', send };
-  return new AdapterEndpoint(adapter, { id: 'n1', token: 't', client, peer: client, joins });
+  return new AdapterEndpoint(adapter, {
+    id: 'n1',
+    token: 't',
+    client,
+    peer: client,
+    joins,
+    preparation: { isDone: false },
+  });
 }
 
 async function call(to: AdapterEndpoint, method: 'GET' | 'PUT' | 'POST', path: string, body?: object) {
@@ -119,4 +126,30 @@ test('times out if the adapter never returns', async () => {
   await expect(node.send({ method: 'GET', path: '/registers/x', timeoutMs: 20 })).rejects.toMatchObject({
     code: 'timeout',
   });
+});
+
+test('refuses operations until the cluster is prepared, and does not prepare it again', async () => {
+  let calls = 0;
+  const node = endpoint({
+    prepareCluster: () => (++calls === 1 ? Promise.reject(new Error('busy')) : Promise.resolve()),
+  });
+  expect(await call(node, 'GET', '/status')).toMatchObject({ status: 200 });
+  expect(await call(node, 'PUT', '/registers/x', { value: 'one' })).toMatchObject({ status: 503 });
+  for (const _ of [1, 2])
+    expect(await call(node, 'GET', '/registers/x')).toEqual({ status: 200, value: null });
+  expect(calls).toBe(2);
+});
+
+test('an operation that the API lacks is rejected with a status that guarantees that it had no effect', async () => {
+  const node = endpoint({ compareAndSet: (handle) => handle.refuse('unsupported', 'absent key') });
+  expect(await call(node, 'POST', '/registers/x/cas', { from: null, to: 'one' })).toMatchObject({
+    status: 405,
+    type: 'method-not-allowed',
+  });
+});
+
+test('a status whose indexes were read at different times does not show a truncated log', async () => {
+  const own = { role: 'follower', leader: null, lastLogIndex: 7, commitIndex: 8 } as const;
+  const node = endpoint({ status: () => Promise.resolve(own) });
+  expect(await call(node, 'GET', '/status')).toMatchObject({ lastLogIndex: 8, commitIndex: 8 });
 });

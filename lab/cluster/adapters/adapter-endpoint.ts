@@ -8,7 +8,13 @@ import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isReadable } from '../protocols/known-protocols.ts';
 import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
-import { EndpointError, type Endpoint, type EndpointResponse, type EndpointRequest } from './endpoint.ts';
+import {
+  EndpointError,
+  viaAdapter,
+  type Endpoint,
+  type EndpointResponse,
+  type EndpointRequest,
+} from './endpoint.ts';
 import type { JoinCoordinator } from './join-coordinator.ts';
 import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
@@ -24,6 +30,8 @@ export interface AdaptedNode {
   readonly joins: JoinCoordinator | undefined;
   /** Whether this is the only real node, with all its peers simulated by the lab. */
   readonly hasFakePeers?: boolean;
+  /** Shared by all endpoints of a cluster. Undefined if the adapter's `prepareCluster` is not to be called. */
+  readonly preparation?: { isDone: boolean } | undefined;
 }
 
 export class AdapterEndpoint implements Endpoint {
@@ -61,7 +69,10 @@ export class AdapterEndpoint implements Endpoint {
       // Only a `Refusal` guarantees that the request had no effect. Any other error leaves the outcome
       // unknown.
       if (!(error instanceof Refusal)) return problem(500, 'about:blank', messageOf(error));
-      return problem(statusOfProblem[error.type], error.type, error.message, error.leader);
+      // The contract's 501 gives no guarantee about a register operation, but an adapter's refusal does.
+      const isLacking = error.type === 'unsupported' && request.path.startsWith('/registers/');
+      const type = isLacking ? 'method-not-allowed' : error.type;
+      return problem(statusOfProblem[type], type, error.message, error.leader);
     } finally {
       clearTimeout(timer);
     }
@@ -72,6 +83,7 @@ export class AdapterEndpoint implements Endpoint {
     const { joins } = this.#node;
     const [, resource, key = '', action] = path.split('/');
     const fields = (): Record<string, string> => JSON.parse(body) as Record<string, string>;
+    if (resource === 'registers') await this.#prepareCluster(node);
     switch (`${method} ${resource}${action === undefined ? '' : `/${action}`}`) {
       case 'GET status':
         return this.#status(node);
@@ -101,6 +113,19 @@ export class AdapterEndpoint implements Endpoint {
         break;
     }
     throw new Refusal('unsupported', `the adapter does not support ${method} ${path}`);
+  }
+
+  /** Refuses the operation if the cluster is not prepared, because the operation has not been sent then. */
+  async #prepareCluster(node: NodeHandle): Promise<void> {
+    const { preparation } = this.#node;
+    if (preparation === undefined || preparation.isDone) return;
+    try {
+      await this.#adapter.prepareCluster?.(node);
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      throw new Refusal('no-leader', `the adapter's prepareCluster failed: ${messageOf(error)}`);
+    }
+    preparation.isDone = true;
   }
 
   async #status(node: NodeHandle): Promise<Status> {
@@ -134,7 +159,11 @@ export class AdapterEndpoint implements Endpoint {
     // that index, the lab cannot check that a snapshot was taken.
     if (hasFakePeers === true || own.snapshotIndex !== undefined)
       features.push(...can('snapshot', 'snapshot'));
-    return { id, features, ...own, leader, term: this.#term, ...configuration };
+    // A system need not read its indexes at one instant, so its commit index may be newer than its log's end.
+    const log = own.lastLogIndex !== undefined && {
+      lastLogIndex: Math.max(own.lastLogIndex, own.commitIndex ?? 0),
+    };
+    return { id, features, ...own, ...log, leader, term: this.#term, ...configuration };
   }
 }
 
@@ -179,7 +208,11 @@ function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: numbe
 }
 
 function jsonResponse(status: number, body: object): EndpointResponse {
-  return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  return {
+    status,
+    headers: { 'content-type': 'application/json', via: viaAdapter },
+    body: JSON.stringify(body),
+  };
 }
 
 function problem(status: number, type: string, title: string, leader?: NodeId): EndpointResponse {

@@ -25,9 +25,14 @@ export interface LaunchSettings {
   readonly peers: ReadonlyMap<NodeId, string>;
   /**
    * Each node's advertised address, such as `n2:7002`. The host name resolves differently on each node. For
-   * example, on n1 the name `n2` resolves to the proxy for the link from n1 to n2.
+   * example, on n1 the name `n2` resolves to the proxy for the link from n1 to n2. A node also reaches
+   * itself at its own address.
    */
   readonly names: ReadonlyMap<NodeId, string>;
+  /** The addresses for each of the adapter's `extraPorts`, by name. */
+  readonly extraPorts?: Readonly<Record<string, ExtraPort>>;
+  /** Whether this is the only real node, as in `raft-lab rules`. Its fake peers serve only Raft RPCs. */
+  readonly hasFakePeers?: boolean;
   /** The node's initial configuration, including the node itself. Empty if the node waits to be added. */
   readonly members: readonly NodeId[];
   /** Whether the node is joining a running cluster. If so, it has already been added as a member. */
@@ -39,6 +44,17 @@ export interface LaunchSettings {
   /** Compact the log after about this many entries. */
   readonly snapshotEntries: number;
 }
+
+/** A further TCP port between the nodes. Network faults affect it like the peer port. */
+export interface ExtraPort {
+  /** The address on which the node listens. */
+  readonly listen: string;
+  /** Each node's advertised address. */
+  readonly names: ReadonlyMap<NodeId, string>;
+}
+
+/** The contents of files, by their paths relative to the data directory. */
+export type DataFiles = Readonly<Record<string, string | Uint8Array>>;
 
 /** Arguments and environment variables to add to the user's command. */
 export interface Launch {
@@ -77,7 +93,8 @@ export interface NodeHandle {
   ): Promise<HttpResponse>;
   /**
    * Fails the request, with the guarantee that it has not taken effect and never will. If the request may
-   * have taken effect, throw an ordinary error instead.
+   * have taken effect, throw an ordinary error instead. Use the type `unsupported` for an operation that the
+   * system's API lacks.
    * @param leader the node to send the request to instead, if known
    */
   refuse(type: ProblemType, why: string, leader?: NodeId): never;
@@ -120,6 +137,16 @@ export interface Adapter {
    * lab then injects power cuts and disk failures only if the user selects these faults explicitly.
    */
   readonly acknowledgesUnflushed?: boolean;
+  /** Names for further TCP ports on which the nodes connect to each other. */
+  readonly extraPorts?: readonly string[];
+  /** Returns the files to put into the data directory whenever a node starts with an empty disk. */
+  prepareNode?(settings: LaunchSettings): DataFiles | Promise<DataFiles>;
+  /**
+   * Sets up the running cluster, for example by creating a table. The lab calls this method before each
+   * operation until one call succeeds, so the method must be idempotent. It is not called for a node with
+   * fake peers, whose leaders replicate only the entries of writes.
+   */
+  prepareCluster?(node: NodeHandle): Promise<void>;
   launch(settings: LaunchSettings): Launch;
   /** Returns the key's value, or `null` if the key was never written. */
   read(node: NodeHandle, key: string): Promise<string | null>;

@@ -14,6 +14,8 @@ const required = ['launch', 'read', 'write', 'compareAndSet', 'status'] as const
  * plan accepts, because a fault lasts a multiple of the election timeout.
  */
 const timeMsMax = 600_000;
+/** The port numbers of a container cluster (`docker/ports.ts`) have room for this many. */
+const extraPortsMax = 8;
 
 const method = z.custom((value) => typeof value === 'function', 'a function');
 const milliseconds = z.int(`whole milliseconds from 1 to ${timeMsMax}`).min(1).max(timeMsMax);
@@ -31,14 +33,31 @@ const times = z
     error: 'less than the shortest election timeout',
   });
 const protocolName = z.enum(protocolNames, `one of ${protocolNames.join(', ')}`);
-const protocolOptions = z.object({
-  library: z.literal('hashicorp-raft', '"hashicorp-raft", the only peer protocol with options'),
-  firstByte: z.int('a number from 0 to 255').min(0).max(255).optional(),
-  tls: z.object({}, '{ ca, cert, key }').optional(),
-});
+const byte = z.int('a number from 0 to 255').min(0).max(255);
+const protocolOptions = z
+  .object({
+    library: z.literal('hashicorp-raft', '"hashicorp-raft", the only peer protocol with options'),
+    firstByte: byte.optional(),
+    tls: z.object({}, '{ ca, cert, key }').optional(),
+    byteBeforeTls: byte.optional(),
+  })
+  .refine(({ tls, byteBeforeTls }) => tls !== undefined || byteBeforeTls === undefined, {
+    path: ['tls'],
+    error: '{ ca, cert, key }, because byteBeforeTls is set',
+  });
+const extraPorts = z
+  .array(
+    z.string('a name').regex(/^[a-z]\w*$/i, 'a name of letters, digits and underscores'),
+    'a list of names',
+  )
+  .max(extraPortsMax, `at most ${extraPortsMax} names`)
+  .refine((names) => new Set(names).size === names.length, 'distinct names');
 const optionalFields = z.object({
   times: times.optional(),
   acknowledgesUnflushed: z.boolean('true or false').optional(),
+  extraPorts: extraPorts.optional(),
+  prepareNode: method.optional(),
+  prepareCluster: method.optional(),
   transfer: method.optional(),
   snapshot: method.optional(),
   members: z

@@ -42,3 +42,6 @@ export class EndpointError extends Error {
     this.code = code;
   }
 }
+
+/** The `Via` header of a response that an adapter has produced. */
+export const viaAdapter = '1.1 adapter';

@@ -61,6 +61,10 @@ test.each([
   [{ members: { ...etcd.members, promote: undefined } }, 'members.promote'],
   [{ wire: { library: 'etcd' } }, 'wire.library'],
   [{ wire: { library: 'hashicorp-raft', firstByte: 256 } }, 'wire.firstByte'],
+  [{ wire: { library: 'hashicorp-raft', byteBeforeTls: 3 } }, 'wire.tls'],
+  [{ extraPorts: ['gossip', 'gossip'] }, 'extraPorts'],
+  [{ extraPorts: ['a/b'] }, 'extraPorts.0'],
+  [{ prepareNode: {} }, 'prepareNode'],
 ])('rejects an adapter with %j and names the field', async (fields, field) => {
   await expect(planOptionsForAdapter({ ...etcd, ...fields } as unknown as Adapter)).rejects.toMatchObject({
     code: 'usage',

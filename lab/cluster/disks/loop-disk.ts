@@ -186,6 +186,11 @@ export class LoopDisk {
     await this.#shell(resumeScript, this.#directory, this.#stallFile);
   }
 
+  async flush(): Promise<void> {
+    await this.stall();
+    await this.resume();
+  }
+
   /** Makes every write fail until `losePower`. */
   async fail(how: DiskFailure): Promise<void> {
     await this.#shell(how === 'full' ? fillScript : readOnlyScript, this.#directory);

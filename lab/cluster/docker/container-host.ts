@@ -42,9 +42,12 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
 
   async function firstStart(): Promise<Incarnation> {
     await engine.createVolume({ Name: volume, Labels: labels });
-    const node = nodeContainer(options).withPreparation(
-      async (created) => (volumes = await volumesOf(created)),
-    );
+    const entries = await options.initialData();
+    const node = nodeContainer(options).withPreparation(async (created) => {
+      await makeDataDirectory(created, entries);
+      if (entries.length > 0) await disk?.flush();
+      volumes = await volumesOf(created);
+    });
     const started = await node.start().finally(() => (container = node.created));
     return incarnationOf(engine, engine.getContainer(started.getId()), node.waitForEnd());
   }
@@ -86,9 +89,9 @@ function nodeContainer(options: ContainerHostOptions): LabContainer {
     .withLabels(labels)
     .withEnvironment(environment)
     .withStaticAddresses([network], 'node')
-    .withExtraHosts(hosts.map(([host, ipAddress]) => ({ host, ipAddress })))
-    .withHostConfig({ ...cpuLimit(cpus), ...fileLimit, ...noDns, Binds: [bindOf(volume)] })
-    .withPreparation(makeDataDirectory);
+    // Toxiproxy serves every advertised address, including the node's own.
+    .withExtraHosts(hosts.map(([host]) => ({ host, ipAddress: network.subnet.proxy })))
+    .withHostConfig({ ...cpuLimit(cpus), ...fileLimit, ...noDns, Binds: [bindOf(volume)] });
   if (folder !== undefined) return container.withCommandIn(folder, command);
   return command.length === 0 ? container : container.withCommand(command);
 }
@@ -98,6 +101,7 @@ function whyNotStarted(
   isCreated: boolean,
   { id, image, command, folder, log }: ContainerHostOptions,
 ): Error {
+  if (error instanceof LabError && error.code === 'usage') return error;
   const reason = messageOf(error);
   if (!isCreated)
     return new LabError('engine', `Could not create a container from ${image}: ${reason}`, {

@@ -23,7 +23,7 @@ import type { EngineCpus } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { createNetworks } from './networks.ts';
 import { dataDirectory } from './node-volume.ts';
-import { clientPort, peerPort, peersOf, portOf, publishedPorts } from './ports.ts';
+import { clientPort, extraPortsOf, peerPort, peersOf, portOf, publishedPorts } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
@@ -99,6 +99,7 @@ export const createDockerCluster: CreateCluster = async (options) => {
         listenPeer: `0.0.0.0:${peerPort}`,
         listenClient: `0.0.0.0:${clientPort}`,
         data: dataDirectory,
+        extraPorts: extraPortsOf(networks, options.adapter?.extraPorts),
       }),
       hostOf(hosted) {
         const { id } = hosted;

@@ -16,6 +16,7 @@ import { processGroupOf } from '../process/process-group.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { whyUnreachable, type Route } from './lab-machine.ts';
 import {
+  adapterProxies,
   clientProxies,
   pairsOf,
   peerProxies,
@@ -76,11 +77,12 @@ export async function createLinks(setting: LinkSetting): Promise<DockerLinks> {
 }
 
 function linksThrough(
-  { networks, server: { toxiproxy } }: LinkSetting,
+  { options: { adapter }, networks, server: { toxiproxy } }: LinkSetting,
   betweenNodes: readonly DirectedProxy[],
   ...others: readonly ProxyServer[]
 ): Promise<ToxiproxyLinks> {
   const proxies = [...betweenNodes, ...clientProxies(networks), ...peerPortProxies(networks)];
+  if (adapter !== undefined) proxies.push(...adapterProxies(networks, adapter));
   return ToxiproxyLinks.create({ toxiproxy, proxies }, ...others);
 }
 

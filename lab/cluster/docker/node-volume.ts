@@ -1,5 +1,6 @@
 /** A node's disk: a volume with a data directory that any user in the container can write to. */
 import type Docker from 'dockerode';
+import type { DataEntry } from '../adapters/data-files.ts';
 
 const mountPoint = '/data';
 
@@ -16,9 +17,17 @@ export function bindOf(volume: string): string {
   return `${volume}:${mountPoint}:rw,nocopy`;
 }
 
-/** Creates `dataDirectory` with mode 0777 in an existing container. Files that are already in it stay. */
-export async function makeDataDirectory(container: Docker.Container): Promise<void> {
-  await container.putArchive(directoryArchive('node/'), { path: mountPoint });
+/** Creates `dataDirectory` and its entries in an existing container. Files that are already in it stay. */
+export async function makeDataDirectory(
+  container: Docker.Container,
+  entries: readonly DataEntry[],
+): Promise<void> {
+  const members = [
+    tarMember('node'),
+    ...entries.map(({ path, content }) => tarMember(`node/${path}`, content)),
+  ];
+  // Two empty blocks end every tar archive.
+  await container.putArchive(Buffer.concat([...members, Buffer.alloc(2 * blockBytes)]), { path: mountPoint });
 }
 
 /**
@@ -35,23 +44,22 @@ export async function volumesOf(container: Docker.Container): Promise<string[]> 
 
 const blockBytes = 512;
 
-/**
- * Returns a tar archive that contains one directory with mode 0777. It consists of one header block and the
- * two empty blocks that end every tar archive.
- */
-function directoryArchive(name: string): Buffer {
-  const archive = Buffer.alloc(3 * blockBytes);
-  const put = (offset: number, text: string): number => archive.write(text, offset, 'latin1');
+/** Returns the tar blocks for a file or, without `content`, a directory. Every user may write to it. */
+function tarMember(name: string, content?: Buffer): Buffer {
+  const size = content?.length ?? 0;
+  const blocks = Buffer.alloc((1 + Math.ceil(size / blockBytes)) * blockBytes);
+  const put = (offset: number, text: string): number => blocks.write(text, offset);
+  content?.copy(blocks, blockBytes);
   put(0, name);
-  put(100, '0000777\0');
+  put(100, content === undefined ? '0000777\0' : '0000666\0');
   put(108, '0000000\0');
   put(116, '0000000\0');
-  put(124, '00000000000\0');
+  put(124, `${size.toString(8).padStart(11, '0')}\0`);
   put(136, '00000000000\0');
   put(148, ' '.repeat(8));
-  put(156, '5');
+  put(156, content === undefined ? '5' : '0');
   put(257, 'ustar\x0000');
-  const sum = archive.subarray(0, blockBytes).reduce((total, byte) => total + byte, 0);
+  const sum = blocks.subarray(0, blockBytes).reduce((total, byte) => total + byte, 0);
   put(148, `${sum.toString(8).padStart(6, '0')}\0 `);
-  return archive;
+  return blocks;
 }

@@ -5,6 +5,7 @@
 import type { Flow } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
+import type { Adapter, ExtraPort } from '../adapters/adapter.ts';
 import type { AccessPath } from '../cluster.ts';
 import type { LabNetworks } from './networks.ts';
 
@@ -19,6 +20,8 @@ export const clientPort = 8080;
 
 /** On each node's network, Toxiproxy forwards port `firstLinkPort + i` to the node with index i. */
 const firstLinkPort = 7001;
+/** Each of an adapter's extra ports moves `peerPort` and `firstLinkPort` up by this much. */
+const extraPortStep = 100;
 /**
  * The published ports through which the lab reaches the nodes. For each kind of access, Toxiproxy forwards
  * port `firstPortTo[kind] + i` to the node with index i.
@@ -63,12 +66,12 @@ export function returnPortOf({ nodes }: LabNetworks, { from, to }: Flow): number
 }
 
 /** Returns the address that `from` dials to reach `to`: a Toxiproxy port on the network of `from`. */
-function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId): string {
-  return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + nodes.indexOf(to)}`;
+function linkAt({ nodes, ofNode }: LabNetworks, from: NodeId, to: NodeId, offset = 0): string {
+  return `${ofNode.get(from)?.subnet.proxy}:${firstLinkPort + offset + nodes.indexOf(to)}`;
 }
 
-function peerAddressOf(networks: LabNetworks, node: NodeId): string {
-  return `${networks.ofNode.get(node)?.subnet.node}:${peerPort}`;
+function peerAddressOf(networks: LabNetworks, node: NodeId, offset = 0): string {
+  return `${networks.ofNode.get(node)?.subnet.node}:${peerPort + offset}`;
 }
 
 /**
@@ -94,6 +97,36 @@ export function peerProxies(
     listen: linkAt(networks, pair.from, pair.to),
     upstream: upstreamOf(pair),
   }));
+}
+
+export function extraPortsOf(
+  { nodes }: LabNetworks,
+  names: readonly string[] = [],
+): Record<string, ExtraPort> {
+  return Object.fromEntries(
+    names.map((name, at) => {
+      const offset = (at + 1) * extraPortStep;
+      const advertised = new Map(
+        nodes.map((node, index) => [node, `${node}:${firstLinkPort + offset + index}`]),
+      );
+      return [name, { listen: `0.0.0.0:${peerPort + offset}`, names: advertised }];
+    }),
+  );
+}
+
+/** Returns the proxies that only nodes with an adapter need: to the node itself, and to the extra ports. */
+export function adapterProxies(networks: LabNetworks, { extraPorts = [] }: Adapter): DirectedProxy[] {
+  const running = [...networks.ofNode.keys()];
+  const link = (from: NodeId, to: NodeId, offset: number): DirectedProxy => ({
+    ...{ from, to, listen: linkAt(networks, from, to, offset) },
+    upstream: peerAddressOf(networks, to, offset),
+  });
+  return running.flatMap((from) => [
+    link(from, from, 0),
+    ...extraPorts.flatMap((extraPort, at) =>
+      running.map((to) => ({ ...link(from, to, (at + 1) * extraPortStep), extraPort })),
+    ),
+  ]);
 }
 
 /**

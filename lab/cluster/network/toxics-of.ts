@@ -3,11 +3,14 @@ import type { Flow, LinkEffect, LinkRule } from './links.ts';
 
 /**
  * A proxy through which `from` connects to the node `to`. `from` is a node, `clients` or another sender in
- * the lab, such as `observer`. Faults are injected only into the links of nodes and `clients`.
+ * the lab, such as `observer`. Faults are injected only into the links of nodes and `clients`,
+ * and never into a node's link to itself.
  */
 export interface DirectedProxy extends Flow {
   readonly listen: string;
   readonly upstream: string;
+  /** The name of the adapter's extra port to which this proxy leads. Its traffic is never captured. */
+  readonly extraPort?: string;
   /**
    * This proxy's position on a link whose messages are captured. Toxiproxy cannot parse messages, so such a
    * link has three proxies in a row: Toxiproxy, the capture proxy, and Toxiproxy again. A message must be

@@ -144,14 +144,14 @@ export class ToxiproxyLinks implements Links {
 
   #placementsOf(rules: readonly LinkRule[]): LinkToxics[] {
     const imposition = ++this.#impositions;
-    return rules.flatMap(toxicsOf).map(({ toxics, stream, ...pair }, index): LinkToxics => ({
-      link: this.#link(pair, stream),
-      toxics: toxics.map((body, position) => ({
+    return rules.flatMap(toxicsOf).flatMap(({ toxics, stream, ...pair }, index) => {
+      const named = toxics.map((body, position) => ({
         ...body,
         stream,
         name: `fault-${imposition}-${index}-${position}`,
-      })),
-    }));
+      }));
+      return this.#linksOf(pair, stream).map((link) => ({ link, toxics: named }));
+    });
   }
 
   async #add(placements: readonly LinkToxics[]): Promise<void> {
@@ -172,11 +172,13 @@ export class ToxiproxyLinks implements Links {
     await inParallel(linksMax, calls);
   }
 
-  #link({ from, to }: Flow, stream: ToxicPlacement['stream']): ProxiedLink {
-    const [, link] =
-      this.#links.find(([ends]) => ends.from === from && ends.to === to && takesToxics(ends, stream)) ?? [];
-    if (link === undefined) throw new LabError('links', `there is no link from ${from} to ${to}`);
-    return link;
+  /** Returns one link for each port of `to`. */
+  #linksOf({ from, to }: Flow, stream: ToxicPlacement['stream']): ProxiedLink[] {
+    const links = this.#links.flatMap(([ends, link]) =>
+      ends.from === from && ends.to === to && takesToxics(ends, stream) ? [link] : [],
+    );
+    if (links.length === 0) throw new LabError('links', `there is no link from ${from} to ${to}`);
+    return links;
   }
 }
 
@@ -200,6 +202,12 @@ function isSameStream(placement: LinkToxics, other: LinkToxics): boolean {
  * Returns the name of a link's proxy, such as `n1~n2`. The separator `~` cannot occur in node names, and
  * needs no escaping in the URLs that toxiproxy-node-client builds.
  */
-export function proxyNameOf({ from, to, hop }: Flow & Pick<DirectedProxy, 'hop'>): string {
+export function proxyNameOf({
+  from,
+  to,
+  hop,
+  extraPort,
+}: Flow & Pick<DirectedProxy, 'hop' | 'extraPort'>): string {
+  if (extraPort !== undefined) return `${from}~${to}~port-${extraPort}`;
   return hop === 'after-capture' ? `${from}~${to}~return` : `${from}~${to}`;
 }

@@ -19,7 +19,7 @@ import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';
 import { requireOwnHosts } from './spawn-command.ts';
 import { imagesOf, removeOldImages, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
-import { createTopology, peersOf, portsNeeded, type Topology } from './topology.ts';
+import { createTopology, extraPortsOf, peersOf, portsNeeded, type Topology } from './topology.ts';
 
 /**
  * Creates a cluster of child processes on loopback addresses. Each node runs in its own Unix session, and its
@@ -41,8 +41,10 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   // An environment variable that identifies the proxy and watchdog processes of this run. Nodes do not get
   // it.
   const mark = { RAFT_LAB_RUN: options.runId };
-  const ports = building.use(await reservePorts(portsNeeded(options.nodes.length), options.firstPort));
-  const topology = createTopology(options.nodes, ports, { isDirect: options.alone !== undefined });
+  const { adapter } = options;
+  const portCount = portsNeeded(options.nodes.length, adapter?.extraPorts?.length);
+  const ports = building.use(await reservePorts(portCount, options.firstPort));
+  const topology = createTopology(options.nodes, ports, { isDirect: options.alone !== undefined, adapter });
   // Start the proxy without waiting for the watchdog. If the lab dies before the watchdog is ready, the
   // proxy's standard input closes, and the proxy exits by itself.
   const starts = [
@@ -90,6 +92,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       listenPeer: addressIn(topology.peerAddresses, id),
       listenClient: addressIn(topology.clientAddresses, id),
       data: dataDirectoryOf(id),
+      extraPorts: extraPortsOf(id, topology),
     }),
     hostOf: (hosted) =>
       processHost({
@@ -139,9 +142,10 @@ function sentBytes(
 ): Map<NodeId, number> {
   const sent = new Map(nodes.map((node) => [node, 0]));
   const add = (node: string, bytes: number) => sent.set(node, (sent.get(node) ?? 0) + bytes);
-  for (const { from, to } of proxies) {
-    const counts = traffic.get(proxyNameOf({ from, to }));
-    if (counts === undefined || from === 'clients') continue;
+  for (const proxy of proxies) {
+    const { from, to } = proxy;
+    const counts = traffic.get(proxyNameOf(proxy));
+    if (counts === undefined || from === 'clients' || from === to) continue;
     add(from, counts.upstream);
     add(to, counts.downstream);
   }

@@ -1,4 +1,4 @@
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { chown, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
@@ -39,14 +39,18 @@ export interface ProcessHostOptions extends HostedNode {
 export function processHost(options: ProcessHostOptions): NodeHost {
   const { dataDirectory, disk } = options;
   const node = { hasServed: false };
+  let isEmpty = true;
   return {
     async start() {
+      if (isEmpty) await writeInitialData(options);
+      isEmpty = false;
       const command = await commandOf(options);
       const problem = await whyNotEnterable(command.directory);
       if (problem !== undefined) throw cannotRun(command, problem);
       return new ProcessIncarnation(options, command, await spawnCommand(command), node);
     },
     async wipe() {
+      isEmpty = true;
       if (disk !== undefined) return disk.renew();
       // Keep the directory itself, because `docs/contract.md` guarantees the node that `RAFT_DATA` exists.
       for (const name of await readdir(dataDirectory))
@@ -54,6 +58,21 @@ export function processHost(options: ProcessHostOptions): NodeHost {
     },
     diskBytes: async () => (await diskUseOf(dataDirectory)).bytes,
   };
+}
+
+async function writeInitialData({
+  initialData,
+  dataDirectory,
+  user,
+  disk,
+}: ProcessHostOptions): Promise<void> {
+  const entries = await initialData();
+  for (const { path, content } of entries) {
+    const target = join(dataDirectory, path);
+    await (content === undefined ? mkdir(target) : writeFile(target, content, { flag: 'wx' }));
+    if (user !== undefined) await chown(target, user.uid, user.gid);
+  }
+  if (entries.length > 0) await disk?.flush();
 }
 
 class ProcessIncarnation implements Incarnation {

@@ -96,7 +96,9 @@ export class ProxyProcess implements AsyncDisposable {
   async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
     const { logDirectory, timeNs, voters, adapter } = options;
     const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
-    const between = proxies.filter(({ from }) => from !== 'clients');
+    const between = proxies.filter(
+      ({ from, to, extraPort }) => from !== 'clients' && from !== to && extraPort === undefined,
+    );
     const toxiproxy = connectToxiproxy(this.url);
     await toxiproxy.api.post(`${this.url}/listening`, {
       path: join(logDirectory, messagesFile),

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Adapter, LaunchSettings } from '../adapters/adapter.ts';
 import type { ClusterOptions } from '../cluster.ts';
-import { hostsOf, launchOf } from './launch.ts';
+import { hostsOf, launchOf, settingsOf } from './launch.ts';
 
 const options: ClusterOptions = {
   runId: 'r',
@@ -31,10 +31,11 @@ const addresses = {
   listenClient: '127.0.0.1:20004',
   data: '/data/n1',
 };
+const settings = settingsOf('n1', options, 'a'.repeat(32), addresses);
 
 test('a node gets the contract’s variables and the user’s, but not the lab’s internal ones', () => {
   const inherited = { PATH: '/bin', NODE_OPTIONS: '--inspect', JEST_WORKER_ID: '1', RAFT_LAB_X: 'y' };
-  const { arguments: more, environment } = launchOf('n1', options, 'a'.repeat(32), addresses, inherited);
+  const { arguments: more, environment } = launchOf(options, settings, inherited);
   expect(more).toEqual([]);
   expect(environment).toEqual({
     PATH: '/bin',
@@ -58,7 +59,7 @@ test('a node with an adapter gets the adapter’s arguments, and finds its peers
     arguments: [id, names.get('n2') ?? '', String(joins)],
   });
   const adapter = { launch } as unknown as Adapter;
-  const { arguments: more, environment } = launchOf('n1', { ...options, adapter }, 't', addresses);
+  const { arguments: more, environment } = launchOf({ ...options, adapter }, settings);
   expect(more).toEqual(['n1', 'n2:20009', 'false']);
   expect(environment).not.toHaveProperty('RAFT_PEERS');
   expect(hostsOf(addresses.peers)).toEqual([
@@ -67,7 +68,7 @@ test('a node with an adapter gets the adapter’s arguments, and finds its peers
   ]);
 });
 
-const environmentOf = (given: ClusterOptions) => launchOf('n1', given, 't', addresses).environment;
+const environmentOf = (given: ClusterOptions) => launchOf(given, settings).environment;
 
 test('sets RAFT_RPC only for fake peers, for message capture, or at the user’s request', () => {
   expect(environmentOf(options)).not.toHaveProperty('RAFT_RPC');

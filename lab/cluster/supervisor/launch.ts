@@ -4,7 +4,10 @@ import { launchByContract } from '../adapters/contract.ts';
 import type { ClusterOptions } from '../cluster.ts';
 
 /** A node's listening addresses, its data directory, and the address at which it reaches each peer. */
-export type NodeAddresses = Pick<LaunchSettings, 'peers' | 'listenPeer' | 'listenClient' | 'data'>;
+export type NodeAddresses = Pick<
+  LaunchSettings,
+  'peers' | 'listenPeer' | 'listenClient' | 'data' | 'extraPorts'
+>;
 
 /** The launch settings that do not come from the cluster's options. */
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins'>;
@@ -15,19 +18,33 @@ type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | '
  */
 const notPassedOn = /^(NODE_OPTIONS|NODE_CHANNEL_.*|NODE_TEST_CONTEXT|JEST_WORKER_ID|RAFT_.*)$/;
 
+export function settingsOf(
+  id: NodeId,
+  { heartbeatMs, electionMs, snapshotEntries, alone }: ClusterOptions,
+  token: string,
+  addresses: NodeSettings,
+): LaunchSettings {
+  return {
+    ...addresses,
+    id,
+    token,
+    heartbeatMs,
+    electionMs,
+    snapshotEntries,
+    hasFakePeers: alone !== undefined,
+  };
+}
+
 /**
  * Returns the arguments and the environment with which a node starts.
  * @param inherited the lab's environment variables that a process needs to run, such as `PATH`
  */
 export function launchOf(
-  id: NodeId,
   options: ClusterOptions,
-  token: string,
-  addresses: NodeSettings,
+  settings: LaunchSettings,
   inherited: NodeJS.ProcessEnv = {},
 ): Required<Launch> {
-  const { adapter, env, heartbeatMs, electionMs, snapshotEntries } = options;
-  const settings: LaunchSettings = { ...addresses, id, token, heartbeatMs, electionMs, snapshotEntries };
+  const { adapter, env } = options;
   const own = adapter?.launch(settings) ?? launchByContract(settings);
   const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
   const environment = {

@@ -2,6 +2,7 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { Links } from '../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Launch, LaunchSettings } from '../adapters/adapter.ts';
+import { initialDataOf, type DataEntry } from '../adapters/data-files.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
 import { hasLeaderContact, JoinCoordinator, type ProcessControl } from '../adapters/join-coordinator.ts';
 import { AdapterEndpoint } from '../adapters/adapter-endpoint.ts';
@@ -10,7 +11,7 @@ import type { Cluster, ClusterKind, ClusterOptions, AccessPath, NodeExit } from 
 import { watchDisks } from '../disks/disk-limit.ts';
 import { HttpEndpoint } from '../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, type NodeAddresses } from './launch.ts';
+import { hostsOf, launchOf, namesIn, runningNodes, settingsOf, type NodeAddresses } from './launch.ts';
 import type { LoopDisk, NodeDisks } from '../disks/loop-disk.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
@@ -54,6 +55,8 @@ export interface HostedNode {
    * changed.
    */
   readonly launch: () => Required<Launch>;
+  /** Returns what to put into the data directory if the node starts with an empty disk. */
+  readonly initialData: () => Promise<readonly DataEntry[]>;
   /** The entries for the node's hosts file, if it finds its peers by host name. */
   readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
   /** The disk that is mounted over the node's directory, if power cuts are supported. */
@@ -95,6 +98,7 @@ export class SupervisedCluster implements Cluster {
    */
   readonly #joins: JoinCoordinator | undefined;
   readonly #hasFakePeers: boolean;
+  readonly #preparation = { isDone: false };
 
   readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
   readonly kill = async (node: NodeId): Promise<void> => this.#goingDown(node).kill();
@@ -200,21 +204,24 @@ export class SupervisedCluster implements Cluster {
         : new AdapterEndpoint(adapter, {
             ...{ id, token, client: httpAt(via), peer: httpAt('peers'), joins },
             hasFakePeers: this.#hasFakePeers,
+            preparation: this.#hasFakePeers ? undefined : this.#preparation,
           });
     const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
     const log = this.#resources.use(new NodeLog(options, id));
     const addresses = parts.addressesOf(id);
-    const launch = (): Required<Launch> => {
+    const settings = (): LaunchSettings => {
       const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
-      return launchOf(id, options, token, { ...addresses, names, ...membership }, parts.inherited);
+      return settingsOf(id, options, token, { ...addresses, names, ...membership });
     };
+    const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
+    const initialData = (): Promise<readonly DataEntry[]> => initialDataOf(adapter, settings());
     // Only systems with an adapter need host names. Their nodes send each other addresses, so an address must
     // be valid on every node.
     const hosts = adapter && hostsOf(addresses.peers);
     const disk = parts.disks.disks.get(id);
     const supervisor = new NodeSupervisor({
       id,
-      host: hostOf({ id, launch, hosts, disk, log }),
+      host: hostOf({ id, launch, initialData, hosts, disk, log }),
       disk,
       log,
       gate: links,
