@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { Status } from '../formats/history/history.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
 import { bypassed } from './bypass.ts';
 import { judge } from './verdict.ts';
@@ -30,7 +31,7 @@ const elected = (run: RunBuilder) =>
 const followed = (run: RunBuilder, commitIndex: number) =>
   run
     .status(1_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 5, lastLogIndex: 6 })
-    .status(2_000, 'n2', { leader: 'n1', commitIndex })
+    .status(2_000, 'n2', { leader: 'n1', commitIndex, lastLogIndex: commitIndex })
     .status(2_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 9, lastLogIndex: 9 });
 
 describe.each([
@@ -60,7 +61,10 @@ describe.each([
 
 test.each([
   ['never exchange any information', readAt(silent(), 'n1', 2_000)],
-  ['replicate the value after the heal', readAt(elected(talking()), 'n2', 4_000)],
+  [
+    'replicate the value after the heal',
+    readAt(elected(talking()).status(2_900, 'n2', { term: 2 }), 'n2', 4_000),
+  ],
   ['report only entries that the leader had before the partition', followed(talking(), 6)],
   [
     'learn the value from a compare-and-set',
@@ -87,4 +91,34 @@ test("a follower whose commit index is ahead of a new leader's shows no bypass",
     .status(2_000, 'n2', { leader: 'n1', commitIndex: 8 })
     .status(2_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 9 });
   expect(judge(run.build()).bypass).toBeUndefined();
+});
+
+describe('if the status has no log indexes, a write without a quorum', () => {
+  const quorumIf = (second: Partial<Status>) => {
+    const run = elected(talking()).status(2_900, 'n2', second).status(2_900, 'n3', { role: 'candidate' });
+    return judge(run.build()).properties.find(({ name }) => name === 'quorum')?.verdict;
+  };
+
+  test('is inconclusive if enough nodes for a majority keep following', () => {
+    expect(quorumIf({ leader: 'n1' })).toBe('undecided');
+  });
+
+  test.each([{ role: 'candidate' }, { term: 9 }] as const)(
+    'fails if the last follower reports %j',
+    (status) => {
+      expect(quorumIf(status)).toBe('fail');
+    },
+  );
+});
+
+test.each([
+  ['n3', 'shows a bypass', true],
+  ['n2', 'shows no bypass', false],
+])('a follower n2 whose leader sent captured RPCs only to %s %s', (to, _, isBypass) => {
+  const { plan, history } = elected(talking())
+    .observe(0, { f: 'setup', value: { proxy: { name: 'built-in' } } })
+    .build();
+  const call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const;
+  const { bypass } = judge({ plan, history, messages: [{ time: 1, id: 1, from: 'n1', to, call }] });
+  expect(bypass !== undefined).toBe(isBypass);
 });

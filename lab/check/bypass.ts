@@ -54,7 +54,10 @@ export function findBypass(facts: Facts): Evidence | undefined {
   const reaches = facts.plan.othersChangeVoters === true ? [] : connectivityOf(facts, []);
   const partitions = reaches.filter(({ cuts }) => cuts.size > 0);
   const proof =
-    withoutBytes(facts, flows) ?? valueAcrossCut(partitions, flows) ?? commitAcrossCut(partitions, facts);
+    withoutBytes(facts, flows) ??
+    withoutRpcs(facts) ??
+    valueAcrossCut(partitions, flows) ??
+    commitAcrossCut(partitions, facts);
   return (
     proof && {
       ...proof,
@@ -115,25 +118,48 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
     )?.index ?? 0;
   const flow = flows.find(({ sources, read }) => sources.every(isSilent) && lastLineOf(read) < countedAfter);
   if (flow !== undefined) return flowEvidence(flow, `no byte from ${listed(flow.sources)} passed a link`);
+  const follower = followersOf(facts).find(({ leader, index }) => isSilent(leader) && index < countedAfter);
+  return (
+    follower && {
+      summary: `${describeFollower(follower)}, although no byte from ${follower.leader} passed a link`,
+      events: [follower.index, sent.index],
+    }
+  );
+}
+
+/** Finds a follower of a leader from which the capture has no RPC to that follower, in the whole run. */
+function withoutRpcs(facts: Facts): Evidence | undefined {
+  const { messages = [], proxy } = facts;
+  // Only the capture of a real proxy is known to be complete, and only if it has no gap.
+  if (proxy === undefined || messages.some((line) => 'unheard' in line)) return undefined;
+  const links = new Set(messages.flatMap((line) => ('call' in line ? `${line.from} ${line.to}` : [])));
+  const follower = followersOf(facts).find(({ leader, node }) => !links.has(`${leader} ${node}`));
+  if (follower === undefined || links.size === 0) return undefined;
+  return {
+    summary: `${describeFollower(follower)}, although no RPC from ${follower.leader} to ${follower.node} passed a link`,
+    events: [follower.index],
+  };
+}
+
+type FollowerPoll = Poll & { readonly leader: NodeId };
+
+/** Returns the statuses that name another node as the leader of a term in which that node did lead. */
+function followersOf({ polls }: Facts): FollowerPoll[] {
   const leaderships = new Set(
-    facts.polls
+    polls
       .filter(({ status }) => status.role === 'leader')
       .map(({ node, status }) => `${node} ${status.term}`),
   );
-  const follower = facts.polls.find(
-    ({ node, index, status: { leader, term } }) =>
-      leader !== null &&
-      leader !== node &&
-      isSilent(leader) &&
-      leaderships.has(`${leader} ${term}`) &&
-      index < countedAfter,
-  );
-  if (follower === undefined) return undefined;
-  const { node, answeredNs, index, status } = follower;
-  return {
-    summary: `at ${seconds(answeredNs)} ${node} reported ${status.leader} as the leader of term ${status.term}, although no byte from ${status.leader} passed a link`,
-    events: [index, sent.index],
-  };
+  return polls.flatMap((poll) => {
+    const { leader, term } = poll.status;
+    return leader !== null && leader !== poll.node && leaderships.has(`${leader} ${term}`)
+      ? { ...poll, leader }
+      : [];
+  });
+}
+
+function describeFollower({ node, answeredNs, leader, status }: FollowerPoll): string {
+  return `at ${seconds(answeredNs)} ${node} reported ${leader} as the leader of term ${status.term}`;
 }
 
 function isReachable(partition: Connectivity, from: readonly NodeId[], to: NodeId): boolean {
@@ -195,4 +221,32 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
     }
   }
   return undefined;
+}
+
+/**
+ * Returns the nodes outside `side` that a leader on that side may have reached by a bypass which
+ * `commitAcrossCut` cannot detect. They report no log indexes, and remained followers in the leader's term
+ * until the end of the interval.
+ */
+export function unrefutedBypass(
+  { pollsByNode }: Facts,
+  { nodes, fromNs, toNs, down, paused }: Connectivity,
+  side: ReadonlySet<NodeId>,
+): NodeId[] {
+  const pollsOf = (node: NodeId) =>
+    pollsByNode.get(node)?.filter(({ answeredNs }) => answeredNs < toNs) ?? [];
+  const leaderTerms = [...side].flatMap((node) => {
+    const polls = pollsOf(node);
+    const first = Math.max(
+      0,
+      polls.findLastIndex(({ answeredNs }) => answeredNs <= fromNs),
+    );
+    return polls.slice(first).flatMap(({ status }) => (status.role === 'leader' ? status.term : []));
+  });
+  return nodes.filter((node) => {
+    const status = pollsOf(node).at(-1)?.status;
+    if (status === undefined || side.has(node) || down.has(node) || paused.has(node)) return false;
+    const hasIndexes = status.commitIndex !== undefined && status.lastLogIndex !== undefined;
+    return !hasIndexes && status.role === 'follower' && leaderTerms.includes(status.term);
+  });
 }

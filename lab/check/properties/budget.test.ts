@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { budget, peerBytesSent } from './budget.ts';
-import { RunBuilder } from '../testdata/run-builder.ts';
+import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning } from '../testdata/evidence.ts';
 
 const usage = (peerBytesSent: Record<string, number>) => ({
@@ -53,6 +53,18 @@ describe('budget', () => {
     const run = base().observe(900, usage({ n1: 385 * 1_024 }));
     const busy = run.observe(950, { f: 'processor-wait', value: { ms: 400 } });
     expect(budget(busy.build())).toMatchObject({ verdict: 'undecided' });
+  });
+
+  test.each([
+    ['during a partition is skipped', 0, { kind: 'not-applicable' }],
+    ['after a partition fails', 1_000_000, { verdict: 'fail' }],
+  ])('traffic above the budget %s', (_, afterwards, result) => {
+    const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' } as const;
+    const run = base()
+      .step(100, 400, 's', isolate, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+      .observe(500, usage({ n1: 1_000_000 }))
+      .observe(900, usage({ n1: 1_000_000 + afterwards }));
+    expect(budget(run.build())).toMatchObject(result);
   });
 
   test('adds up the counts from before and after a restart', () => {

@@ -1,6 +1,7 @@
 /**
- * Checks the number of bytes that each node sends to its peers. The limit is so generous that only a node
- * which resends data endlessly exceeds it.
+ * Checks the number of bytes that each node sends to its peers. The limit is so generous that, without faults,
+ * only a node which resends data endlessly exceeds it. During a fault, a correct leader may resend all
+ * unacknowledged entries with every heartbeat, so those bytes never fail a node.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -35,7 +36,7 @@ export const budget = property('budget', 'safety', (facts) => {
   const bound = succeeded * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;
   const describeTraffic = ([node, bytes]: readonly [NodeId, number]): string =>
     `${node} sent ${kibibytes(bytes)} KiB to its peers, ${succeeded === 0 ? 'although no operation succeeded' : `${Math.round(bytes / succeeded)} bytes for each of ${succeeded} successful operations`}`;
-  const over = [...sent.bytes].filter(([, bytes]) => bytes > bound);
+  const over = [...sent.bytes].filter(([node]) => (sent.withoutFaults.get(node) ?? 0) > bound);
   const waitedMs = facts.processorWaits.reduce((sum, { ms }) => sum + Math.min(ms, waitReportIntervalMs), 0);
   // On an overloaded machine responses arrive late, so even a correct node sends its entries again.
   const wasBusy = wasOverloaded({ ms: facts.endNs / 1e6, cpuWaitMs: waitedMs, stalledMs: 0 });
@@ -50,6 +51,11 @@ export const budget = property('budget', 'safety', (facts) => {
       : violation({ summary, events: [sent.index] });
   });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
+  if (over.length === 0 && most[1] > bound)
+    return notApplicable({
+      reason: `${describeTraffic(most)}, which exceeds the limit only because of traffic during faults`,
+      remedy: 'Raft allows this. To check the limit, run without faults.',
+    });
   const bytes = [...sent.bytes.values()].reduce((sum, count) => sum + count, 0);
   return {
     findings,
@@ -63,26 +69,38 @@ export const budget = property('budget', 'safety', (facts) => {
   };
 });
 
+interface BytesSent {
+  readonly bytes: ReadonlyMap<NodeId, number>;
+  /** The part of `bytes` that was counted between two `usage` events with no fault between them. */
+  readonly withoutFaults: ReadonlyMap<NodeId, number>;
+  /** The history index of the last `usage` event. */
+  readonly index: number;
+}
+
 /**
- * Returns the total bytes that each node sent, and the history index of the last `usage` event. A restart
- * resets a node's counter, so the counts from before and after a restart are added up.
+ * Returns the bytes that each node sent. A restart resets a node's counter, so the counts from before and
+ * after a restart are added up.
  */
-export function peerBytesSent({
-  history,
-}: Facts): { readonly bytes: ReadonlyMap<NodeId, number>; readonly index: number } | undefined {
-  const bytes = new Map<NodeId, number>();
+export function peerBytesSent({ history, periods }: Facts): BytesSent | undefined {
+  const faulty = periods.filter(({ faults, down, isCutOff }) => faults.size > 0 || down.size > 0 || isCutOff);
+  const [bytes, withoutFaults] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
+  let previousNs = 0;
   const counters = new Map<NodeId, number>();
   let index: number | undefined;
   for (const event of history) {
     if (event.f !== 'usage') continue;
     index = event.index;
+    const hadFault = faulty.some(({ fromNs, toNs }) => fromNs < event.time && toNs > previousNs);
+    previousNs = event.time;
     for (const [node, counter] of Object.entries(event.value.peerBytesSent)) {
       const before = counters.get(node) ?? 0;
-      bytes.set(node, (bytes.get(node) ?? 0) + (counter >= before ? counter - before : counter));
+      const added = counter >= before ? counter - before : counter;
+      for (const sums of hadFault ? [bytes] : [bytes, withoutFaults])
+        sums.set(node, (sums.get(node) ?? 0) + added);
       counters.set(node, counter);
     }
   }
-  return index === undefined ? undefined : { bytes, index };
+  return index === undefined ? undefined : { bytes, withoutFaults, index };
 }
 
 function kibibytes(bytes: number): number {

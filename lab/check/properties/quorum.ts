@@ -16,11 +16,21 @@ import {
 } from '../../formats/history/configurations.ts';
 import type { ChangeEvent, Membership, NodeId } from '../../formats/history/history.ts';
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
+import { unrefutedBypass } from '../bypass.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
 import { operationTimes } from '../operation-times.ts';
-import { allOf, notApplicable, property, violation, type Check, type Evidence } from '../property.ts';
+import {
+  allOf,
+  inconclusive,
+  notApplicable,
+  property,
+  violation,
+  type Check,
+  type Evidence,
+  type Finding,
+} from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 
@@ -45,12 +55,12 @@ export const quorum = property('quorum', 'safety', (facts) => {
   }
   // Choose the Raft rule to report. If any of these writes was acknowledged before it was committed, assume
   // that all of them were.
-  const rule = alone.some(({ operation }) => respondedBeforeCommit(facts, operation))
-    ? 'answered-when-committed'
-    : 'committed-on-quorum';
-  const findings = alone.map(({ operation, connectivity, nodes }) =>
-    violation({ ...evidenceOf(operation, connectivity, nodes), rule }),
-  );
+  const isEarly = alone.some(({ operation }) => respondedBeforeCommit(facts, operation));
+  const findings = alone.map(({ operation, connectivity, nodes }) => {
+    const evidence = evidenceOf(operation, connectivity, nodes);
+    if (isEarly) return violation({ ...evidence, rule: 'answered-when-committed' });
+    return unlessBypassed(facts, connectivity, nodes, { ...evidence, rule: 'committed-on-quorum' });
+  });
   const noneSent = {
     reason: 'no write was sent to a node that could not reach a majority',
     remedy: 'Add partition faults to the plan, or run longer.',
@@ -62,6 +72,24 @@ export const quorum = property('quorum', 'safety', (facts) => {
     holds: `Writes sent to nodes that could not reach a majority: ${writesWithoutMajority}. None was acknowledged while the majority was unreachable.`,
   };
 });
+
+/**
+ * Returns a violation, unless the nodes that are missing from the majority may have been reached outside the
+ * lab's links.
+ */
+function unlessBypassed(
+  facts: Facts,
+  connectivity: Connectivity,
+  nodes: ReadonlySet<NodeId>,
+  evidence: Evidence,
+): Finding {
+  const followers = unrefutedBypass(facts, connectivity, nodes);
+  const mayHaveStored = (node: NodeId): boolean => nodes.has(node) || followers.includes(node);
+  if (followers.length === 0 || !connectivity.possible.some((one) => isQuorum([one], mayHaveStored)))
+    return violation(evidence);
+  const why = `However, ${listed(followers)} kept following in the leader's term, so the nodes may bypass the links of the lab. To tell, report commitIndex and lastLogIndex in the status, or use longer partitions.`;
+  return inconclusive('safety', `${evidence.summary} ${why}`, evidence.events);
+}
 
 /**
  * Returns the nodes that could have received a request and sent back an acknowledgement, directly or through
@@ -138,7 +166,8 @@ function changesWithoutQuorum(facts: Facts): Check {
     changes += 1;
     if (completion?.type !== 'ok' || completion.index >= connectivity.endIndex) return [];
     const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
-    return [violation({ ...evidenceOfChange(invoke, completion, connectivity, nodes), rule })];
+    const evidence = { ...evidenceOfChange(invoke, completion, connectivity, nodes), rule } as const;
+    return [halves > 0 ? violation(evidence) : unlessBypassed(facts, connectivity, nodes, evidence)];
   });
   const noneSent = withoutChange(
     facts,

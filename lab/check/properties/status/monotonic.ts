@@ -21,9 +21,20 @@ interface Peak {
 type Peaks = Map<Field, Peak>;
 
 /** Reports the first forbidden decrease of each status field on each node. */
-export function decreasedFields({ polls, pollsByNode }: Facts): Check {
+export function decreasedFields({ history, polls, pollsByNode }: Facts): Check {
+  // A node forgets everything when the lab wipes its disk, so compare only the statuses between two wipes.
+  const wipes = history.filter((event) => event.f === 'emptied');
+  const diskOf = ({ node, askedNs }: Poll): number =>
+    wipes.filter((wipe) => wipe.node === node && wipe.time <= askedNs).length;
+  const spansWipe = (poll: Poll): boolean => diskOf(poll) !== diskOf({ ...poll, askedNs: poll.answeredNs });
+  const perDisk = [...pollsByNode.values()].flatMap((nodePolls) => [
+    ...Map.groupBy(
+      nodePolls.filter((poll) => !spansWipe(poll)),
+      diskOf,
+    ).values(),
+  ]);
   return {
-    findings: [...pollsByNode.values()].flatMap((nodePolls) => decreasesIn(nodePolls).map(violation)),
+    findings: perDisk.flatMap((diskPolls) => decreasesIn(diskPolls).map(violation)),
     ...conclude(
       { 'status pairs': polls.length - pollsByNode.size },
       { reason: 'no node responded to GET /status twice', remedy: runToTheEnd },

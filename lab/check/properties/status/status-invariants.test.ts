@@ -14,6 +14,13 @@ function reasons(run: Facts): string[] {
     : [];
 }
 
+test('a node whose disk the lab has wiped may report a lower snapshotIndex', () => {
+  const run = () =>
+    new RunBuilder().allUp(1).status(10, 'n1', { snapshotIndex: 90 }).status(30, 'n1', { snapshotIndex: 0 });
+  expect(reasons(run().build())).toHaveLength(1);
+  expect(reasons(run().observe(20, { f: 'emptied', node: 'n1', value: {} }).build())).toEqual([]);
+});
+
 describe('one leader per term', () => {
   const base = () => new RunBuilder().allUp(1);
 
