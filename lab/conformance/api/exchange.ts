@@ -1,6 +1,7 @@
 /** One request to a node, and its outcome. */
 import {
   EndpointError,
+  viaAdapter,
   type Endpoint,
   type EndpointResponse,
   type EndpointErrorCode,
@@ -38,6 +39,10 @@ export async function exchange(
 /** Returns undefined if no complete response arrived. */
 export function responseOf({ outcome }: Exchange): EndpointResponse | undefined {
   return outcome.kind === 'answer' ? outcome.answer : undefined;
+}
+
+export function isFromAdapter(exchange: Exchange): boolean {
+  return responseOf(exchange)?.headers.via === viaAdapter;
 }
 
 /** Returns the response body if it is a JSON object, and undefined otherwise. */

@@ -1,5 +1,12 @@
 /** Assertions on responses. Each throws a `Mismatch` with the expected and the actual response. */
-import { responseOf, describeOutcome, jsonObjectOf, type Exchange, excerpt } from './exchange.ts';
+import {
+  responseOf,
+  describeOutcome,
+  isFromAdapter,
+  jsonObjectOf,
+  type Exchange,
+  excerpt,
+} from './exchange.ts';
 import { Mismatch } from './mismatch.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../../cluster/adapters/problem-types.ts';
 
@@ -70,7 +77,8 @@ export const notSwapped =
   (exchange, earlier) => {
     const expected = `200 {"swapped":false,"value":${excerpt(JSON.stringify(value))}}`;
     const { swapped: isSwapped, value: found } = expectObject(exchange, expected, earlier);
-    if (isSwapped !== false || found !== value) fail(expected, exchange, earlier);
+    const mayOmitValue = found === undefined && isFromAdapter(exchange);
+    if (isSwapped !== false || (found !== value && !mayOmitValue)) fail(expected, exchange, earlier);
   };
 
 /**
@@ -80,6 +88,12 @@ export const notSwapped =
 export function problemTypeOf(exchange: Exchange): ProblemType | undefined {
   const type = jsonObjectOf(exchange)?.type;
   return isProblemType(type) && statusOfProblem[type] === responseOf(exchange)?.status ? type : undefined;
+}
+
+/** Whether the request timed out, or the node reported that its outcome is unknown. */
+export function isUnknown(exchange: Exchange): boolean {
+  const { outcome } = exchange;
+  return outcome.kind === 'none' ? outcome.code === 'timeout' : problemTypeOf(exchange) === 'maybe';
 }
 
 /** Expects an error response with one of these problem types, and the matching HTTP status. */

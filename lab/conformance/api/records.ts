@@ -5,7 +5,7 @@
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { jsonObjectOf, type Exchange } from './exchange.ts';
-import { problemTypeOf } from './expectations.ts';
+import { isUnknown, problemTypeOf } from './expectations.ts';
 
 const monotonicFields = {
   /** Status fields that never decrease while a process runs. */
@@ -47,6 +47,16 @@ export class Records {
   /** The last exchanges of the current check, excluding `GET /status`. */
   get latestOfCheck(): readonly Exchange[] {
     return this.#checkExchanges.slice(-latestMax);
+  }
+
+  /** Whether a write of the current check has an unknown outcome, and may therefore take effect at any time. */
+  get hasPendingWrite(): boolean {
+    return this.#checkExchanges.some(
+      (exchange) =>
+        exchange.request.method !== 'GET' &&
+        exchange.request.path.startsWith('/registers/') &&
+        isUnknown(exchange),
+    );
   }
 
   beginCheck(): void {

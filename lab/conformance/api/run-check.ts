@@ -1,8 +1,8 @@
 /** Runs one check, and converts its outcome into a finding. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { Check, Evidence } from './check.ts';
-import { featuresIn } from './exchange.ts';
-import { problemTypeOf } from './expectations.ts';
+import { featuresIn, isFromAdapter } from './exchange.ts';
+import { isUnknown, problemTypeOf } from './expectations.ts';
 import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
@@ -50,8 +50,8 @@ export function skippedFinding(check: Check, { skipCause, message }: SkipError):
 }
 
 /**
- * The maximum number of attempts at a check that fails because of a `maybe` (outcome unknown) response. A
- * correct node can send that response on an overloaded machine.
+ * The maximum number of attempts at a check whose failure is only a suspicion. On an overloaded machine or
+ * during an election, a correct node may time out, report an unknown outcome, or reject a change for now.
  */
 const triesMax = 3;
 
@@ -73,8 +73,17 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
   } catch (error) {
     if (!(error instanceof Mismatch)) return skippedFinding(check, SkipError.from(error));
     const last = error.exchanges.at(-1);
-    const isUncertain = last !== undefined && problemTypeOf(last) === 'maybe';
-    return isUncertain && tries < triesMax ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
+    const type = last && problemTypeOf(last);
+    if (last !== undefined && type === 'method-not-allowed' && isFromAdapter(last))
+      return skippedFinding(
+        check,
+        new SkipError('no-evidence', 'the adapter does not support this operation'),
+      );
+    const isSuspicion =
+      (last !== undefined && isUnknown(last)) ||
+      type === 'change-in-progress' ||
+      nodes.records.hasPendingWrite;
+    return isSuspicion && tries < triesMax ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
   }
 }
 

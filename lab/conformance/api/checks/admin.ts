@@ -171,12 +171,15 @@ export const adminChecks: readonly Check[] = [
     run: async (nodes) => {
       const to = await nodes.follower();
       const request: ApiRequest = { method: 'POST', path: '/leader', json: { to } };
+      const termBefore = Number(jsonObjectOf(await nodes.status(await nodes.leader()))?.term);
       const transfer = await sendAdminRequest(nodes, request);
       hasStatus(200)(transfer);
       const response = await nodes.status(to);
-      const { role } = jsonObjectOf(response) ?? {};
-      if (role !== 'leader')
-        throw new Mismatch(`${to} to be the leader`, `its role is ${String(role)}`, [transfer, response]);
+      const { role, term } = jsonObjectOf(response) ?? {};
+      if (role === 'leader') return;
+      if (Number(term) > termBefore + 1)
+        throw new SkipError('no-evidence', `a further election may have replaced ${to} as the leader`);
+      throw new Mismatch(`${to} to be the leader`, `its role is ${String(role)}`, [transfer, response]);
     },
   },
 ];

@@ -121,11 +121,17 @@ export const followerChecks: readonly Check[] = [
       const leader = await nodes.leader();
       let refusals = 0;
       for (const node of nodes.othersThan(leader)) {
-        const response = await nodes.send(node, write(nodes.freshKey(), 'one'));
+        const send = () => nodes.send(node, write(nodes.freshKey(), 'one'));
+        const namesAnother = (exchange: Exchange): boolean => {
+          const name = jsonObjectOf(exchange)?.leader;
+          return problemTypeOf(exchange) === 'not-leader' && name !== null && name !== leader;
+        };
+        const response = await send();
+        if (problemTypeOf(response) === 'not-leader') refusals += 1;
+        if (!namesAnother(response)) continue;
+        // A follower names the previous leader until it hears from the new one.
+        if (await nodes.eventually(nodes.limits.effectMs, async () => !namesAnother(await send()))) continue;
         const name = jsonObjectOf(response)?.leader;
-        if (problemTypeOf(response) !== 'not-leader') continue;
-        refusals += 1;
-        if (name === null || name === leader) continue;
         // The follower named another leader. That may have been correct if the leader changed during the
         // check.
         if ((await nodes.leader()) !== leader)

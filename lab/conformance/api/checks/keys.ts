@@ -1,7 +1,8 @@
 /** Checks which keys are valid, and how they are encoded in a URL path. */
 import { read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
-import { hasStatus, holds, refused, written } from '../expectations.ts';
+import { jsonObjectOf } from '../exchange.ts';
+import { hasStatus, holds, refused, written, type Expectation } from '../expectations.ts';
 
 /**
  * Invalid keys, percent-encoded. The first is one character too long, and the others have forbidden
@@ -24,6 +25,12 @@ const rejectsKeys = (
     [write(key, 'one'), refused(...types)],
   ]);
 
+/** Expects a key to be unwritten, or to hold the value that an earlier attempt at the check wrote. */
+const unwrittenOr =
+  (value: string): Expectation =>
+  (exchange, earlier) =>
+    holds(jsonObjectOf(exchange)?.value === value ? value : null)(exchange, earlier);
+
 export const keyChecks = inSection({ section: 'keys' }, [
   {
     name: 'keys-allowed',
@@ -35,9 +42,9 @@ export const keyChecks = inSection({ section: 'keys' }, [
         ...keys.map((key, index): Probe => [write(key, `at ${index}`), written]),
         ...keys.map((key, index): Probe => [read(key), holds(`at ${index}`)]),
         ...['z', '...', '__proto__', 'constructor'].flatMap((key): readonly Probe[] => [
-          [read(key), holds(null)],
-          [write(key, 'one'), written],
-          [read(key), holds('one')],
+          [read(key), unwrittenOr(`at ${key}`)],
+          [write(key, `at ${key}`), written],
+          [read(key), holds(`at ${key}`)],
         ]),
       ];
     }),

@@ -7,6 +7,8 @@ import type { Check } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 
+const termsAhead = 10;
+
 export const rpcCheck: Check = {
   name: 'calls-are-answered',
   says: 'Nodes communicate with the RPCs of docs/rpc.md, and respond to every request.',
@@ -18,8 +20,6 @@ export const rpcCheck: Check = {
     const [leader, ...others] = nodes.othersThan(first);
     if (cluster.playPeers === undefined || leader === undefined)
       throw new SkipError('impossible', 'this kind of cluster does not support fake peers');
-    const { term } = jsonObjectOf(await nodes.status(first)) ?? {};
-    if (typeof term !== 'number') throw new SkipError('earlier-failure', `${first} does not report its term`);
     await nodes.end([leader, ...others], 'kill');
     const problems: Error[] = [];
     await using peers = await cluster.playPeers(first, {
@@ -35,14 +35,22 @@ export const rpcCheck: Check = {
         ),
     });
     const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
-    const pending = peers.call(leader, { type: 'AppendEntries', term: term + 1, ...heartbeat });
-    const response = await Promise.race([pending, cluster.clock.sleep(limits.callMs)]);
+    // A node may ignore a request from an earlier term, and its term rises while it is alone. It may also
+    // close a connection. So send the heartbeat again, each time in a later term than the node's.
+    const response = await nodes.eventually(limits.effectMs, async () => {
+      const { term } = jsonObjectOf(await nodes.status(first)) ?? {};
+      if (typeof term !== 'number')
+        throw new SkipError('earlier-failure', `${first} does not report its term`);
+      const pending = peers.call(leader, { type: 'AppendEntries', term: term + termsAhead, ...heartbeat });
+      return Promise.race([pending, cluster.clock.sleep(limits.callMs).then(() => problems.length > 0)]);
+    });
     const [problem] = problems;
     if (problem !== undefined) throw problem;
-    if (response?.success !== true)
+    // Any response will do. A correct node may reject a heartbeat that refers to the start of its log.
+    if (response === undefined)
       throw new Mismatch(
-        `"success" for a heartbeat from ${leader} in term ${term + 1}`,
-        response === undefined ? `no response within ${limits.callMs} ms` : JSON.stringify(response),
+        `a response to a heartbeat from ${leader}`,
+        `no response within ${limits.effectMs} ms`,
       );
     return { counts: { peerMessages: 1 } };
   },

@@ -327,7 +327,7 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
     reply: refusing(() => problem('not-leader', 'elsewhere', { leader: '10.0.1.9:8080' })),
   },
   'rejects writes without a problem type': {
-    fails: ['follower-writes', 'repeated-write', 'majority-goes-on', 'trace-survives'],
+    fails: ['follower-writes', 'repeated-write', 'restart-keeps-data', 'kill-keeps-data', 'majority-goes-on', 'trace-tells', 'trace-survives'],
     reply: refusing(() => ({ status: 503, headers: {}, body: '' })),
   },
   'applies writes that it rejected': {

@@ -6,6 +6,7 @@ import { NodeStartError, type AccessPath, type NodeExit } from '../../../cluster
 import type { PeerEvents, PeerSimulator } from '../../../cluster/peers/peer-simulator.ts';
 import { incarnationMark } from '../../../formats/history/trace.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
+import type { RpcResponse } from '../../../formats/history/rpc.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { SimCluster } from '../../../sim/world/sim-cluster.ts';
@@ -46,6 +47,8 @@ export interface Fault {
    * If set, the cluster reports a malformed message from the node to a peer, with this text as the problem.
    */
   readonly badLineProblem?: string;
+  /** Changes the node's response to the RPC of a fake peer. Returning undefined drops the response. */
+  readonly rewriteRpcResponse?: (response: RpcResponse) => RpcResponse | undefined;
   /** The address of a real HTTP server, for the checks that open sockets. */
   readonly origin?: string;
 }
@@ -119,9 +122,14 @@ export class FaultyCluster extends SimCluster {
   }
 
   override async playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
-    const { badLineProblem } = this.#fault;
+    const { badLineProblem, rewriteRpcResponse = (response) => response } = this.#fault;
     if (badLineProblem !== undefined) events.onBadLine('n2', badLineProblem);
-    return super.playPeers(node, events);
+    const peers = await super.playPeers(node, events);
+    return {
+      call: (...call) => peers.call(...call).then((response) => response && rewriteRpcResponse(response)),
+      hangUp: (peer) => peers.hangUp(peer),
+      [Symbol.asyncDispose]: () => peers[Symbol.asyncDispose](),
+    };
   }
 
   override log(node: NodeId): Promise<string> {

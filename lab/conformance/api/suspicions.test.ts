@@ -1,0 +1,99 @@
+/** A refusal, a timeout or an election must not fail a check of `raft-lab doctor` unless it persists. */
+import { expect, test } from '@jest/globals';
+import { EndpointError, viaAdapter, type EndpointRequest } from '../../cluster/adapters/endpoint.ts';
+import { catalogue } from './catalogue.ts';
+import { examine } from './examine.ts';
+import { problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
+import { FaultyCluster, type Fault, type Reply } from './testdata/faulty-cluster.ts';
+
+async function outcomeOf(check: string, fault: Fault): Promise<string | undefined> {
+  await using cluster = new FaultyCluster(fault);
+  const checks = catalogue.filter(({ name }) => name === check);
+  for await (const { outcome } of examine(cluster, { checks })) return outcome;
+  return undefined;
+}
+
+/** Applies `reply` to the first matching request only. */
+function once(matches: (request: EndpointRequest) => boolean, reply: Reply): Fault {
+  let isDone = false;
+  return {
+    reply: (request, forward, ...rest) => {
+      if (isDone || !matches(request)) return forward();
+      isDone = true;
+      return reply(request, forward, ...rest);
+    },
+  };
+}
+
+const isWrite = ({ method, path }: EndpointRequest): boolean =>
+  method === 'PUT' && path.startsWith('/registers');
+
+test('a request that times out once is tried again, although the check has written its fixed keys', async () => {
+  const timeout = () => Promise.reject(new EndpointError('timeout', 'late'));
+  expect(
+    await outcomeOf(
+      'keys-allowed',
+      once(({ path }) => path.endsWith('/constructor'), timeout),
+    ),
+  ).toBe('pass');
+});
+
+test('a write with an unknown outcome may take effect after a later write', async () => {
+  let delayed: (() => Promise<unknown>) | undefined;
+  const delaying = once(isWrite, (_request, forward) => {
+    delayed = forward;
+    return problem('maybe', 'unknown');
+  });
+  const reply: Reply = async (request, forward, ...rest) => {
+    const response = await (delaying.reply?.(request, forward, ...rest) ?? forward());
+    if (request.body?.includes('two') === true) await delayed?.().then(() => (delayed = undefined));
+    return response;
+  };
+  expect(await outcomeOf('reads-what-was-written', { reply })).toBe('pass');
+});
+
+test('a new leader may reject a membership change until it has committed an entry', async () => {
+  const isChange = ({ method, path }: EndpointRequest) => method === 'PUT' && path === '/membership';
+  const notYet = once(isChange, () => problem('change-in-progress', 'nothing committed'));
+  expect(await outcomeOf('membership-in-force', notYet)).toBe('pass');
+});
+
+test('a follower may name the previous leader until it hears from the new one', async () => {
+  let refusals = 0;
+  const reply = refusing((node, leader) =>
+    problem('not-leader', '', { leader: ++refusals === 1 ? node : leader }),
+  );
+  expect(await outcomeOf('refusal-names-the-leader', { reply })).toBe('pass');
+});
+
+test('the target of a transfer may lose a later election', async () => {
+  let target: string | undefined;
+  const deposed = status(() => ({ role: 'follower', term: 99 }));
+  const reply: Reply = async (request, forward, node, cluster) => {
+    if (node === target) return deposed(request, forward, node, cluster);
+    const response = await forward();
+    if (request.path === '/leader') target = cluster.leader;
+    return response;
+  };
+  expect(await outcomeOf('transfer-leads', { reply })).toBe('not-tried');
+});
+
+test.each<[string, NonNullable<Fault['rewriteRpcResponse']>, string]>([
+  ['rejects', ({ term }) => ({ term, success: false }), 'pass'],
+  ['never responds to', () => undefined, 'fail'],
+])('a node that %s a heartbeat', async (_, rewriteRpcResponse, outcome) => {
+  expect(await outcomeOf('calls-are-answered', { rewriteRpcResponse })).toBe(outcome);
+});
+
+test.each([
+  ['omits the value that it found', 200, '{"swapped":false}', 'pass'],
+  ['is not supported', 405, '{"type":"method-not-allowed"}', 'not-tried'],
+])('a compare-and-set that %s is acceptable only from an adapter', async (_, code, body, outcome) => {
+  const responding = (headers: Record<string, string>): Fault => ({
+    reply: rewriteResponses((_response, { path }) =>
+      path.endsWith('/cas') ? { status: code, headers, body } : undefined,
+    ),
+  });
+  expect(await outcomeOf('cas-mismatch-answers', responding({ via: viaAdapter }))).toBe(outcome);
+  expect(await outcomeOf('cas-mismatch-answers', responding({}))).toBe('fail');
+});
