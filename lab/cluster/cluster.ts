@@ -117,6 +117,8 @@ export interface ProxyInfo {
 
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
+  /** Whether the nodes run through an adapter, instead of implementing `docs/contract.md`. */
+  readonly hasAdapter?: boolean;
   readonly nodes: readonly NodeId[];
   readonly clock: Clock;
   readonly links: Links;

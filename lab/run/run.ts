@@ -187,12 +187,13 @@ function startRecorder(
 
 function recordSetup(
   recorder: Recorder,
-  { proxy, captureSkipped, steadyPower }: Cluster,
+  { proxy, hasAdapter, captureSkipped, steadyPower }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
   const skipsDiskFaults = steadyPower !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
   const value = {
     ...(proxy && { proxy }),
+    ...(hasAdapter === true && { hasAdapter }),
     ...(captureSkipped && { captureSkipped }),
     ...(skipsDiskFaults && {
       skippedDiskFaults: { ...withoutDiskFaults(steadyPower), required: !diskFaultsOptional },

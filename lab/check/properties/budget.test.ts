@@ -67,6 +67,11 @@ describe('budget', () => {
     expect(budget(run.build())).toMatchObject(result);
   });
 
+  test('does not fail a system with an adapter, whose peer port may carry other traffic', () => {
+    const run = base().observe(900, usage({ n1: 1_000_000 }));
+    expect(budget({ ...run.build(), hasAdapter: true })).toMatchObject({ kind: 'not-applicable' });
+  });
+
   test('adds up the counts from before and after a restart', () => {
     const run = base()
       .observe(100, usage({ n1: 500 }))

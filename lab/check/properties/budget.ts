@@ -8,6 +8,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
+import { notBoundByContract } from './skips.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 
 /**
@@ -51,6 +52,11 @@ export const budget = property('budget', 'safety', (facts) => {
       : violation({ summary, events: [sent.index] });
   });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
+  if (facts.hasAdapter === true && most[1] > bound)
+    return notApplicable({
+      ...notBoundByContract,
+      reason: `${describeTraffic(most)}, but ${notBoundByContract.reason}`,
+    });
   if (over.length === 0 && most[1] > bound)
     return notApplicable({
       reason: `${describeTraffic(most)}, which exceeds the limit only because of traffic during faults`,

@@ -23,6 +23,10 @@ test('fails a log longer than ten times the threshold, and passes a shorter one 
   expect(compaction(reporting(90_000, 89_900))).toMatchObject({ verdict: 'pass' });
 });
 
+test('does not limit the log of a system with an adapter', () => {
+  expect(compaction({ ...reporting(1_001, 0), hasAdapter: true })).toHaveProperty('notJudged');
+});
+
 test('is inconclusive if the status has no snapshotIndex', () => {
   expect(compaction(reporting(5, undefined))).toMatchObject({ verdict: 'undecided' });
 });

@@ -19,7 +19,7 @@ import {
   type Check,
   type Finding,
 } from '../property.ts';
-import { withoutFeature } from './skips.ts';
+import { notBoundByContract, withoutFeature } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 
 /**
@@ -49,16 +49,17 @@ export const compaction = property('compaction', 'safety', (facts) => {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
     remedy: 'Add fall-behind faults to the plan, or run longer.',
   };
+  const unbound = facts.hasAdapter === true ? { findings: [], skipped: notBoundByContract } : undefined;
   const checks = allOf(
     {
-      'log-bound': { findings: longLogs(facts, finalPolls), ...conclude({ logs }, tooFew) },
-      'disk-bound': diskBound(facts),
+      'log-bound': unbound ?? { findings: longLogs(facts, finalPolls), ...conclude({ logs }, tooFew) },
+      'disk-bound': unbound ?? diskBound(facts),
       'catch-up': {
         findings: notCaughtUp(facts, behind),
         ...conclude({ 'catch-ups': caughtUp.length }, noneBehind),
       },
     },
-    tooFew,
+    unbound === undefined ? tooFew : noneBehind,
   );
   if (checks.findings.length > 0) return checks;
   if (finalPolls.length === 0)

@@ -13,6 +13,11 @@ export const voterSetUnknown: Skip = {
   remedy: 'Use a plan without othersChangeVoters.',
 };
 
+export const notBoundByContract: Skip = {
+  reason: 'this check is based on the node contract, which does not bind a system with an adapter',
+  remedy: 'There is nothing to fix.',
+};
+
 export function withoutFeature(feature: string): Skip {
   return {
     reason: `no node lists the feature "${feature}"`,

@@ -81,6 +81,7 @@ export class SupervisedCluster implements Cluster {
   readonly proxy: Cluster['proxy'];
   readonly captureSkipped: Cluster['captureSkipped'];
   readonly token: string;
+  readonly hasAdapter: boolean;
   readonly promotesLearners: boolean;
   readonly steadyPower: string | undefined;
   readonly peerBytesSent: Cluster['peerBytesSent'];
@@ -124,6 +125,7 @@ export class SupervisedCluster implements Cluster {
     const { adapter, voters, alone } = options;
     const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
     this.kind = kind;
+    this.hasAdapter = adapter !== undefined;
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
     this.token = token;

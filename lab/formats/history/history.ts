@@ -199,6 +199,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
         reason: z.string().optional(),
       })
       .optional(),
+    /** Set if the nodes ran through an adapter, and so are not bound by the limits of the node contract. */
+    hasAdapter: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),
     /**
      * Set if the plan has disk faults that cannot be injected. If they are `required`, the run cannot pass.

@@ -6,15 +6,15 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
 import { violation, type Check } from '../../property.ts';
-import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
+import { notBoundByContract, withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../format.ts';
 
 /** Finds, for each node, the first status that shows the node going back to an older configuration. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  // This also skips systems that are tested through an adapter, since they do not list the `snapshot`
-  // feature. For those systems, `configIndex` is a counter kept by the lab, and cannot be compared with log
-  // indexes.
+  // With an adapter, `configIndex` is a counter kept by the lab, and cannot be compared with log indexes.
+  if (facts.hasAdapter === true)
+    return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot') };
   const committed = new Map<number, Poll>();
