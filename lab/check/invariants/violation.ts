@@ -42,7 +42,7 @@ export type InvariantName = RaftRuleName | 'core';
 /**
  * What a `ViolationError` can name: a Raft rule, or a check outside the catalogue.
  * - `answers`: the responses to clients fit no sequential execution.
- * - `messages`: a message is malformed.
+ * - `messages`: the default for a scenario of steps, if the failure names no other check.
  * - `runs-on`: the node crashed.
  * - undefined: the rule of the running test case, which the test runner fills in.
  */

@@ -79,6 +79,13 @@ export class Untranslatable extends Error {
   }
 }
 
+/** Reports bytes from the node under test that are not valid in its peer protocol, as the lab knows it. */
+export class Undecodable extends Untranslatable {
+  constructor(peer: NodeId, problem: string) {
+    super('unmapped', `the lab cannot decode a message to ${peer}: ${problem}`);
+  }
+}
+
 export function isUnmapped(error: unknown): error is Untranslatable {
   return error instanceof Untranslatable && error.code === 'unmapped';
 }

@@ -1,7 +1,7 @@
 /** The exceptions that end a test case early. */
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
-import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped, Undecodable } from '../../cluster/protocols/peer-protocol.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -146,9 +146,12 @@ export function notApplicable(
   return new Skipped('node', { reason, remedy });
 }
 
-export function unmappedMessage({ message }: Error): Skipped {
-  const remedy = 'Describe the fields in a --hint file (docs/course/mit.md), or use "raft-lab test".';
-  return new Skipped('unmapped', { reason: message, remedy });
+export function unmappedMessage(error: Error): Skipped {
+  const remedy =
+    error instanceof Undecodable
+      ? 'Compare the message with docs/rpc.md, or check the "wire" field of the adapter.'
+      : 'Describe the fields in a --hint file (docs/course/mit.md), or use "raft-lab test".';
+  return new Skipped('unmapped', { reason: error.message, remedy });
 }
 
 /**

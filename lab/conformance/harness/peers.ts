@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
-import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
+import { isUnmapped, Undecodable } from '../../cluster/protocols/peer-protocol.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -12,7 +12,6 @@ import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { isPreVote } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered, allLost } from './delivery.ts';
-import { violation } from './outcome.ts';
 import { FakeFollower } from './fake-follower.ts';
 import { FakeLog } from './fake-log.ts';
 import type { HarnessEvidence } from './evidence.ts';
@@ -75,13 +74,9 @@ export class FakePeers {
     this.#connections = await cluster.playPeers(realNode, {
       onCall: (to, call, response, lose) => this.#onCall(to, call, response, lose),
       onBadLine: (to, problem, error) => {
-        if (isUnmapped(error) && judge.violation === undefined) judge.unmapped ??= error;
-        else
-          judge.violation ??= violation(
-            { malformed: problem },
-            'well-formed messages (docs/rpc.md, or the protocol of the adapter)',
-            `n1 sent a malformed message to ${to}: ${problem}`,
-          );
+        // Bytes that the lab cannot decode may be correct in a format that the lab does not know.
+        if (judge.violation !== undefined) return;
+        judge.unmapped ??= isUnmapped(error) ? error : new Undecodable(to, problem);
       },
     });
   }

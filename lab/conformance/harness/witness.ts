@@ -47,8 +47,6 @@ export type Witness =
   | { readonly clientHistory: string }
   /** The configuration that the node reported as its own. */
   | { readonly reported: VoterConfig }
-  /** The problem with a message that the node sent. */
-  | { readonly malformed: string }
   /** The last output of a node that exited. */
   | { readonly exited: string }
   /** The node made no progress, although its peers tried everything that Raft allows them. */

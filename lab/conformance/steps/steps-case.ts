@@ -22,8 +22,7 @@ export function stepsCase(
 ): TestCase<CheckName> {
   return {
     name: stepsCaseName,
-    // The default rule, for failures that do not name a rule themselves. Here the only such failure is a
-    // malformed message.
+    // The default rule, for failures that do not name a rule themselves.
     rule: 'messages',
     otherChecks: ['answers', 'runs-on'],
     source: 'Raft §5',
