@@ -78,6 +78,9 @@ export function generateSimRun({ seed, nodes, durationMs, rate, blackBox, schedu
     rate: rate * random.pick(rateFactors),
     concurrency: clientsPerNode * nodes,
     keys: random.int(2, 5),
+    // The invariants check every vote, so they need no staggered kills. Leaving these out keeps the seeds in
+    // docs/mutants.md valid.
+    staggersKills: false,
   });
   return {
     conditions,

@@ -22,6 +22,11 @@ export interface FaultTemplate {
   readonly nodesMin: number;
   /** Extra time to reserve in the schedule, because the fault can take this long to become active. */
   readonly beginsWithinMs?: number;
+  /**
+   * A fixed pause after the template, instead of a random one. If `generate` uses no random numbers either, the
+   * template does not change the plans that have no time for it.
+   */
+  readonly gapMs?: number;
   /** Set if the template combines several faults. No other template is scheduled while it runs. */
   readonly combination?: Combination;
   /**

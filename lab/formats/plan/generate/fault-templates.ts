@@ -30,6 +30,7 @@ import {
   unflushedSnapshots,
   unflushedVotes,
 } from './combinations.ts';
+import { staggeredKills } from './staggered-kills.ts';
 
 const bytesLost: readonly Cut[] = ['black-hole', 'hold'];
 
@@ -165,6 +166,7 @@ export const faultTemplates: readonly FaultTemplate[] = [
   shaped('bridge', 5),
   shaped('majorities-ring', 5),
   paused('followers:1', 3, false),
+  staggeredKills,
 
   lost('lost-answers'),
   lost('lost-requests'),

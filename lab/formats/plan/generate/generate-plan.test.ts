@@ -103,6 +103,15 @@ describe('a generated plan', () => {
     );
   });
 
+  test('has staggered kills if time is left, and is otherwise the same as without them', () => {
+    for (let seed = 0; seed < 20; seed += 1) {
+      const { schedule } = generatePlan({ ...base, seed, kinds: ['kill'], durationMs: 15_000 });
+      const targets = schedule.map(({ fault }) => fault.target).join(' ');
+      expect(targets).toContain('followers:1 followers:1 all');
+      expect(generatePlan({ ...base, seed })).toEqual(generatePlan({ ...base, seed, staggersKills: false }));
+    }
+  });
+
   test('has no spare if it has no membership faults', () => {
     const { nodes, voters } = generatePlan({ ...base, kinds: ['kill', 'fall-behind'] });
     expect(nodes).toEqual(voters);
@@ -147,7 +156,7 @@ describe('a generated plan', () => {
 
   test('lets no other fault overlap a combination', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
-      const { schedule } = generatePlan({ ...base, seed, durationMs: 300_000 });
+      const { schedule } = generatePlan({ ...base, seed, durationMs: 360_000 });
       // Find the pairs of steps that the fault combination `changeWithoutNewMajority` generates. The target
       // of the second step refers to the first.
       const pairs = schedule.flatMap((second) => {

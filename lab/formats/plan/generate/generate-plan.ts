@@ -2,6 +2,7 @@ import { seededRandom } from '@raft-lab/workloads';
 import { votersMax, type FaultTemplate, type TemplateStep } from './fault-template.ts';
 import { faultTemplates } from './fault-templates.ts';
 import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
+import { staggeredKills } from './staggered-kills.ts';
 import { changesOf } from '../needs-of-fault.ts';
 import type { CoverageNeed, Fault, FaultKind, Plan, Step } from '../plan.ts';
 
@@ -24,6 +25,8 @@ export interface PlanOptions {
   readonly times?: Times | undefined;
   /** Whether the nodes can change several voters at once. Default true. */
   readonly changesJointly?: boolean;
+  /** Whether the plan may kill the nodes one after another, which leaves logs of different lengths. Default true. */
+  readonly staggersKills?: boolean;
   /**
    * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
    * default depends on the election timeout. With the default timeout, the list is empty. With any other
@@ -105,9 +108,10 @@ function hasSpare({ kinds, nodes }: PlanOptions): boolean {
 }
 
 function applicableWith(options: PlanOptions): (template: FaultTemplate) => boolean {
-  const { seed, nodes, kinds, changesJointly = true } = options;
+  const { seed, nodes, kinds, changesJointly = true, staggersKills = true } = options;
   return (template) =>
     template.nodesMin <= nodes &&
+    (staggersKills || template !== staggeredKills) &&
     template.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
     (changesJointly || !template.generate(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
 }

@@ -160,7 +160,11 @@ function fillLane(
   for (;;) {
     let leftMs = untilMs - atMs - reservedBetween(atMs, untilMs, reserved);
     const fitting = candidates
-      .map((template) => ({ template, steps: template.generate(random), restMs: random.int(...gapMs) }))
+      .map((template) => ({
+        template,
+        steps: template.generate(random),
+        restMs: template.gapMs ?? random.int(...gapMs),
+      }))
       .filter(({ template, steps, restMs }) => {
         const lengthMs = lengthOf(template, steps) + restMs;
         if (lengthMs > leftMs) return false;
