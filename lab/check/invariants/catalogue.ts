@@ -92,7 +92,7 @@ export const raftRules = {
   'retries-calls': rule('Raft §5.1', 'A node retries an RPC that gets no response.'),
   'entries-keep-term': rule(
     'Raft §5.4.2',
-    'A log entry keeps the term in which it was created, whichever leader sends it.',
+    'A log entry keeps the term in which it was created, and no leader of an earlier term sends it.',
   ),
   'takes-entries': rule(
     'Raft §5.3',

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { headline, stall } from './step-text.ts';
+import { headline, response, stall } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
@@ -78,4 +78,14 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
     sentence: stall('n2').sentence,
     printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'] },
   });
+});
+
+test('a failed compare-and-set shows a value only if the node reported one', () => {
+  const { operations } = new RunBuilder()
+    .cas('old', 'new', false, { process: 0, from: 1, to: 2 })
+    .cas('old', 'new', false, { process: 0, from: 3, to: 4, value: 'other' })
+    .build();
+  const [withoutValue, withValue] = operations.map((operation) => JSON.stringify(response(operation)));
+  expect(withoutValue).not.toContain('∅');
+  expect(withValue).toContain('other');
 });

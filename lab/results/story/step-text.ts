@@ -181,7 +181,16 @@ function responseText(operation: Operation): StepText {
       `${key}：${from} → ${value}`,
       `${node} 上的比较并交换把 ${key} 从 ${from} 改为 ${value}。`,
     );
-  const saw = completion.f === 'cas' ? valueText(completion.value.value) : '∅';
+  const found = completion.f === 'cas' ? completion.value.value : undefined;
+  // A node need not report which value it found. `null` is different: the node reported that the key is absent.
+  if (found === undefined)
+    return bilingualStep(
+      `${node}: ${key} is not ${from}`,
+      `A compare-and-set at ${node} expects ${from} in ${key}, but ${node} reports a mismatch.`,
+      `${node}：${key} 不是 ${from}`,
+      `${node} 上的比较并交换期望 ${key} 是 ${from}，但 ${node} 报告不匹配。`,
+    );
+  const saw = valueText(found);
   return bilingualStep(
     `${node}: ${key} is ${saw}`,
     `A compare-and-set at ${node} expects ${from} in ${key}, but finds ${saw}.`,

@@ -10,10 +10,10 @@ export const replicationTexts = {
     '节点不断重发请求，直到得到响应，即使没有新内容要发送。',
   ],
   'entries-keep-term': [
-    '{} changed the term of an entry.',
-    'An entry keeps the term in which it was first created.',
-    '{} 改变了条目的任期。',
-    '条目始终保留最初的领导者创建它时的任期。',
+    '{} sent or accepted an entry under the wrong term.',
+    'An entry keeps the term in which it was first created, and no leader of an earlier term sends it.',
+    '{} 以错误的任期发送或接受了条目。',
+    '条目始终保留最初的领导者创建它时的任期，任期更早的领导者不会发送它。',
   ],
   'takes-entries': [
     '{} did not accept the entries that its leader sent.',
