@@ -19,13 +19,7 @@ type Symptom = RaftRuleName | 'crash';
 interface Explanation {
   readonly causes: readonly Symptom[];
   readonly effects: readonly Symptom[];
-  /** Whether the bug can have been triggered in a failed test case. By default it can in every one. */
-  readonly when?: (failure: FailedResult) => boolean;
 }
-
-const hasRestored = (failure: FailedResult): boolean => failure.hasRestored === true;
-const hasSnapshot = ({ testCase, transcript }: FailedResult): boolean =>
-  testCase.needs?.includes('snapshot') === true || transcript.some(({ topic }) => topic === 'snapshot');
 
 const snapshots: readonly Symptom[] = ['snapshots-are-whole', 'installs-news', 'snapshot-remembered'];
 /** How a wrong state machine shows: as a wrong response to a client. */
@@ -63,21 +57,23 @@ const earlyCommit: readonly Symptom[] = [
   'crash',
 ];
 
-/** Which bugs can cause which failures. If two bugs explain each other, the one listed first is reported. */
+/**
+ * Which bugs can cause which failures. If two bugs explain each other, the one in the earlier row is reported,
+ * or else the one that failed more test cases.
+ */
 const explanations: readonly Explanation[] = [
   { causes: ['terms-grow'], effects: ['term-remembered'] },
   { causes: ['one-vote-a-term', 'term-remembered'], effects: ['votes-remembered'] },
   {
     causes: ['term-remembered', 'votes-remembered', 'log-remembered'],
     effects: ['durable-before-said'],
-    when: ({ testCase }) => testCase.failsDisk === true,
   },
   { causes: ['elected-by-quorum'], effects: ['one-leader-a-term'] },
   {
     causes: ['agrees-before-appending', 'truncates-conflicts-only'],
     effects: [...wrongLog, 'truncates-conflicts-only', 'log-remembered'],
   },
-  { causes: ['log-remembered'], effects: wrongLog, when: hasRestored },
+  { causes: ['log-remembered'], effects: wrongLog },
   {
     causes: ['goes-back-to-agreement'],
     effects: ['snapshot-sent', 'retries-calls', 'commits-what-quorum-holds', 'leader-serves'],
@@ -94,7 +90,7 @@ const explanations: readonly Explanation[] = [
     causes: ['reads-need-round', 'reads-wait-for-applying'],
     effects: ['reads-need-round', 'reads-wait-for-applying', 'reads-need-own-term'],
   },
-  { causes: snapshots, effects: wrongLog, when: hasSnapshot },
+  { causes: snapshots, effects: wrongLog },
   { causes: ['log-matching'], effects: wrongLog },
 ];
 
@@ -115,7 +111,9 @@ export function findingsOf(results: readonly TestResult[]): readonly SuiteFindin
   const groups = new Set(
     [...Map.groupBy(failed, symptomOf)].map(([symptom, own]): Group => ({ symptom, own, merged: [] })),
   );
-  const likeliestCauseFirst = [...groups].toSorted((a, b) => rankOf(a.symptom) - rankOf(b.symptom));
+  const likeliestCauseFirst = [...groups].toSorted(
+    (a, b) => rankOf(a.symptom) - rankOf(b.symptom) || b.own.length - a.own.length,
+  );
   for (const group of likeliestCauseFirst.toReversed()) {
     const others = likeliestCauseFirst.filter((other) => other !== group && groups.has(other));
     const causeOf = (failure: FailedResult) => others.find((other) => explains(other, failure));
@@ -135,30 +133,45 @@ export function findingsOf(results: readonly TestResult[]): readonly SuiteFindin
     });
 }
 
-const causes = explanations.flatMap((explanation) => explanation.causes);
-
 function rankOf(symptom: Symptom): number {
-  return causes.includes(symptom) ? causes.indexOf(symptom) : causes.length;
+  const row = explanations.findIndex(({ causes }) => causes.includes(symptom));
+  return row < 0 ? explanations.length : row;
 }
 
-function explains({ symptom }: Group, failure: FailedResult): boolean {
+function explains({ symptom, own }: Group, failure: FailedResult): boolean {
   // A crash is reported under the rule of its test case, which is the best guess if that rule failed too.
   if (failure.isCrash === true && failure.rule === symptom) return true;
-  return explanations.some(
-    ({ causes: bugs, effects, when }) =>
-      bugs.includes(symptom) && effects.includes(symptomOf(failure)) && (when?.(failure) ?? true),
+  const conditions = conditionsOf(failure);
+  return (
+    explanations.some(
+      ({ causes, effects }) => causes.includes(symptom) && effects.includes(symptomOf(failure)),
+    ) && own.some((cause) => conditionsOf(cause).every((condition) => conditions.includes(condition)))
   );
 }
 
 /**
+ * Returns what a test case involves besides elections and replication. A bug that was seen only after a
+ * restart, for example, does not explain a failure without a restart.
+ */
+function conditionsOf({ testCase, transcript, hasRestored }: FailedResult): readonly string[] {
+  const { needs = [], cluster, failsDisk } = testCase;
+  const hasSnapshot = needs.includes('snapshot') || transcript.some(({ topic }) => topic === 'snapshot');
+  return [
+    ...needs,
+    ...(hasSnapshot ? ['snapshot'] : []),
+    ...(hasRestored === true || failsDisk === true ? ['restore'] : []),
+    ...(cluster?.voters === undefined ? [] : [`${cluster.voters} voters`]),
+  ];
+}
+
+/**
  * Compares two failures as evidence. A test case that targets the violated rule is best. After that, the
- * fewer features, restarts and messages a test case involves, the better.
+ * fewer conditions and messages a test case involves, the better.
  */
 function isClearer(failure: FailedResult, other: FailedResult): boolean {
   const costsOf = (each: FailedResult): number[] => [
     Number(each.rule !== each.testCase.rule),
-    each.testCase.needs?.length ?? 0,
-    Number(hasRestored(each)),
+    new Set(conditionsOf(each)).size,
     each.transcript.length,
   ];
   const otherCosts = costsOf(other);

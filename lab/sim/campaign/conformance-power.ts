@@ -17,6 +17,7 @@ import { runCasesInVirtualTime } from '../conformance.ts';
 import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { mutantsOf, logMutantResult, type CampaignOptions } from './workers.ts';
+import { findingsOf } from '../../conformance/runner/findings.ts';
 
 const seed = 1;
 
@@ -97,16 +98,20 @@ export async function conformancePower(runs: CampaignOptions): Promise<string | 
 
 async function testMutant(mutant: NamedMutant) {
   const results = await runCasesInVirtualTime({ seed, mutant });
-  const failures = [];
-  for (const { testCase, rule } of failedCases(results)) {
+  const confirmed = [];
+  for (const failure of failedCases(results)) {
     // Rerun the test case alone, so that a failure that happened by chance is not counted.
-    const again = await runCasesInVirtualTime({ seed, mutant, cases: [testCase] });
-    if (failedCases(again).length > 0) failures.push({ testCase, rule });
+    const again = await runCasesInVirtualTime({ seed, mutant, cases: [failure.testCase] });
+    if (failedCases(again).length > 0) confirmed.push(failure);
   }
+  const findings = findingsOf(confirmed);
   return {
     mutant,
-    /** The failed test cases in suite order, each with the Raft rule that the mutant violated. */
-    failures,
+    /** The failed test cases in the order of the report, each with the Raft rule that the mutant violated. */
+    failures: findings
+      .flatMap(({ evidence, others }) => [evidence, ...others])
+      .map(({ testCase, rule }) => ({ testCase, rule })),
+    findings: findings.length,
     /** The advisory test cases that the mutant failed. The suite reports these as hints, not as failures. */
     hints: results.flatMap(({ outcome, testCase }) =>
       outcome === 'failed' && testCase.isAdvice === true ? testCase.name : [],
@@ -130,7 +135,7 @@ function pageOf(rows: readonly Row[]): string {
       '`make rules-power` runs all test cases against every mutant in virtual time, and writes this page.',
     ],
     markdownTable(
-      ['mutant', 'what it does', 'first reported rule', '', 'test case', 'others'],
+      ['mutant', 'what it does', 'first reported rule', '', 'test case', 'others', 'findings'],
       found.map((row) => [
         `\`${row.mutant.name}\``,
         row.mutant.does,
@@ -138,9 +143,10 @@ function pageOf(rows: readonly Row[]): string {
         namesItsRule(row) ? '✓' : '✗',
         row.failures[0]?.testCase.name,
         row.failures.length - 1,
+        row.findings,
       ]),
     ),
-    'The column “others” gives the number of additional test cases that the mutant fails.',
+    `The column “others” gives the number of additional test cases that the mutant fails. The report groups all of them into “findings”: ${found.filter(({ findings }) => findings === 1).length} of the ${found.length} mutants get exactly one.`,
     '## Not found',
     markdownTable(
       ['mutant', 'what it does', 'why'],
