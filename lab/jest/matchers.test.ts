@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Fault } from '../formats/plan/plan.ts';
 import { smallRunInfo } from '../results/report/testdata/small-run.ts';
+import { withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { Run } from '../check/facts/facts.ts';
 import { cutBetween, RunBuilder } from '../check/testdata/run-builder.ts';
 import { judge } from '../check/verdict.ts';
@@ -173,4 +174,15 @@ describe('toRecoverWithin', () => {
     const message = failing(() => expect(history).toRecoverWithin(5_000));
     expect(message).toMatch(/inconclusive: [^]*\bfault\b/);
   });
+});
+
+test('an expected failure fails no matcher, and stays in the verdict', () => {
+  const accepting = (property: string, run: Run): RunHistory => {
+    const list = { file: 'known.yaml', entries: [{ property, reason: 'known' }] };
+    return new RunHistory(run, withExpectedFailures(judge(run), list), smallRunInfo);
+  };
+  const history = accepting('linearizable', stale().build());
+  expect(history).toBeLinearizable();
+  expect(history.verdict).toBe('fail');
+  expect(accepting('alive', withCrash(stale()).build())).not.toBeLinearizable();
 });

@@ -42,7 +42,7 @@ const preconditions = ['lab', 'alive', 'coverage'] as const;
  * `preconditions` passed too. Otherwise the result is inconclusive.
  */
 function checkProperty(history: unknown, propertyOf: (run: RunHistory) => PropertyResult): TestOutcome {
-  const run = historyIn(history);
+  const run = historyIn(history).withoutExpectedFailures();
   const property = propertyOf(run);
   const result = (
     outcome: TestOutcome['outcome'],
@@ -72,7 +72,7 @@ function linearizableIn(run: RunHistory): PropertyResult {
 }
 
 /** Checks Election Safety (Raft §5.2), which is one of the checks in the property `status-promises`. */
-const oneLeaderPerTerm = requiredProperty('one-leader-per-term', 'safety', twoLeaders);
+const oneLeaderPerTerm = requiredProperty('status-promises', 'safety', twoLeaders);
 
 /**
  * Checks that the cluster recovers within `withinMs` after the last fault ends. The clock starts when that

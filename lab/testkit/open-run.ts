@@ -13,6 +13,10 @@ import type { RunOutcome } from '../run/run.ts';
 import { RunHistory } from './run-history.ts';
 import { runningTest } from './running-test.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
+import { needsWholeRun } from '../check/expected/compare-run.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { flag } from '../support/lab-command.ts';
+import { printComparison } from './print-comparison.ts';
 
 const labCommand = 'npx raft-lab';
 
@@ -25,7 +29,9 @@ export interface OpenRun {
 }
 
 export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenRun> {
-  const { env = {}, out = 'store', keepGoing = false } = settings;
+  const { env = {}, out = 'store' } = settings;
+  const expected = await readExpectedFailures(settings.expectedFailures);
+  const keepGoing = settings.keepGoing === true || needsWholeRun(expected);
   const choice = choiceFrom(settings);
   const chosen = await chooseNode(choice, (line) => process.stderr.write(`${line}\n`));
   const record = nodeRecord(choice, chosen, env);
@@ -51,17 +57,24 @@ export async function openRun(settings: NodeSettings, plan: Plan): Promise<OpenR
       const replayArguments = hasReplayableFaults(pinsOf(history))
         ? `replay ${directory}`
         : `test --plan ${join(directory, 'plan.json')}`;
-      const { judgement, info } = await judgeAndReport(recorded, {
-        runId,
-        cluster: chosen.kind,
-        node: chosen.name,
-        directory,
-        durationsMs,
-        command: labCommand,
-        // A replay cannot repeat scripted operations, because the test chose them from the nodes' responses.
-        ...(!hasScript && { replay: `${labCommand} ${replayArguments}` }),
-      });
+      const { judgement, info } = await judgeAndReport(
+        recorded,
+        {
+          runId,
+          cluster: chosen.kind,
+          node: chosen.name,
+          directory,
+          durationsMs,
+          command: labCommand,
+          // A replay cannot repeat scripted operations, because the test chose them from the nodes' responses.
+          ...(!hasScript && {
+            replay: [labCommand, replayArguments, ...flag('--expected-failures', expected?.file)].join(' '),
+          }),
+        },
+        expected,
+      );
       warnOnce(hasScript ? briefSkipLines(judgement.skipped) : skipLines(judgement.skipped));
+      printComparison(judgement.comparison);
       return new RunHistory(recorded, judgement, info);
     },
   };

@@ -6,19 +6,25 @@ import { readReproducer, type Reproducer } from '../conformance/reproducer/repro
 import type { CheckName } from '../conformance/harness/outcome.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { printComparison } from './print-comparison.ts';
 
 /** The result of `replayReproducer`, for `toPassReproducer`. */
 export class ReproducerResult {
   readonly #test: Reproducer;
   readonly #result: TestResult<CheckName>;
+  readonly #isExpected: boolean;
 
-  constructor(test: Reproducer, result: TestResult<CheckName>) {
+  constructor(test: Reproducer, result: TestResult<CheckName>, isExpected = false) {
     this.#test = test;
     this.#result = result;
+    this.#isExpected = isExpected;
   }
 
-  /** `failed` if the node still has the bug, and `inconclusive` if the steps could not be run. */
+  /** `failed` if the node has a bug that is not expected, and `inconclusive` if the steps could not be run. */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
+    if (this.#isExpected) return 'passed';
     const { outcome } = this.#result;
     return outcome === 'skipped' ? 'inconclusive' : outcome;
   }
@@ -36,7 +42,7 @@ export class ReproducerResult {
   }
 
   toString(): string {
-    return `${renderSteps(this.#test)}\n${renderReplay(this.#result, this.#result.ms)}`;
+    return `${renderSteps(this.#test)}\n${renderReplay(this.#result, this.#result.ms, this.#isExpected)}`;
   }
 }
 
@@ -49,6 +55,8 @@ export async function replayReproducer(
   settings: Omit<ConformanceSettings, 'only'> = {},
 ): Promise<ReproducerResult> {
   const test = await readReproducer(file);
-  const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal }));
-  return new ReproducerResult(test, result);
+  const expected = await readExpectedFailures(settings.expectedFailures);
+  const result = await withNode(settings, (node, signal) => replayAgainst(test, node, { signal, expected }));
+  printComparison(compareReplays(expected, [result]));
+  return new ReproducerResult(test, result, failsAsExpected(expected, result));
 }

@@ -12,10 +12,23 @@ import { selectCases } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult, renderNotTestable, renderSkipped } from '../conformance/report/render-results.ts';
 import { choiceFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { compareSuite } from '../conformance/runner/expected-results.ts';
+import { printComparison } from './print-comparison.ts';
 
 export interface ConformanceSettings extends Pick<
   NodeSettings,
-  'cluster' | 'command' | 'course' | 'hint' | 'image' | 'mutant' | 'variant' | 'adapter' | 'speaks' | 'env'
+  | 'cluster'
+  | 'command'
+  | 'course'
+  | 'hint'
+  | 'image'
+  | 'mutant'
+  | 'variant'
+  | 'adapter'
+  | 'speaks'
+  | 'env'
+  | 'expectedFailures'
 > {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
@@ -34,7 +47,7 @@ export class ConformanceResults {
   }
 
   /**
-   * The suite's result. It is `failed` if a test case failed, and `inconclusive` if none failed but the
+   * The suite's result. It is `failed` if a test case failed unexpectedly, and `inconclusive` if none failed but the
    * results are not sufficient for a pass.
    */
   get outcome(): 'passed' | 'failed' | 'inconclusive' {
@@ -67,16 +80,19 @@ export async function runConformanceTests({
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
   const cases = selectCases(only);
+  const expected = await readExpectedFailures(settings.expectedFailures);
   const results: TestResult[] = [];
   await withNode(settings, async (node, signal) => {
-    for await (const caseResult of testNode(node, { cases, signal })) results.push(caseResult);
+    for await (const caseResult of testNode(node, { cases, signal, expected })) results.push(caseResult);
   });
   // Print the skipped test cases, because a test runner shows no message for a passing test.
   for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);
+  const comparison = compareSuite(expected, results);
+  printComparison(comparison);
   return new ConformanceResults(
     results.map(toStoredCaseResult),
-    exitCodeOf(results),
-    renderSuiteResult(results, 'npx raft-lab rules'),
+    comparison?.exitCode ?? exitCodeOf(results),
+    renderSuiteResult(results, 'npx raft-lab rules', comparison),
   );
 }
 

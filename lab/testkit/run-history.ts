@@ -40,6 +40,11 @@ export class RunHistory implements Run {
     return join(this.directory, 'report.html');
   }
 
+  /** Returns this run as the assertions see it: without the failures that the setting `expectedFailures` accepts. */
+  withoutExpectedFailures(): RunHistory {
+    return new RunHistory(this, this.judgement.remaining ?? this.judgement, this.info);
+  }
+
   /** Returns the result of one property by its name in docs/results.md, or undefined if it was skipped. */
   property(name: string): PropertyResult | undefined {
     return this.judgement.properties.find((property) => property.name === name);

@@ -53,17 +53,18 @@ export async function runScenarioOn(cluster: TestCluster, scenario: Scenario): P
     unreached = error;
   }
   const history = await cluster.history();
-  const { properties } = history.judgement;
-  if (history.verdict === 'fail') {
+  const judged = history.withoutExpectedFailures();
+  const { properties } = judged.judgement;
+  if (judged.verdict === 'fail') {
     const failed = properties.filter(({ verdict }) => verdict === 'fail');
-    return new ScenarioResult('failed', `${name} failed.\n\n${describeFailure(history, failed)}`, history);
+    return new ScenarioResult('failed', `${name} failed.\n\n${describeFailure(judged, failed)}`, history);
   }
-  if (history.verdict === 'pass' && unreached === undefined)
-    return new ScenarioResult('passed', `${name} passed.\n\n${describeFailure(history, [])}`, history);
+  if (judged.verdict === 'pass' && unreached === undefined)
+    return new ScenarioResult('passed', `${name} passed.\n\n${describeFailure(judged, [])}`, history);
   const reason = unreached instanceof PreconditionError ? `: ${unreached.message}` : '.';
   return new ScenarioResult(
     'inconclusive',
-    `${name} is inconclusive${reason}\n\n${describeFailure(history, properties)}`,
+    `${name} is inconclusive${reason}\n\n${describeFailure(judged, properties)}`,
     history,
   );
 }

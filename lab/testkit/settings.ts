@@ -50,6 +50,8 @@ export interface NodeSettings {
    * Whether the run continues after a linearizability violation. By default it heals all faults and stops.
    */
   readonly keepGoing?: boolean;
+  /** A file that lists accepted failures, which then fail no assertion (docs/expected-failures.md). */
+  readonly expectedFailures?: string;
 }
 
 /** Returns the `adapter` setting, falling back to the deprecated name of that setting. */

@@ -18,14 +18,11 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
   const accepted: Failure[] = [];
   const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>): boolean => {
     const failure = failureOf(property, evidence);
-    if (labProperties.includes(property) || !isExpected(list, failure)) return false;
-    if (failedNames.has(property)) accepted.push(failure);
+    if (!failedNames.has(property) || !isExpected(list, failure)) return false;
+    accepted.push(failure);
     return true;
   };
-  const second =
-    failedNames.size === 0
-      ? { ...judgement, facts: { ...judgement.facts, accepts } }
-      : judge({ ...judgement.facts, accepts });
+  const second = failedNames.size === 0 ? judgement : judge({ ...judgement.facts, accepts });
   // The traces may blame an accepted bug, which would be the wrong explanation of a new failure.
   const blamesAccepted = accepted.some(({ rule }) => rule !== undefined && rule === second.cause?.rule);
   const remaining = blamesAccepted ? { ...second, cause: hintFrom(second.properties) } : second;

@@ -15,6 +15,8 @@ import { exitCodeIgnoringFailures, failedCases, type FuzzSummary } from './suite
 import type { FailedResult, TestResult } from './test-result.ts';
 import { findingsOf, type SuiteFinding } from './findings.ts';
 
+type SuiteComparison = Comparison & { readonly exitCode: 0 | 1 | 3 };
+
 export function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): Failure {
   // A crash has a name of its own, so that an entry for the test case's rule does not accept it.
   const violated = isCrash === true ? 'runs-on' : rule;
@@ -82,7 +84,7 @@ export function compareSuite(
   list: ExpectedFailures | undefined,
   results: readonly TestResult[],
   fuzz?: FuzzSummary,
-): Comparison | undefined {
+): SuiteComparison | undefined {
   if (list === undefined) return undefined;
   const { failure, expected = [] } = fuzz ?? {};
   const failures = [
@@ -107,7 +109,7 @@ export function compareSuite(
 export function compareReplays(
   list: ExpectedFailures | undefined,
   results: readonly TestResult<CheckName>[],
-): Comparison | undefined {
+): SuiteComparison | undefined {
   if (list === undefined) return undefined;
   const failures = results.flatMap((result) => (result.outcome === 'failed' ? failureOf(result) : []));
   const comparison = compareFailures(list, failures, (entry) => hasPassed(entry, results));
