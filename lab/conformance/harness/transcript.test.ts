@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
-test('shows only the last heartbeat between two nodes', () => {
+test('shows only the last heartbeat of the node to each peer', () => {
   const transcript = new Transcript();
   const say = (atMs: number, to: string, topic: TranscriptEntry['topic']): void =>
     transcript.add({ atMs, from: 'n1', to, says: `commit ${atMs}`, kind: 'call', topic });
@@ -11,6 +11,13 @@ test('shows only the last heartbeat between two nodes', () => {
   say(3, 'n2', 'entries');
   say(4, 'n2', 'heartbeat');
   expect(transcript.lines.map(({ atMs }) => atMs)).toEqual([2, 3, 4]);
+});
+
+test('shows every heartbeat of a fake leader that differs from the one before', () => {
+  const transcript = new Transcript();
+  for (const [atMs, says] of ['after 0', 'after 0', 'after 3', 'after 3', 'after 3'].entries())
+    transcript.add({ atMs, from: 'n2', to: 'n1', says, kind: 'call', topic: 'heartbeat' });
+  expect(transcript.lines.map(({ atMs }) => atMs)).toEqual([0, 2, 4]);
 });
 
 test('shows pre-votes only if no other message follows them', () => {

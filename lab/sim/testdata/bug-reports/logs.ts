@@ -17,7 +17,7 @@ import { rewriteIncoming, withCore } from '@raft-lab/node/mutants/interceptors.t
 import { ExtensibleRaft } from './extensible-raft.ts';
 
 /** Base class for mutants that truncate their log incorrectly. */
-class Cutting extends ExtensibleRaft {
+export class Cutting extends ExtensibleRaft {
   /** Truncates the log from index `from`. The removed entries must be uncommitted. */
   protected cut(from: LogIndex): void {
     const { log, durability, role } = this.state;
