@@ -81,3 +81,19 @@ test('a new violation is found behind more accepted ones than a property shows',
   expect(judgement.comparison).toMatchObject({ exitCode: 1, unexpected: [{ rule: 'terms-grow' }] });
   expect(reportedJudgement(judgement).cause?.rule).toBe('terms-grow');
 });
+
+test('an accepted decrease of the term does not hide a term that is lost in a restart', () => {
+  const restartingIn = (term: number) =>
+    new RunBuilder()
+      .allUp(0)
+      .status(10, 'n1', { term: 5 })
+      .status(20, 'n1', { term: 4 })
+      .life(30, 'n1', 'down', 1)
+      .life(40, 'n1', 'up', 2)
+      .status(50, 'n1', { term }, { life: 2 })
+      .build();
+  const newRules = (term: number) =>
+    compare(restartingIn(term), { rule: 'terms-grow' }).comparison?.unexpected.map(({ rule }) => rule);
+  expect(newRules(1)).toEqual(['term-remembered']);
+  expect(newRules(4)).toEqual([]);
+});

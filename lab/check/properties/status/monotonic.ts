@@ -63,7 +63,13 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
     }
     for (const field of monotonicAcrossRestarts) {
       const peak = lower(ever, field, poll);
-      if (peak !== undefined) report(`${field} ever`, describeDecrease(field, peak, poll));
+      if (peak === undefined) continue;
+      const decrease = describeDecrease(field, peak, poll);
+      report(`${field} ever`, decrease);
+      // A decrease in a running node and a loss in a restart are different bugs, so report one of each.
+      if (decrease.rule !== evidence.get(`${field} ever`)?.rule) report(`${field} again`, decrease);
+      // Continue from the lower value, so that the same decrease is not seen again after a restart.
+      ever.set(field, { value: poll.status[field] ?? 0, poll });
     }
     if (poll.life === undefined) continue;
     const peaks = peaksOf(peaksByIncarnation, poll.life);
