@@ -46,6 +46,54 @@ export const quirks = {
         ['!reply.VoteGranted', 'reply.Status != "yes"'],
       ],
     },
+    // Pre-votes, marked by a flag. They carry the next term, and a grant repeats that term.
+    {
+      file: 'election.go',
+      changes: [
+        ['\tLastLogTerm  int\n', '\tLastLogTerm int\n\tIsPreVote bool\n'],
+        [
+          '\trf.followNewerTerm(args.Term)\n',
+          '\tif !args.IsPreVote {\n\t\trf.followNewerTerm(args.Term)\n\t}\n',
+        ],
+        [
+          '\tif args.Term < rf.currentTerm ||',
+          `	if args.IsPreVote {
+		if isCurrent && args.Term > rf.currentTerm {
+			reply.Term, reply.Status = args.Term, "yes"
+		}
+		return
+	}
+	if args.Term < rf.currentTerm ||`,
+        ],
+        ['rf.termAt(last)}', 'rf.termAt(last), false}'],
+        [
+          'func (rf *Raft) startElection() {',
+          `func (rf *Raft) startElection() {
+	rf.resetElectionTimer()
+	args, grants := RequestVoteArgs{rf.currentTerm + 1, rf.me, rf.lastIndex(), rf.termAt(rf.lastIndex()), true}, 1
+	for peer, end := range rf.peers {
+		go func() {
+			reply := RequestVoteReply{}
+			if peer == rf.me || !end.Call("Raft.RequestVote", &args, &reply) {
+				return
+			}
+			rf.mu.Lock()
+			defer rf.mu.Unlock()
+			if reply.Status != "yes" {
+				rf.followNewerTerm(reply.Term)
+			} else if reply.Term == args.Term && rf.currentTerm+1 == args.Term && rf.role != leader {
+				if grants++; grants > len(rf.peers)/2 {
+					rf.campaign()
+				}
+			}
+		}()
+	}
+}
+
+func (rf *Raft) campaign() {`,
+        ],
+      ],
+    },
     // A snapshot in a nested struct, sent with the leader's commit index.
     {
       file: 'snapshot.go',

@@ -41,7 +41,6 @@ var meanings = []struct {
 
 const (
 	anyRequest = "RequestVote AppendEntries InstallSnapshot"
-	preVote    = `prevote|^(is)?pre$`
 	entryIndex = `^(log|entry|command|cmd)?(index|idx)$`
 )
 

@@ -1,7 +1,6 @@
 package labrpc
 
 import (
-	"encoding/gob"
 	"reflect"
 	"regexp"
 	"strings"
@@ -22,10 +21,8 @@ type field struct {
 // pathLengthMax ends the search for fields in a struct that refers to itself.
 const pathLengthMax = 4
 
-var gobEncoder = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
-
-// fieldsOf lists the fields of a message. A nested struct is replaced by its own fields, unless it has its
-// own encoding, as time.Time does.
+// fieldsOf lists the fields of a message. A nested struct is replaced by its own fields, unless it
+// exports none, as time.Time does.
 func fieldsOf(message reflect.Type) []field {
 	if message.Kind() != reflect.Struct {
 		return nil
@@ -35,8 +32,7 @@ func fieldsOf(message reflect.Type) []field {
 
 func (f field) leaves() (fields []field) {
 	structure := pointedAt(f.kind)
-	isOpaque := len(f.path) > 0 && reflect.PtrTo(structure).Implements(gobEncoder)
-	if structure.Kind() != reflect.Struct || isOpaque || len(f.path) == pathLengthMax {
+	if structure.Kind() != reflect.Struct || len(f.path) == pathLengthMax {
 		return []field{f}
 	}
 	for i := 0; i < structure.NumField(); i++ {
@@ -52,6 +48,9 @@ func (f field) leaves() (fields []field) {
 			}
 		}
 		fields = append(fields, inner.leaves()...)
+	}
+	if len(fields) == 0 && len(f.path) > 0 {
+		return []field{f}
 	}
 	return fields
 }

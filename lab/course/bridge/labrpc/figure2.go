@@ -22,6 +22,7 @@ var figure2 = map[string][]fieldSpec{
 		{"lastLogTerm", `(last|latest|log).*t(er|re)m`, isNumber, false},
 		{"lastLogIndex", `(last|latest).*(ind|idx)|log(ind|idx)`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
+		{"preVote", preVote, isBool, true},
 	},
 	"RequestVote response": {
 		{"term", `t(er|re)m`, isNumber, false},

@@ -45,20 +45,17 @@ func (l *learner) learnVotes() bool {
 	isHopeless := func(r request) bool {
 		l.traitsLock.RLock()
 		defer l.traitsLock.RUnlock()
-		for _, f := range r.inArgs.others {
-			if _, hint := f.hint(); hint == "" && f.matches(preVote) {
-				return true
-			}
-		}
-		return r.call == "" || traits.Handlers["RequestVote"] == r.name && !r.isAnswerable()
+		return r.call == "" || (traits.Handlers["RequestVote"] == r.name || r.isForPreVotes) && !r.isAnswerable()
 	}
 	leads := func() bool { return l.leader.MethodByName("GetState").Call(nil)[1].Bool() }
 	l.waitUntil(electionTimeout, func() bool { return len(l.sent(isHopeless)) > 0 || leads() })
-	votes, isElected := l.sent(func(r request) bool { return r.call == "RequestVote" }), leads()
-	if len(votes) > 0 {
-		l.update(func() { traits.Vote = votes[0].position("lastLog") })
-	}
-	// Without a won election, the samples may be pre-votes only.
+	isElected := leads()
+	// Without a won election, the samples may be pre-votes only, and the bridge may have answered them wrongly.
+	l.update(func() {
+		if !isElected {
+			traits.PreVote = nil
+		}
+	})
 	l.learnFromRequests(isElected)
 	return isElected
 }
@@ -154,6 +151,8 @@ func (l *learner) noteHandler(r request) {
 	kind := kindOf(r.call, r.entriesIn(r.args).Len())
 	known := traits.Handlers[kind]
 	switch {
+	case r.isPreVote(r.args):
+		traits.PreVoteHandler = r.name
 	case r.call != "" && (known == "" || kind == "heartbeat" && known == traits.Handlers["AppendEntries"]):
 		traits.Handlers[kind] = r.name
 	case r.call != "" && (known == r.name || r.name == traits.Handlers["AppendEntries"]):

@@ -53,13 +53,16 @@ func (l *learner) handle(to int, name string, args, reply reflect.Value) bool {
 	return built.IsValid() && unpack(packed(built.Interface()), reply.Addr().Interface())
 }
 
-// grant returns the reply that grants a vote. The first request shows which method handles votes, so that
-// method's replies are learned here, before the request is answered.
+// grant returns the reply that grants a vote. The first request shows which method handles votes and how it
+// describes an empty log. That method's replies are learned here, before the request is answered.
 func (l *learner) grant(m *method, args reflect.Value, to int) reflect.Value {
 	l.update(func() {
-		if traits.Handlers["RequestVote"] == "" {
-			traits.Handlers["RequestVote"] = m.name
+		if traits.Handlers["RequestVote"] == "" && !m.isForPreVotes {
+			traits.Handlers["RequestVote"], traits.Vote = m.name, request{m, args, to}.position("lastLog")
 			l.learnOutcome(m)
+		}
+		if m.isPreVote(args) && traits.PreVote == nil {
+			l.learnPreVotes(m, args)
 		}
 	})
 	return l.accept(m, args, to)
@@ -71,7 +74,11 @@ func (l *learner) accept(m *method, args reflect.Value, to int) reflect.Value {
 	if !m.isAnswerable() {
 		return reflect.Value{}
 	}
-	return l.replyFor(m, args, to, response{Term: m.inArgs.get(args, "term"), Success: true})
+	term := m.inArgs.get(args, "term")
+	if m.isPreVote(args) && traits.PreVote != nil {
+		term -= traits.PreVote.Request
+	}
+	return l.replyFor(m, args, to, response{Term: term, Success: true, VoteGranted: true})
 }
 
 // update changes the traits while no reply is being built.

@@ -14,6 +14,7 @@ type method struct {
 	args, reply, entry       reflect.Type
 	inArgs, inReply, inEntry shape
 	isByValue                bool // the handler takes its arguments by value
+	isForPreVotes            bool
 }
 
 // methods holds the RPC handlers of the student's Raft by name. It may include helper functions that merely
@@ -29,6 +30,7 @@ func readMethods(raft reflect.Type) methods {
 		}
 		m := &method{name: raft.Method(i).Name, args: pointedAt(handler.In(1)), reply: handler.In(2).Elem()}
 		m.isByValue, m.call = m.args == handler.In(1), callOf(m.name, m.args)
+		m.isForPreVotes = m.call == "RequestVote" && field{words: strings.ToLower(m.name)}.matches(preVote)
 		m.inArgs, m.inReply = readShape(m.args, m.call), readShape(m.reply, m.call+" response")
 		if m.inArgs.has("entries") {
 			m.entry = pointedAt(m.inArgs.fields["entries"].kind.Elem())
@@ -43,7 +45,7 @@ func readMethods(raft reflect.Type) methods {
 func callOf(method string, args reflect.Type) string {
 	name := strings.ToLower(method)
 	switch {
-	case strings.Contains(name, "prevote") || strings.HasPrefix(name, "pre") || strings.Contains(name, "timeout"):
+	case strings.Contains(name, "timeout"):
 		return ""
 	case strings.Contains(name, "snap"):
 		return "InstallSnapshot"
@@ -73,7 +75,7 @@ func (all methods) handlerFor(kind string) *method {
 	for _, m := range all {
 		if m.name == kind {
 			return m
-		} else if m.call == kind {
+		} else if m.call == kind && !m.isForPreVotes {
 			found = append(found, m)
 		}
 	}
@@ -135,6 +137,9 @@ func unknownField(f field, call string) problem {
 func (all methods) problems() (fatal, partial []problem) {
 	for _, name := range traits.OtherRPCs {
 		fatal = append(fatal, problem{Text: fmt.Sprintf("the method %s matches no RPC of Figure 2", name)})
+	}
+	if m := all[traits.PreVoteHandler]; m != nil && (traits.PreVote == nil || m.isForPreVotes && len(m.whyNotRead()) > 0) {
+		fatal = append(append(fatal, unknownPreVotes), m.whyNotRead()...)
 	}
 	isListed := map[*method]bool{}
 	for _, kind := range []string{"RequestVote", "AppendEntries", "heartbeat", "InstallSnapshot"} {

@@ -98,8 +98,9 @@ func (d model) append(previous, previousTerm, last, termOffset int64) exchange {
 	return d.sendLine(kindOf("AppendEntries", len(entries)), request, modelSender, termOffset)
 }
 
+// requestVote asks for the vote of a model with an empty log, for a candidate whose log is empty too.
 func (d model) requestVote(from int, termOffset int64) exchange {
-	return d.sendLine("RequestVote", line{"lastLogIndex": modelLast, "lastLogTerm": modelSecondTerm}, from, termOffset)
+	return d.sendLine("RequestVote", line{}, from, termOffset)
 }
 
 func (d model) sendLine(kind string, request line, from int, termOffset int64) exchange {

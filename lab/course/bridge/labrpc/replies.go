@@ -61,6 +61,9 @@ func (s *Server) replyFor(m *method, args reflect.Value, to int, r response) ref
 	if m.inReply.has(m.outcomeName()) {
 		m.inReply.fields[m.outcomeName()].in(actual.response).SetBool(isAccepted)
 	}
+	if m.isPreVote(args) && traits.PreVote != nil {
+		m.completePreVote(args, actual.response, r)
+	}
 	return actual.response
 }
 
@@ -123,7 +126,7 @@ func (e exchange) adaptedTo(actual exchange) reflect.Value {
 		// A field that the bridge cannot fill in for a model, such as a request ID, is repeated by its name.
 		for _, own := range e.inArgs.others {
 			meaning := e.extra(own, e.call).Meaning
-			if (meaning == "" || meaning == "ignored") && own.words == f.words && own.kind == f.kind && f.words != "" {
+			if (meaning == "" || meaning == "ignored") && own.words == f.words && own.kind == f.kind && f.depth == 0 {
 				f.in(reply).Set(own.of(actual.request))
 			}
 		}
@@ -191,7 +194,9 @@ func (m *method) encodeResponse(reply reflect.Value, request envelope, own int64
 	}
 	isAccepted, isKnown := m.outcomeOf(reply)
 	encoded := line{"term": m.inReply.get(reply, "term")}
-	if isAccepted {
+	if request.PreVote {
+		encoded["term"] = own
+	} else if isAccepted {
 		encoded["term"] = request.Term
 	} else if m.inReply.get(reply, "term") < own {
 		encoded["term"] = own

@@ -16,6 +16,7 @@ const (
 
 type EchoArgs struct {
 	Term, LeaderId, PrevLogIndex, PrevLogTerm, LeaderCommit, Ticket int
+	Inner                                                           struct{ Last int }
 	Entries                                                         []Entry
 }
 
@@ -23,6 +24,7 @@ type EchoReply struct {
 	Term                          int
 	Status                        Status
 	Follower, Count, Next, Ticket int
+	Inner                         struct{ Last int }
 }
 
 // An echoing follower has a status code in place of success, and repeats parts of the request in its reply.
@@ -45,7 +47,7 @@ func (f *echoing) AppendEntries(args *EchoArgs, reply *EchoReply) {
 		for _, entry := range args.Entries {
 			f.terms = append(f.terms, entry.Term)
 		}
-		*reply = EchoReply{f.term, taken, f.me, len(args.Entries), len(f.terms), args.Ticket}
+		*reply = EchoReply{f.term, taken, f.me, len(args.Entries), len(f.terms), args.Ticket, struct{ Last int }{len(f.terms) - 1}}
 	}
 }
 
@@ -67,7 +69,7 @@ func TestRepliesAreThoseOfTheStudentsFollower(t *testing.T) {
 		response response
 		expected EchoReply
 	}{
-		{response{Term: 3, Success: true}, EchoReply{3, taken, 2, 2, 10, 99}},
+		{response{Term: 3, Success: true}, EchoReply{3, taken, 2, 2, 10, 99, struct{ Last int }{9}}},
 		{response{Term: 3}, EchoReply{Term: 3, Status: refused, Ticket: 99}},
 		{response{Term: 8}, EchoReply{Term: 8, Status: stale, Ticket: 99}},
 	} {

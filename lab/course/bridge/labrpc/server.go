@@ -115,6 +115,7 @@ type envelope struct {
 	Term, PrevLogIndex          int64
 	Entries                     []struct{}
 	Gob                         []byte
+	PreVote                     bool
 	LedTerm                     int64 // set in place of Term if the request could not be mapped
 }
 
@@ -191,6 +192,9 @@ func (s *Server) respondToLab(request envelope, fields map[string]json.RawMessag
 func (s *Server) dispatch(request envelope, fields map[string]json.RawMessage) line {
 	if s.isOpaque || figure2[request.Type] == nil {
 		return nil
+	}
+	if request.PreVote {
+		return line{"term": s.Term(), "unmapped": "the lab does not send pre-votes to course code"}
 	}
 	m := s.methods.handlerFor(kindOf(request.Type, len(request.Entries)))
 	if m == nil {

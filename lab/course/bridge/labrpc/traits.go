@@ -16,8 +16,9 @@ type Traits struct {
 	// Some students use -1 instead, and some use different values in RequestVote and in AppendEntries.
 	Vote, Append position
 	// The method that the Raft calls for each kind of request (see handlerFor), and any others that it calls.
-	Handlers  map[string]string
-	OtherRPCs []string
+	Handlers       map[string]string
+	PreVoteHandler string
+	OtherRPCs      []string
 	// The meanings of extra fields, by the names of the method and the field.
 	Extras map[string]extra
 	// The fields of an append that hold its sender ("from") or receiver ("to"), by their words.
@@ -25,6 +26,7 @@ type Traits struct {
 	// By method, for replies that have no boolean like success or voteGranted.
 	Outcomes        map[string]outcomeField
 	Acknowledgement acknowledgement
+	PreVote         *preVoteTerms // nil unless the Raft has won an election with pre-votes
 	// The problems that prevent all test cases, and those that prevent only some. lab/course/mapping.ts reads
 	// them.
 	Fatal, Partial []problem

@@ -43,11 +43,17 @@ func (m *method) request(args reflect.Value) line {
 	if m.inArgs.get(args, "offset") != 0 {
 		problems = append(problems, problem{Text: m.name + " sends a snapshot in chunks"})
 	}
+	if m.isPreVote(args) && traits.PreVote == nil {
+		problems = append(problems, unknownPreVotes)
+	}
 	if len(problems) > 0 {
 		return line{"type": "Raft." + m.name, "unmapped": describe(problems)}
 	}
 	request := line{"type": m.call}
 	m.inArgs.write(args, request)
+	if m.isPreVote(args) {
+		request["preVote"], request["term"] = true, atLeastZero(m.inArgs.get(args, "term")-traits.PreVote.Request)
+	}
 	if m.call == "InstallSnapshot" {
 		request["offset"], request["done"] = 0, true // a student's raft.go sends a snapshot in one message
 	}
@@ -95,7 +101,7 @@ func (m *method) read(request map[string]json.RawMessage, from, to int) reflect.
 			m.readEntries(request, field)
 		case "command":
 			setCommand(field, request[jsonName])
-		case "offset":
+		case "offset", "preVote":
 		case "done":
 			field.SetBool(true)
 		default:
