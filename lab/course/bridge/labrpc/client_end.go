@@ -110,8 +110,8 @@ func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...
 		return unreachable()
 	}
 	method := e.local.method(name)
-	request := line{"type": "Raft." + name}
-	if !e.local.isOpaque {
+	request := line{"type": "Raft." + name, "unmapped": e.local.unmapped}
+	if e.local.unmapped == "" {
 		request = method.request(reflect.Indirect(reflect.ValueOf(args)))
 	}
 	if request["term"] == nil {

@@ -197,7 +197,7 @@ func TestAnOpaqueRequestNamesTheLeader(t *testing.T) {
 	s, leader := serverFor(student{}), ""
 	s.OnLeader = func(name string, term int) { leader = fmt.Sprint(name, " ", term) }
 	s.respond(textOfLine(line{"type": "Raft.AppendEntries", "method": "AppendEntries", "id": 1, "from": "n2", "gobFrom": "n2", "ledTerm": 3, "gob": packed(AppendEntriesArgs{})}))
-	if !s.isOpaque || leader != "n2 3" {
+	if s.unmapped == "" || leader != "n2 3" {
 		t.Errorf("got %q", leader)
 	}
 }

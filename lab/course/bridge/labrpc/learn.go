@@ -71,6 +71,7 @@ func (l *learner) learnAppends() bool {
 		return len(appends) > 0
 	})
 	l.learnFromRequests(true)
+	l.update(func() { traits.Append = traits.Vote }) // the best estimate for a Raft that sends no entries yet
 	if len(appends) == 0 || !appends[0].hasEntries() || len(appends[0].inArgs.gaps)+len(appends[0].inEntry.gaps) > 0 {
 		return false
 	}

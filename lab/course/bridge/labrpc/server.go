@@ -29,7 +29,7 @@ type Server struct {
 	ready     chan bool // closed once Use has set raft
 	raft      reflect.Value
 	methods   methods
-	isOpaque  bool // the lab can read none of the node's messages, so they are sent as gob only
+	unmapped  string // if set, why the lab can read none of the node's messages, which are then sent as gob only
 	chunks    chunks
 	templates templates
 }
@@ -46,8 +46,8 @@ func (s *Server) Use(raft reflect.Value) string {
 	defer close(s.ready)
 	s.raft, s.methods = raft, readMethods(raft.Type())
 	fatal, _ := s.methods.problems()
-	s.isOpaque = len(fatal) > 0
-	return describe(fatal)
+	s.unmapped = describe(fatal)
+	return s.unmapped
 }
 
 // numberOf returns the student's number for a peer.
@@ -126,7 +126,7 @@ func (s *Server) respond(text []byte) line {
 	if json.Unmarshal(text, &request) != nil {
 		return nil
 	}
-	response := line{}
+	var response line
 	// Use the gob payload only if it names the same sender as the JSON fields. The two differ if the lab has
 	// resent a captured message under another sender's name, because the lab edits only the JSON.
 	if request.Method != "" && request.GobFrom == request.From {
@@ -134,9 +134,7 @@ func (s *Server) respond(text []byte) line {
 		if !reply.IsValid() {
 			return nil
 		}
-		if response["term"] = s.Term(); !s.isOpaque {
-			response = s.method(request.Method).encodeResponse(reply, request, int64(s.Term()))
-		}
+		response = s.method(request.Method).encodeResponse(reply, request, int64(s.Term()))
 		response["gob"] = packed(reply.Interface())
 	} else if response = s.respondToLab(request, fieldsOfLine(text)); response == nil {
 		return nil
@@ -190,23 +188,29 @@ func (s *Server) respondToLab(request envelope, fields map[string]json.RawMessag
 }
 
 func (s *Server) dispatch(request envelope, fields map[string]json.RawMessage) line {
-	if s.isOpaque || figure2[request.Type] == nil {
+	if figure2[request.Type] == nil {
 		return nil
 	}
+	if s.unmapped != "" {
+		return s.refuse(s.unmapped)
+	}
 	if request.PreVote {
-		return line{"term": s.Term(), "unmapped": "the lab does not send pre-votes to course code"}
+		return s.refuse("the lab does not send pre-votes to course code")
 	}
 	m := s.methods.handlerFor(kindOf(request.Type, len(request.Entries)))
 	if m == nil {
-		return line{"term": s.Term(), "unmapped": noHandler(request.Type).Text}
+		return s.refuse(noHandler(request.Type).Text)
 	}
 	if problems := m.whyNotSent(); len(problems) > 0 {
-		return line{"term": s.Term(), "unmapped": describe(problems)}
+		return s.refuse(describe(problems))
 	}
 	args := m.read(fields, s.numberOf(request.From), s.numberOf(s.Me))
 	reply := call(s.raft.MethodByName(m.name), m.pass(args.Addr()))
 	return m.encodeResponse(reply, request, int64(s.Term()))
 }
+
+// refuse returns the response to a request that cannot be converted to the student's types.
+func (s *Server) refuse(reason string) line { return line{"term": s.Term(), "unmapped": reason} }
 
 // pass dereferences the arguments if the handler takes them by value.
 func (m *method) pass(args reflect.Value) reflect.Value {
