@@ -186,6 +186,10 @@ bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each 
 	node --conditions=raft-lab:source bench/reproducers.ts
 bench-small-tests: bench-reproducers ## # former name
 
+.PHONY: bench-scenarios
+bench-scenarios: $(INSTALLED) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
+	node --conditions=raft-lab:source bench/scenarios.ts
+
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
 	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')

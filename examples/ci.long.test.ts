@@ -13,7 +13,6 @@ import { fencesIn } from '../docs/testing/markdown.ts';
 import { failedPropertiesIn, run, runConclusively, succeed } from '../lab/cli/testdata/user-shell.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const runners = ['jest-esm', 'ts-jest', 'vitest', 'node-test'];
@@ -120,8 +119,6 @@ test('the example and the samples of docs/jest.md compile against the packed typ
   succeed(`node '${join(root, 'node_modules/typescript/bin/tsc')}'`, { cwd: project });
 });
 
-const attemptsMax = 3;
-
 test("the example's tests pass with the reference node", async () => {
   const { exitCode, output } = await npmTest({});
   expect(output).toContain('Tests:       2 passed, 2 total');
@@ -129,16 +126,11 @@ test("the example's tests pass with the reference node", async () => {
 });
 
 test('the tests fail with a mutant, and print the operations that prove the violation', async () => {
-  // Retry, because a lost write is detected only if a client reads that key, and an overloaded machine
-  // completes few reads.
-  const { exitCode, output } = await retryTest(attemptsMax, async () => {
-    const result = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' });
-    expect(result.output).toContain('Tests:       2 failed, 2 total');
-    return result;
-  });
+  const { exitCode, output } = await npmTest({ RAFT_LAB_MUTANT: 'early-ack' });
+  expect(output).toContain('Tests:       2 failed, 2 total');
   expect(exitCode).toBe(1);
   expect(output).toContain('expect(history).toBeLinearizable()');
-  expect(output).toMatch(/\bn\d, [\d.]+ s.*write x\d+ := "/);
+  expect(output).toMatch(/\bn\d, [\d.]+ s.*write x := "minority"/);
   expect(output).toMatch(/history\.jsonl\D+\d+/);
   expect(output).toMatch(/isolate n\d.*[\d.]+ s/);
   expect(output).toMatch(/store\/\S+\/report\.html/);

@@ -11,12 +11,12 @@ export interface RunningTest {
   readonly time?: TestTime | undefined;
 }
 
-let askRunner = (): RunningTest => ({});
+let describeTest = (): RunningTest => ({});
 
-export function setTestRunner(ask: () => RunningTest): void {
-  askRunner = ask;
+export function setTestRunner(describe: () => RunningTest): void {
+  describeTest = describe;
 }
 
 export function runningTest(): RunningTest {
-  return askRunner();
+  return describeTest();
 }

@@ -8,7 +8,7 @@ import type { Adapter } from '../cluster/adapters/adapter.ts';
  * tested.
  */
 export interface NodeSettings {
-  /** Default `auto`: containers if a container engine is available, and processes otherwise. */
+  /** Default `auto`: containers if a container engine is available and `command` is not set without `image`. */
   readonly cluster?: 'process' | 'docker' | 'auto';
   /**
    * The command that starts a node, as a string or an argv. It runs without a shell, in the working

@@ -47,7 +47,7 @@ export class TestClient {
   async read(key: string): Promise<ReadResult> {
     const outcome = await this.#perform({ f: 'read', key });
     return outcome.type === 'ok'
-      ? { outcome: 'ok', value: answerOf(outcome, 'read').value }
+      ? { outcome: 'ok', value: resultOf(outcome, 'read').value }
       : unsuccessful(outcome);
   }
 
@@ -65,7 +65,7 @@ export class TestClient {
       to: checked(to),
     });
     return outcome.type === 'ok'
-      ? { outcome: 'ok', ...answerOf(outcome, 'cas').value }
+      ? { outcome: 'ok', ...resultOf(outcome, 'cas').value }
       : unsuccessful(outcome);
   }
 
@@ -85,8 +85,8 @@ function checked(value: unknown): string {
 }
 
 /** Narrows the type of a response. A response always has the same `f` as its request. */
-function answerOf<F extends RegisterResult['f']>({ answer }: Extract<Outcome, { type: 'ok' }>, _f: F) {
-  return answer as Extract<RegisterResult, { f: F }>;
+function resultOf<F extends RegisterResult['f']>(outcome: Extract<Outcome, { type: 'ok' }>, _f: F) {
+  return outcome.answer as Extract<RegisterResult, { f: F }>;
 }
 
 function unsuccessful(outcome: Exclude<Outcome, { type: 'ok' }>): Unsuccessful {
