@@ -9,6 +9,7 @@ import { judge } from '../check/verdict.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import './index.ts';
 import { RunHistory } from '../testkit/run-history.ts';
+import { ScenarioResult } from '../testkit/run-scenario.ts';
 
 const isolate: Fault = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' };
 const nodes = ['n1', 'n2', 'n3'];
@@ -185,4 +186,25 @@ test('an expected failure fails no matcher, and stays in the verdict', () => {
   expect(history).toBeLinearizable();
   expect(history.verdict).toBe('fail');
   expect(accepting('alive', withCrash(stale()).build())).not.toBeLinearizable();
+});
+
+test.each([
+  ['passed', [true, false]],
+  ['failed', [false, true]],
+  ['inconclusive', [false, false]],
+  ['skipped', [false, false]],
+] as const)('toPassScenario and its negation for a scenario that is %s', (outcome, expected) => {
+  const result = new ScenarioResult(outcome, 'message');
+  const holds = (expectation: () => void): boolean => {
+    try {
+      expectation();
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  expect([
+    holds(() => expect(result).toPassScenario()),
+    holds(() => expect(result).not.toPassScenario()),
+  ]).toEqual(expected);
 });
