@@ -21,6 +21,8 @@ export interface SuiteOptions {
  * rerun.
  */
 const rerunsMax = 5;
+/** The limit if the machine was overloaded during each of these test cases, which makes the node less suspect. */
+const overloadedRerunsMax = 12;
 
 /**
  * Yields the result of each test case as soon as it is final.
@@ -50,7 +52,11 @@ export async function* runSuite(
     if (result.outcome !== 'inconclusive' || atATime === 1) yield result;
     else if (wasSpoiledByStall(result)) reruns.push(result.testCase);
     else inconclusive.push(result);
-  if (inconclusive.length > rerunsMax) yield* inconclusive.map(failIfRequired);
+  const wasOverloaded = inconclusive.every(
+    (result) => result.outcome === 'inconclusive' && result.wasOverloaded,
+  );
+  if (inconclusive.length > (wasOverloaded ? overloadedRerunsMax : rerunsMax))
+    yield* inconclusive.map(failIfRequired);
   else reruns.push(...inconclusive.map(({ testCase }) => testCase));
   yield* runAll(reruns, 1);
   yield* notRunnable.filter(({ outcome }) => outcome !== 'skipped');
