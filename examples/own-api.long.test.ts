@@ -1,10 +1,11 @@
 /** Tests unmodified systems through adapters for their own APIs: the sample service and etcd. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
+import type { Comparison } from '../lab/check/expected/expected-failures.ts';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -93,21 +94,84 @@ function runSuite(adapter: string, cmd: string): (outcome: string) => StoredResu
   return withOutcome;
 }
 
-testWith('go')('the sample service violates only the rules that its library is known to violate', () => {
+const accept = ['--expected-failures', 'expected-failures.yaml'];
+
+/** Returns the exit code of the lab, and its comparison with the example's expected failures. */
+function compared(command: string, service: string, ...more: readonly string[]) {
+  const args = [
+    command,
+    '--adapter',
+    './adapter.ts',
+    '--cmd',
+    service,
+    '--out',
+    store,
+    '--json',
+    ...accept,
+    ...more,
+  ];
+  const { status, stdout } = spawnSync(join(root, 'raft-lab'), args, {
+    cwd: ownApi,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  const { expectedFailures, answers = [] } = JSON.parse(stdout) as {
+    readonly expectedFailures: Comparison;
+    readonly answers?: readonly StoredResult[];
+  };
+  return { status, ...expectedFailures, passed: answers.filter(({ outcome }) => outcome === 'kept').length };
+}
+
+const shortRun = [
+  '--cluster',
+  'process',
+  '--nodes',
+  '3',
+  '--time',
+  '15',
+  '--nemesis',
+  'partition',
+  '--no-shrink',
+];
+
+testWith('go')('the sample service has only the expected failures of its library', async () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const withOutcome = runSuite('./adapter.ts', service);
-  // Some test cases may be inconclusive on an overloaded machine.
-  expect(withOutcome('kept').length).toBeGreaterThan(100);
-  // hashicorp/raft is known to violate these rules (docs/hashicorp-raft.md). On an overloaded machine, any
-  // test case can expose such a violation. So the test ignores these rules, rather than particular test
-  // cases.
-  const knownViolations = ['follower-commit', 'installs-news', 'entries-keep-term', 'terms-grow'];
-  expect(
-    withOutcome('broken')
-      .filter(({ rule }) => !knownViolations.includes(rule))
-      .map(({ name, seen }) => ({ name, seen })),
-  ).toEqual([]);
+  const conclusive = (command: string, ...more: readonly string[]) =>
+    retryTest(attemptsMax, () => {
+      const result = compared(command, service, ...more);
+      expect(result.status).not.toBe(inconclusive);
+      return Promise.resolve(result);
+    });
+  const suite = await conclusive('rules');
+  expect(suite).toMatchObject({ status: 0, unexpected: [], noLongerFailing: [] });
+  expect(suite.passed).toBeGreaterThan(100);
+  expect(await conclusive('test', ...shortRun)).toMatchObject({ status: 0, unexpected: [] });
+});
+
+testWith('go')('the expected failures do not hide a bug in the service', () => {
+  // The bug: every node serves reads from its own state, without the log.
+  const source = join(store, 'buggy-source');
+  cpSync(ownApi, source, { recursive: true });
+  const api = readFileSync(join(ownApi, 'api.go'), 'utf8');
+  const throughLog = 'a.respond(writer, command{Do: "get", Key: key})';
+  const local = `if value := a.store.Apply(&raft.Log{Data: []byte(\`{"Do":"get","Key":"\` + key + \`"}\`)}).(result).Value; value != nil {
+    io.WriteString(writer, *value)
+  } else {
+    http.NotFound(writer, request)
+  }`;
+  expect(api).toContain(throughLog);
+  writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
+  const service = join(store, 'buggy-service');
+  expect(spawnSync('go', ['build', '-C', source, '-o', service, '.']).status).toBe(0);
+  expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
+    status: 1,
+    unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
+  });
+  expect(compared('test', service, ...shortRun)).toMatchObject({
+    status: 1,
+    unexpected: expect.arrayContaining([expect.objectContaining({ property: 'linearizable' })]),
+  });
 });
 
 testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
