@@ -34,6 +34,8 @@ import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
+import { readStoredResults } from '../results/run-store/stored-results.ts';
 
 interface ShrinkOptions extends NodeOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
@@ -71,9 +73,13 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Resolve the `store/latest` symlink now, because the next run will point it elsewhere.
   const folder = realpathSync(run);
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
-  return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) =>
-    shrinkRun(failedRun(await judgeStored({ plan, history }, folder)), node, limits),
-  );
+  // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
+  const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
+  const expected = stored && { file: stored.file, entries: stored.expected };
+  return searchWith(chosenNode(run, await readNodeRecord(folder), options), options, async (node, limits) => {
+    const judgement = withExpectedFailures(await judgeStored({ plan, history }, folder), expected);
+    return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
+  });
 }
 
 const suiteSchema = z.object({
@@ -86,6 +92,8 @@ const suiteSchema = z.object({
       seen: z.string().default(''),
     }),
   ),
+  /** The unexpected failures, clearest first. Missing in the files of earlier releases. */
+  findings: z.array(z.object({ evidence: z.string(), others: z.array(z.string()) })).optional(),
   /** The node that was tested. Missing in the files of earlier releases. */
   node: nodeRecordSchema.optional(),
 });
@@ -95,7 +103,10 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   const file = join(folder, suiteFile);
   const suite = suiteSchema.safeParse(parseJson(await readText(file, 'the test results', suiteMebibytesMax)));
   if (!suite.success) throw usage(`${file} is not a result file of "${labCommand} rules".`);
-  const failed = suite.data.answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
+  const { answers, findings } = suite.data;
+  const allFailed = answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
+  const names = findings?.flatMap(({ evidence, others }) => [evidence, ...others]);
+  const failed = names?.flatMap((name) => allFailed.filter((result) => result.name === name)) ?? allFailed;
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out');

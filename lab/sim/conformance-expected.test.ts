@@ -1,8 +1,8 @@
 /** Expected failures in the conformance tests and in fuzzing, against mutants in virtual time. */
 import { expect, test } from '@jest/globals';
 import type { ExpectedFailures, FailureId } from '../check/expected/expected-failures.ts';
+import { ViolationError } from '../check/invariants/violation.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { violation } from '../conformance/harness/outcome.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { suiteToJson, suiteToJunit } from '../conformance/report/render-results.ts';
 import { compareSuite } from '../conformance/runner/expected-results.ts';
@@ -69,7 +69,9 @@ function stoppedInFirst(attempts: number): TestCase[] {
     run: (harness) =>
       (left -= 1) < 0
         ? testCase.run(harness)
-        : Promise.reject(violation('a term', 'a lower one', 'terms-grow')),
+        : Promise.reject(
+            new ViolationError({ rule: 'terms-grow', node: 'n1', message: 'n1 lowered its term' }),
+          ),
   }));
 }
 

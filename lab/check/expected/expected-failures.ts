@@ -15,7 +15,7 @@ export interface Failure extends FailureId {
   /** What the node did. */
   readonly seen: string;
   /** Set if a violation of another rule stopped the test case before it had checked its own rule. */
-  readonly isCutShort?: true;
+  readonly isCutShort?: true | undefined;
 }
 
 /** An entry of the user's file. An entry that has only a rule matches that rule wherever it is violated. */
@@ -84,7 +84,13 @@ export function compareFailures(
     expected: distinct
       .filter((failure) => isExpected(list, failure))
       .map((failure) => ({ ...failure, reason: reasonFor(failure) })),
-    unexpected: distinct.filter((failure) => !isExpected(list, failure)),
+    unexpected: distinct
+      .filter((failure) => !isExpected(list, failure))
+      .map((failure) => {
+        // Keep `isCutShort` only where it is the reason why no entry matches.
+        const whole = { ...failure, isCutShort: undefined };
+        return isListed(list, whole) ? failure : whole;
+      }),
     noLongerFailing: list.entries.filter(
       (entry) =>
         entry.flaky !== true && !distinct.some((failure) => matches(entry, failure)) && hasPassed(entry),

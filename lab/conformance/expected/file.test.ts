@@ -108,3 +108,9 @@ test.each(['new.yaml', 'new.json'])('an update without failures creates %s', asy
   await updateExpectedFailures({ ...nothing, file });
   expect(await entriesIn(file)).toEqual([]);
 });
+
+test('an update keeps a reason that an alias shares with a removed entry', async () => {
+  const file = saved('- case: one-vote\n  reason: &shared second\n- property: alive\n  reason: *shared\n');
+  await updateExpectedFailures({ ...nothing, file, noLongerFailing: [oneVote] });
+  expect(await entriesIn(file)).toEqual([alive]);
+});

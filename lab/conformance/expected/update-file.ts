@@ -1,7 +1,7 @@
 /** Updates a file of expected failures from a run, and keeps the user's reasons and comments. */
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { isNode, isSeq, parseDocument, YAMLSeq, type Document } from 'yaml';
+import { isNode, isSeq, parseDocument, visit, YAMLSeq, type Document } from 'yaml';
 import {
   describeId,
   isListed,
@@ -38,6 +38,8 @@ export async function updateExpectedFailures({
 
   const document: Document = parseDocument(text.replaceAll(/\r\n?/g, '\n'));
   const list = isSeq(document.contents) ? document.contents : new YAMLSeq();
+  // A removed entry may define a YAML anchor, so replace the aliases with their values first.
+  if (counts.removed > 0) visit(document, { Alias: (_, alias) => document.createNode(alias.toJS(document)) });
   // The parser attaches a comment at the top of the file to the first entry. Keep it if that entry is removed.
   const [first] = list.items;
   if (isFixed[0] === true && isNode(first)) {

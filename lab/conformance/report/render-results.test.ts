@@ -19,6 +19,8 @@ import {
   renderFuzzResult,
 } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
+import { compareSuite } from '../runner/expected-results.ts';
+import { suiteToMarkdown } from './markdown-summary.ts';
 
 const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
   selectCases(name).map((testCase) => ({ testCase, ms: 1, transcript: [], ...result }));
@@ -104,6 +106,9 @@ test('the wording of the terminal output', () => {
     { ...failure, testCase: testCase('e', { isAdvice: true }) },
   ];
   const fuzzFailure = { ...violation, rule: undefined, seed: 1, steps: ['<step>'], transcript: [] };
+  const withMore = [...results, ...['f', 'g'].map((name) => ({ ...failure, testCase: testCase(name) }))];
+  const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
+  const comparison = compareSuite({ file: 'known.yaml', entries }, withMore);
   const sections = [
     results.map((result) => renderCaseLine(result)).join('\n'),
     renderSuiteResult(results, 'raft-lab rules'),
@@ -111,6 +116,8 @@ test('the wording of the terminal output', () => {
     renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),
     renderFuzzResult({ ...fuzz, failure: { ...fuzzFailure, isUnconfirmed: true } }, '<command>'),
     ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
+    renderSuiteResult(withMore, 'raft-lab rules', comparison),
+    suiteToMarkdown(withMore, 'raft-lab rules', { ...fuzz, failure: fuzzFailure }, comparison),
   ];
   expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));
 });

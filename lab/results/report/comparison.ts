@@ -15,45 +15,38 @@ interface Row {
   readonly text: string;
 }
 
-const namesShown = 5;
+const idsShown = 3;
 const labelWidth = 10;
 
-/** Returns one row for each group of failures that have the same rule and the same explanation. */
+const staleAdvice =
+  'Listed, but did not fail. Remove the entry if the bug is fixed, or mark it with "flaky: true".';
+
+/** Returns one row for each group of failures that have the same explanation. */
 function rowsOf({ expected, unexpected, noLongerFailing }: Comparison): Row[] {
-  const rows = <Item extends FailureId>(
-    label: Row['label'],
-    items: readonly Item[],
-    textOf: (item: Item) => string,
-  ): Row[] =>
-    [
-      ...Map.groupBy(items, (item) =>
-        [item.property, item.rule, !item.case, textOf(item)].join('\n'),
-      ).values(),
-    ].flatMap((group) =>
-      group.slice(0, 1).map((first) => ({ label, names: namesOf(first, group), text: textOf(first) })),
-    );
+  const rows = (label: Row['label'], groups: ReadonlyMap<string, readonly FailureId[]>): Row[] =>
+    [...groups].map(([text, ids]) => ({ label, names: namesOf(ids), text }));
   return [
-    ...rows('new', unexpected, adviceFor),
-    ...rows('expected', expected, ({ reason }) => reason.replaceAll(/\s+/g, ' ')),
+    ...rows('new', Map.groupBy(unexpected, adviceFor)),
+    ...rows(
+      'expected',
+      Map.groupBy(expected, ({ reason }) => reason.replaceAll(/\s+/g, ' ')),
+    ),
     ...rows(
       'passed',
-      noLongerFailing,
-      () => 'Listed, but did not fail. Remove the entry if the bug is fixed, or mark it with "flaky: true".',
+      Map.groupBy(noLongerFailing, () => staleAdvice),
     ),
   ];
 }
 
 function adviceFor({ isCutShort }: Failure): string {
   return isCutShort === true
-    ? 'Not listed by name. The violation stopped the test case before its own check.'
+    ? 'The rule is listed, but it stopped the test case before its own check. List the test case too.'
     : 'Not listed.';
 }
 
-function namesOf(first: FailureId, group: readonly FailureId[]): string {
-  const cases = group.flatMap((id) => id.case ?? []);
-  if (cases.length < 2) return describeId(first);
-  const more = cases.length > namesShown ? ` and ${cases.length - namesShown} more` : '';
-  return `cases ${cases.slice(0, namesShown).join(', ')}${more}, rule ${first.rule}`;
+function namesOf(ids: readonly FailureId[]): string {
+  const more = ids.length > idsShown ? [`and ${ids.length - idsShown} more`] : [];
+  return [...ids.slice(0, idsShown).map(describeId), ...more].join('; ');
 }
 
 function titleOf({ file }: Comparison): string {

@@ -18,6 +18,15 @@ const storedResults = z.looseObject({
   replay: z.string().nullable().default(null),
   notes: z.array(z.string()).default([]),
   smallTest: reproducerInfo.nullable().default(null),
+  expectedFailures: z
+    .object({
+      file: z.string(),
+      expected: z.array(
+        z.object({ property: z.string(), rule: z.enum(raftRuleNames).optional(), reason: z.string() }),
+      ),
+    })
+    .nullable()
+    .catch(null),
   properties: z
     .array(
       z.object({

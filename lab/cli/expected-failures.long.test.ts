@@ -1,0 +1,103 @@
+/** Expected failures from the command line and the test API, with real processes. */
+import { spawnSync } from 'node:child_process';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
+import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { retryTest } from '../support/testing/retry-test.ts';
+import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
+import { folder, latest, main, raftLab, singleNodeCommand, testSingleNode } from './testdata/command-line.ts';
+
+const file = 'expected-failures.yaml';
+const accept = ['--expected-failures', file];
+const update = [...accept, '--update-expected-failures'];
+const entriesIn = async (cwd: string) => (await readExpectedFailures(join(cwd, file)))?.entries;
+const oneVote = { case: 'one-vote', rule: 'one-vote-a-term' };
+const attemptsMax = 3;
+
+test('rules writes the file, accepts its failure, and removes the entry after the fix', async () => {
+  const cwd = await folder();
+  const rules = (...more: string[]) => raftLab(['rules', '--only', 'one-vote', ...more], cwd);
+  const mutant = ['--mutant', 'votes-twice'];
+  expect(await rules(...mutant, ...accept)).toMatchObject({ exitCode: 64 });
+  expect(await rules(...mutant, ...update)).toMatchObject({ exitCode: 0 });
+  expect(await entriesIn(cwd)).toMatchObject([oneVote]);
+
+  const accepted = await rules(...mutant, ...accept);
+  expect(accepted).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('TODO') });
+  for (const name of ['rules.html', 'rules.json', 'junit.xml', 'summary.md'])
+    expect(await readFile(join(cwd, 'store/rules', name), 'utf8')).toContain('TODO');
+
+  await writeReproducer(join(cwd, 'bug.json'), reproducerOfCase('one-vote', 'two votes', undefined));
+  expect(await raftLab(['replay', 'bug.json', ...mutant, ...accept], cwd)).toMatchObject({ exitCode: 0 });
+  const settings = { mutant: 'votes-twice', expectedFailures: join(cwd, file) };
+  expect((await replayReproducer(join(cwd, 'bug.json'), settings)).outcome).toBe('passed');
+  expect((await runConformanceTests({ ...settings, only: 'one-vote' })).outcome).toBe('passed');
+
+  expect(await rules(...update)).toMatchObject({ exitCode: 0 });
+  expect(await entriesIn(cwd)).toEqual([]);
+});
+
+test('a run continues after an expected violation, and check reaches the same result', () =>
+  // A run of one second can be inconclusive on a busy machine.
+  retryTest(attemptsMax, async () => {
+    const cwd = await folder();
+    expect(await testSingleNode(cwd, 'reads-are-stale', ...update)).toMatchObject({ exitCode: 0 });
+    expect(await entriesIn(cwd)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
+    expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
+      verdict: 'fail',
+      exitCode: 1,
+      expectedFailures: { exitCode: 0, unexpected: [] },
+    });
+    expect(await latest(cwd, 'junit.xml')).toContain('failures="0"');
+    expect(await latest(cwd, 'summary.md')).toMatch(/^## PASS/);
+    expect(await raftLab(['check', 'store/latest', ...accept], cwd)).toMatchObject({ exitCode: 0 });
+    expect(await raftLab(['check', 'store/latest'], cwd)).toMatchObject({ exitCode: 1 });
+    expect(await latest(cwd, 'summary.md')).toMatch(/^## FAIL[^]*^1\. /m);
+  }));
+
+test('grade and drill ignore a file of expected failures in a submission', async () => {
+  const cwd = await folder();
+  const submission = join(cwd, 'class/ada');
+  await mkdir(submission, { recursive: true });
+  const command = `env SINGLE_NODE_BUG=reads-are-stale ${singleNodeCommand}`;
+  const item = { name: 'quiet', points: 1, says: 'Serves.', plan: 'quiet.json', seeds: [1] };
+  const part = { name: 'serving', says: 'Serves.', judgedBy: ['linearizable'], items: [item] };
+  const workload = { name: 'registers', rate: 200, concurrency: 3, keys: 2 };
+  const files = {
+    'rubric.json': { version: 1, title: 'Small', parts: [part] },
+    'quiet.json': { nodes: ['n1'], durationMs: 2_000, workload },
+    'class/ada/raft-lab.json': { name: 'Ada', command },
+  };
+  for (const [name, content] of Object.entries(files))
+    await writeFile(join(cwd, name), JSON.stringify(content));
+  // Write the file with `test`, so that it lists exactly the failures that the graders will see.
+  await raftLab(
+    [
+      'test',
+      '--cmd',
+      command,
+      '--cluster',
+      'process',
+      '--plan',
+      '../../quiet.json',
+      '--out',
+      '../../store',
+      ...update,
+    ],
+    submission,
+  );
+  expect(await entriesIn(submission)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
+
+  const drill = ['drill', '--cmd', command, '--rubric', '../../rubric.json', '--out', '../../store'];
+  expect(await raftLab(drill, submission)).toMatchObject({ exitCode: 1 });
+  expect(await raftLab([...drill, ...accept], submission)).toMatchObject({ exitCode: 64 });
+  const grade = ['grade', 'class', '--rubric', 'rubric.json', '--cluster', 'process'];
+  const env = { ...process.env, XDG_STATE_HOME: cwd };
+  spawnSync(process.execPath, ['--conditions=raft-lab:source', main, ...grade], { cwd, env });
+  const page = await readFile(join(cwd, 'grades/submissions/ada/results.json'), 'utf8');
+  expect(JSON.parse(page)).toMatchObject({ score: 0 });
+  expect(page).toContain('linearizable');
+});

@@ -1,0 +1,42 @@
+/** Every report of a run shows its expected failures, and explains only the new ones. */
+import { expect, test } from '@jest/globals';
+import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+import { judge } from '../../check/verdict.ts';
+import { expectGolden } from '../../support/testing/golden.ts';
+import { renderHtml } from './html.ts';
+import { renderJunit } from './junit.ts';
+import { renderMarkdown } from './markdown-summary.ts';
+import { renderResults } from './results.ts';
+import { renderSummary } from './summary.ts';
+import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
+
+const reason = 'Reads are served by followers';
+const stale = judge(smallRun({ stale: true }));
+const accepting = (property: string) =>
+  withExpectedFailures(stale, { file: 'known.yaml', entries: [{ property, reason }] });
+const accepted = accepting('linearizable');
+const results = renderResults(accepted, info);
+
+test.each([
+  ['the terminal', renderSummary(accepted, results, info, { colour: false })],
+  ['report.html', renderHtml(accepted, results, info)],
+  ['results.json', JSON.stringify(results)],
+  ['junit.xml', renderJunit(accepted, results)],
+  ['summary.md', renderMarkdown(accepted, info)],
+])('%s gives the reason of an expected failure', (_, text) => {
+  expect(text).toContain(reason);
+});
+
+test('results.json keeps the verdict, and junit.xml has no failure', () => {
+  expect(results).toMatchObject({ verdict: 'fail', exitCode: 1 });
+  expect(renderJunit(stale, results)).toContain('<failure');
+  expect(renderJunit(accepted, results)).not.toContain('<failure');
+});
+
+test('summary.md has the steps of a new failure, and escapes the text of a node', () => {
+  const text = renderMarkdown(accepting('alive'), {
+    ...info,
+    notes: ['n1 printed <b>*this*</b>\n# and this'],
+  });
+  expectGolden(text, new URL('testdata/summary-markdown.txt', import.meta.url));
+});
