@@ -10,7 +10,10 @@ test('an isolated leader serves no stale reads', async () => {
   const old = await cluster.leader();
   await cluster.client(old).write('x', '1');
   await cluster.partition(old);
+  // While it is paused, the old leader cannot notice that it has lost its majority.
+  await cluster.pause(old);
   await cluster.client(await cluster.leader({ except: old })).write('x', '2');
+  await cluster.resume(old);
   await cluster.client(old).read('x');
   assertLinearizable(await cluster.history());
 });
