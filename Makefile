@@ -1,7 +1,7 @@
 # Raft Lab. `make help` lists the targets. Start with `make jepsen` and `make test`.
 
 SHELL := /bin/bash
-# Everything runs on the Node version that package.json pins, not on the system's Node.
+# Everything runs on the Node version that lab/cli/pinned-node.json pins, not on the system's Node.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 # A run that make started stops and cleans up when make exits, even if make is killed.
 export RAFT_LAB_STOP_WITH_PARENT := 1
@@ -206,15 +206,17 @@ toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformanc
 clean: ## remove dependencies, build output and stored runs
 	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
 
-MANIFESTS := package-lock.json package.json $(wildcard */package.json tools/*/package.json)
+MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard */package.json tools/*/package.json)
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
 # keeps the packages of the workspaces that are not named.
 NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --include=dev --no-audit --no-fund --loglevel=error
 
 $(RUNTIME): $(MANIFESTS)
 	$(NPM_INSTALL) --workspace tools/runtime
+	@node tools/install-node.mjs
 	@touch $@
 
 $(TOOLS): $(MANIFESTS)
 	$(NPM_INSTALL)
+	@node tools/install-node.mjs
 	@touch $(RUNTIME) $@

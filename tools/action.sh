@@ -21,7 +21,7 @@ set_output() {
 # The action is unpacked outside the workspace, where the hashFiles expression cannot read it.
 locate() {
   local hash
-  hash="$(cat "$root/package-lock.json" "$root/Makefile" | sha256sum)"
+  hash="$(cat "$root/package-lock.json" "$root/lab/cli/pinned-node.json" "$root/Makefile" | sha256sum)"
   set_output packages "$root/node_modules"
   set_output cache-key "raft-lab-$RUNNER_OS-$RUNNER_ARCH-${hash%% *}"
 }

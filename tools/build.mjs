@@ -15,6 +15,8 @@ const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
 const packages = { checker: 'porcupine-ts', workloads: '@raft-lab/workloads', node: '@raft-lab/node' };
 /** Data files that the lab reads at run time. The compiler does not copy them. */
 const dataFiles = [
+  'cli/pinned-node.cjs',
+  'cli/pinned-node.json',
   'cli/start.cjs',
   'cli/start-command.cjs',
   'cli/start-node.cjs',

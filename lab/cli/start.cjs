@@ -4,7 +4,8 @@
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
-const { isNodeSupported, runWithSupportedNode } = require('./start-node.cjs');
+const { isNodeSupported } = require('./pinned-node.cjs');
+const { runWithSupportedNode } = require('./start-node.cjs');
 
 if (isNodeSupported) {
   enableCompileCache();

@@ -1,18 +1,17 @@
 /** Tests how the installed commands get a supported Node.js. The old Node.js and npm are fakes. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
-const root = join(import.meta.dirname, '../..');
 let folder: string;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'raft-lab-start-'));
-  for (const file of ['start.cjs', 'start-command.cjs', 'start-node.cjs'])
+  for (const file of ['pinned-node.cjs', 'start.cjs', 'start-command.cjs', 'start-node.cjs'])
     cpSync(join(import.meta.dirname, file), join(folder, 'lab/dist/cli', file));
-  cpSync(join(root, 'tools/runtime/package.json'), join(folder, 'lab/tools/runtime/package.json'));
   writeFileSync(
     join(folder, 'old.cjs'),
     `Object.defineProperty(process.versions, 'node', { value: '20.0.0' });`,
@@ -30,6 +29,9 @@ function writeScript(path: string, line: string): void {
 function publishNode(line: string): void {
   writeScript('package/bin/node', line);
   execFileSync('tar', ['-czf', 'node.tgz', 'package'], { cwd: folder });
+  const integrity = `sha512-${hash('sha512', readFileSync(join(folder, 'node.tgz')), 'base64')}`;
+  const pinned = { [`${process.platform}-${process.arch}`]: { release: 'fake-node@24.0.0', integrity } };
+  writeFileSync(join(folder, 'lab/dist/cli/pinned-node.json'), JSON.stringify(pinned));
 }
 
 function start(age: 'old' | 'supported', file: string, ...args: string[]) {
@@ -46,7 +48,7 @@ test('an old Node downloads the pinned one once, and both commands use it', () =
     stderr: '',
     status: 3,
   });
-  expect(readFileSync(join(folder, 'downloads'), 'utf8')).toMatch(/^node-\S+@24\.\d+\.\d+\n$/);
+  expect(readFileSync(join(folder, 'downloads'), 'utf8')).toBe('fake-node@24.0.0\n');
 });
 
 test('a supported Node downloads nothing', () => {
@@ -69,6 +71,11 @@ test("a failed download shows npm's error", () => {
     status: 4,
     stderr: expect.stringContaining('ECONNREFUSED'),
   });
+});
+
+test('a download with another checksum is rejected', () => {
+  writeFileSync(join(folder, 'node.tgz'), 'something else');
+  expect(start('old', 'start.cjs')).toMatchObject({ status: 4, stderr: expect.stringContaining('sha512-') });
 });
 
 test('a downloaded Node that does not run is not kept', () => {
