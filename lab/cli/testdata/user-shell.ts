@@ -19,10 +19,14 @@ interface Result {
   readonly output: string;
 }
 
+/** The variables with which npm reaches its registry. */
+const registrySettings = /^(HOME|NODE_EXTRA_CA_CERTS|(https?|no)_proxy|npm_config_(registry|cafile|cache))$/i;
+
 function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
-  const { PATH = '', HOME } = process.env;
+  const { PATH = '' } = process.env;
   const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
-  return { HOME, PATH: path.join(delimiter) };
+  const kept = Object.entries(process.env).filter(([name]) => registrySettings.test(name));
+  return { ...Object.fromEntries(kept), PATH: path.join(delimiter) };
 }
 
 export function run(
