@@ -71,7 +71,7 @@ const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: r
   {
     en: 'Measurements',
     zh: '测量',
-    pages: ['docs/{power,rules-power,mutants}.md', 'bench/results/checker.md'],
+    pages: ['docs/{power,rules-power,mutants,variants}.md', 'bench/results/checker.md'],
   },
   {
     en: 'The checker',

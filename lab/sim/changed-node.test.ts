@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { variants as implemented } from '@raft-lab/node/variants/variants.ts';
 import { variants } from '../support/variants.ts';
@@ -5,6 +6,12 @@ import { changedNode } from './changed-node.ts';
 
 test('variants.json lists every implemented variant', () => {
   expect(variants.map(({ name }) => name)).toEqual(Object.keys(implemented));
+});
+
+test('docs/variants.md has a row for every variant', () => {
+  const page = readFileSync(new URL('../../docs/variants.md', import.meta.url), 'utf8');
+  const rows = [...page.matchAll(/^\| `(.+?)` +\| (.+?) +\|$/gm)].map(([, name, does]) => [name, does]);
+  expect(rows).toEqual(variants.map(({ name, does }) => [name, does]));
 });
 
 test.each([
