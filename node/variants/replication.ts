@@ -17,6 +17,19 @@ function singleEntries(append: Append): readonly Append[] {
 export const replication: Variants = {
   'no-pipelining': {
     hooks: (state) => ({
+      step(input, next) {
+        if (input.kind === 'message' && input.message.kind === 'append-ack') {
+          const progress = progressOf(state, input.from);
+          // A repeated acknowledgement must not release another append, or the appends in flight multiply.
+          if (
+            progress?.state === 'probe' &&
+            input.message.matched <= progress.match &&
+            progress.next <= state.log.lastIndex
+          )
+            return;
+        }
+        next(input);
+      },
       beforeEffects() {
         // In the probe state, the core sends one append and waits for the response.
         for (const progress of replicatingPeers(state))
