@@ -45,5 +45,5 @@ export function assertPassed(result: ScenarioResult | ConformanceResults | Repro
 /** The stack trace starts at the caller of `assertion`, which is a line of the user's test. */
 function requirePassed(result: TestOutcome, assertion: (...values: never[]) => void): void {
   if (result.outcome !== 'passed')
-    throw new AssertionError({ message: result.toString(), stackStartFn: assertion });
+    throw new AssertionError({ message: result.toString(), operator: 'fail', stackStartFn: assertion });
 }

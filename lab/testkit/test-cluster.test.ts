@@ -168,6 +168,8 @@ test('waitFor returns the value of its condition, or times out with the latest s
   await using cluster = await simulatedCluster();
   const values = [undefined, null, false, 0];
   expect(await cluster.waitFor('a value', () => values.shift())).toBe(0);
+  const hanging = cluster.waitFor('a response', () => new Promise(() => undefined), { timeoutMs: 100 });
+  await expect(hanging).rejects.toBeInstanceOf(PreconditionError);
   await cluster.writeAtLeader('x');
   await cluster.kill('n1');
   await cluster.pause('n2');

@@ -16,6 +16,8 @@ export interface WaitOptions {
 }
 
 const pollIntervalMs = 20;
+/** How long a call of the condition may continue after the timeout. */
+const lastCallMs = 1_000;
 /** Long enough for a status poll that is in flight to time out, and for the next one to get its response. */
 const statusWithinMs = 2_500;
 
@@ -29,9 +31,13 @@ export async function waitFor<Value>(
     throw usage("waitFor needs a description and a function: waitFor('n2 to catch up', async () => …).");
   const { stage } = driver;
   const untilNs = stage.clock.nowNs() + timeoutMs * 1e6;
+  const waiting = new AbortController();
+  using _ = { [Symbol.dispose]: () => waiting.abort() };
+  // A call of the condition may never return, for example if it sends a request to a paused node.
+  const overdue = stage.sleep(timeoutMs + lastCallMs, waiting.signal).then(() => undefined);
   for (;;) {
     driver.requireStage();
-    const value = await condition();
+    const value = await Promise.race([condition(), overdue]);
     if (value !== false && value !== null && value !== undefined) return value;
     if (!(stage.clock.nowNs() < untilNs))
       throw new PreconditionError(

@@ -27,8 +27,10 @@ describe.each(Object.values(scenarios))('$name', (scenario) => {
     assertPassed(await simulate(scenario));
   });
 
-  test('passes with a Raft that has none of the extensions of the thesis', async () => {
-    const variant = 'no-pre-vote,no-leader-stickiness,no-check-quorum,no-no-op,only-leader-serves';
+  test('passes with a Raft that has few of the extensions of the thesis', async () => {
+    // A node without leader stickiness does not list the feature `membership`.
+    const stickiness = scenario.features?.includes('membership') === true ? '' : ',no-leader-stickiness';
+    const variant = `no-pre-vote,no-check-quorum,no-no-op,only-leader-serves${stickiness}`;
     assertPassed(await simulate(scenario, { variant }));
   });
 
