@@ -6,7 +6,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { CapturedExchange } from './steps-of-messages.ts';
-import { sameViolations } from './same-violation.ts';
+import { observedViolations, sameViolations } from './same-violation.ts';
 
 export interface FailedRun {
   readonly facts: Facts;
@@ -16,6 +16,8 @@ export interface FailedRun {
    * rules (see `sameViolations`).
    */
   readonly violations: readonly CheckName[];
+  /** The part of `violations` that the run itself shows. The others are only possible causes. */
+  readonly observed: readonly CheckName[];
   /** The violated Raft rule, if the evidence names one. */
   readonly rule: RaftRuleName | undefined;
   /** The time in the run at which the failure was observed. */
@@ -50,6 +52,7 @@ export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
     facts,
     exchanges: MessageIndex.of(facts.messages).exchanges,
     violations,
+    observed: observedViolations(judgement),
     rule: evidence?.rule,
     untilNs: culprit?.atNs ?? (events.length === 0 ? Infinity : lastNs),
     proof: new Set(failed.name === 'linearizable' ? evidence?.events : []),

@@ -120,7 +120,14 @@ const violationsOfProperty: Readonly<Record<string, readonly CheckName[]>> = {
  *
  * The list is empty if a single node cannot reproduce the run's failure.
  */
-export function sameViolations({
+export function sameViolations(judgement: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
+  const observed = observedViolations(judgement);
+  const [main] = observed;
+  return main === undefined ? [] : [...new Set([...observed, ...withCauses(main)])];
+}
+
+/** Returns the violations that the run itself shows: items 1 and 2 of `sameViolations`. */
+export function observedViolations({
   cause,
   properties,
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
@@ -131,13 +138,11 @@ export function sameViolations({
   const unexplained = failed.filter(
     ({ name, evidence }) => name === 'linearizable' || evidence.every(({ rule }) => rule === undefined),
   );
-  const reported = [
+  return [
     ...(cause === undefined ? [] : [cause.rule]),
     ...rules,
     ...unexplained.flatMap(({ name }) => violationsOfProperty[name] ?? []),
   ];
-  const [main] = reported;
-  return main === undefined ? [] : [...new Set([...reported, ...withCauses(main)])];
 }
 
 /** Returns the failed check, followed by its possible root causes. */

@@ -19,11 +19,16 @@ test.each<[main: CheckName, found: CheckName]>([
   ['commits-own-term', 'answers'],
   ['leader-serves', 'voters-campaign'],
 ])('a run that violated %s is reproduced by %s without a note', (main, found) => {
-  expect(labelled(reproducerOf(found), { violations: [main, found] })).toEqual(reproducerOf(found));
+  expect(labelled(reproducerOf(found), { observed: [main, found] })).toEqual(reproducerOf(found));
 });
 
 test('a reproducer of an unrelated violation names both rules', () => {
-  const violations = ['elected-by-quorum', 'log-remembered'] as const;
-  const { seen } = labelled(reproducerOf('log-remembered'), { violations });
+  const observed = ['elected-by-quorum', 'log-remembered'] as const;
+  const { seen } = labelled(reproducerOf('log-remembered'), { observed });
   expect(seen).toMatch(/log-remembered.*elected-by-quorum/);
+});
+
+test('a reproducer of a rule that is only a possible cause names that rule', () => {
+  const { seen } = labelled(reproducerOf('installs-news'), { observed: ['answers'] });
+  expect(seen).toMatch(/^seen .*installs-news/);
 });

@@ -50,15 +50,23 @@ export async function shrinkRun(
 }
 
 /**
- * A reproducer may show any violation of the run. If that is not the violation in the run's headline, adds a
- * sentence that says so. Otherwise a user would fix the reproducer's bug and expect the run to pass.
+ * A node can have several bugs. Adds a note to a reproducer that may show another bug than the run's headline.
+ * Without the note, a user would fix that bug and expect the run to pass.
  */
-export function labelled(reproducer: Reproducer, { violations }: Pick<FailedRun, 'violations'>): Reproducer {
+export function labelled(reproducer: Reproducer, { observed }: Pick<FailedRun, 'observed'>): Reproducer {
   const { mistake, seen } = reproducer;
-  const [main] = violations;
-  if (main === undefined || mistake === undefined || areRelated(main, mistake)) return reproducer;
-  const note = `a second violation of the run, "${mistake}"; the first, "${main}", may be a separate bug`;
-  return { ...reproducer, seen: `${seen} (${note})` };
+  const [main] = observed;
+  if (main === undefined || mistake === undefined) return reproducer;
+  const withNote = (note: string): Reproducer => ({ ...reproducer, seen: `${seen} (${note})` });
+  if (!observed.includes(mistake))
+    return withNote(
+      `this violation of "${mistake}" can explain the run, but the run does not prove that it did`,
+    );
+  if (!areRelated(main, mistake))
+    return withNote(
+      `the run violated "${mistake}" too, but its violation of "${main}" may be a separate bug`,
+    );
+  return reproducer;
 }
 
 /**
