@@ -10,7 +10,7 @@ const names = [
   ...['one-vote', 'vote-survives-restart', 'term-survives-restart', 'newer-last-term-wins'],
   ...['late-append-deletes-nothing', 'log-survives-restart', 'cut-short-write-harms-nothing', 'gap-refused'],
   ...['write-waits-for-majority', 'two-of-five-commit-nothing', 'own-copy-waits-for-disk'],
-  ...['one-change-at-a-time', 'snapshot-brings-state', 'snapshot-counts-for-votes'],
+  ...['late-commit-is-applied', 'no-read-before-own-entry'],
 ];
 const cases = allCases.filter(({ name }) => names.includes(name));
 
@@ -22,6 +22,7 @@ test.each([
   ['votes-twice', 'one-vote-a-term', 'one-vote'],
   ['forgets-term', 'term-remembered', 'term-survives-restart'],
   ['always-truncates', 'truncates-conflicts-only', 'late-append-deletes-nothing'],
+  ['early-ack', 'answered-when-committed', 'write-waits-for-majority'],
   ['commits-what-anyone-holds', 'committed-on-quorum', 'two-of-five-commit-nothing'],
 ])('%s fails several test cases, and gets one finding under %s', async (bug, rule, name) => {
   const findings = await findingsIn(bug);

@@ -53,7 +53,10 @@ export function describeFinding(
     ]);
   return {
     name: testCase.name,
-    title: isCrash === true ? 'The node crashed.' : describeRule(rule),
+    title:
+      isCrash === true
+        ? `The node crashed in a test of this rule: ${describeRule(rule)}`
+        : describeRule(rule),
     rows,
     transcript,
   };

@@ -25,7 +25,6 @@ const snapshots: readonly Symptom[] = ['snapshots-are-whole', 'installs-news', '
 /** How a wrong state machine shows: as a wrong response to a client. */
 const wrongState: readonly Symptom[] = [
   ...snapshots,
-  'applied-in-order',
   'retries-once',
   'leader-completeness',
   'committed-never-changes',
@@ -53,13 +52,14 @@ const earlyCommit: readonly Symptom[] = [
   'changes-need-own-term',
   'done-when-said',
   'reads-need-own-term',
+  'committed-never-changes',
   'leader-serves',
   'crash',
 ];
 
 /**
  * Which bugs can cause which failures. If two bugs explain each other, the one in the earlier row is reported,
- * or else the one that failed more test cases.
+ * or else the one with more `incidentalFailures`, or else the one that comes first in the suite.
  */
 const explanations: readonly Explanation[] = [
   { causes: ['terms-grow'], effects: ['term-remembered'] },
@@ -79,18 +79,17 @@ const explanations: readonly Explanation[] = [
     effects: ['snapshot-sent', 'retries-calls', 'commits-what-quorum-holds', 'leader-serves'],
   },
   {
-    causes: ['committed-on-quorum'],
+    causes: ['committed-on-quorum', 'answered-when-committed'],
     // A leader that overestimates a follower's log also stops sending it entries.
     effects: [...earlyCommit, 'retries-calls', 'transfer-to-whole-log'],
   },
-  { causes: ['answered-when-committed'], effects: earlyCommit },
   { causes: ['applied-in-order'], effects: wrongState },
   { causes: ['retries-once'], effects: ['snapshots-are-whole'] },
   {
     causes: ['reads-need-round', 'reads-wait-for-applying'],
     effects: ['reads-need-round', 'reads-wait-for-applying', 'reads-need-own-term'],
   },
-  { causes: snapshots, effects: wrongLog },
+  { causes: snapshots, effects: [...wrongLog, 'applied-in-order'] },
   { causes: ['log-matching'], effects: wrongLog },
 ];
 
@@ -112,7 +111,7 @@ export function findingsOf(results: readonly TestResult[]): readonly SuiteFindin
     [...Map.groupBy(failed, symptomOf)].map(([symptom, own]): Group => ({ symptom, own, merged: [] })),
   );
   const likeliestCauseFirst = [...groups].toSorted(
-    (a, b) => rankOf(a.symptom) - rankOf(b.symptom) || b.own.length - a.own.length,
+    (a, b) => rankOf(a.symptom) - rankOf(b.symptom) || incidentalFailures(b) - incidentalFailures(a),
   );
   for (const group of likeliestCauseFirst.toReversed()) {
     const others = likeliestCauseFirst.filter((other) => other !== group && groups.has(other));
@@ -136,6 +135,14 @@ export function findingsOf(results: readonly TestResult[]): readonly SuiteFindin
 function rankOf(symptom: Symptom): number {
   const row = explanations.findIndex(({ causes }) => causes.includes(symptom));
   return row < 0 ? explanations.length : row;
+}
+
+/**
+ * Counts the failures in test cases that target another rule. The invariants that all test cases share found
+ * these, and such an invariant names a rule more precisely than a test case that fails under its own.
+ */
+function incidentalFailures({ own }: Group): number {
+  return own.filter(({ rule, testCase }) => rule !== testCase.rule).length;
 }
 
 function explains({ symptom, own }: Group, failure: FailedResult): boolean {
