@@ -160,13 +160,13 @@ function explains({ symptom, own }: Group, failure: FailedResult): boolean {
  * Returns what a test case involves besides elections and replication. A bug that was seen only after a
  * restart, for example, does not explain a failure without a restart.
  */
-function conditionsOf({ testCase, transcript, hasRestored }: FailedResult): readonly string[] {
+function conditionsOf({ testCase, transcript, hasRestarted }: FailedResult): readonly string[] {
   const { needs = [], cluster, failsDisk } = testCase;
   const hasSnapshot = needs.includes('snapshot') || transcript.some(({ topic }) => topic === 'snapshot');
   return [
     ...needs,
     ...(hasSnapshot ? ['snapshot'] : []),
-    ...(hasRestored === true || failsDisk === true ? ['restore'] : []),
+    ...(hasRestarted === true || failsDisk === true ? ['disk'] : []),
     ...(cluster?.voters === undefined ? [] : [`${cluster.voters} voters`]),
   ];
 }

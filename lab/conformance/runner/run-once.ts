@@ -124,7 +124,7 @@ function failure<Rule extends CheckName>(
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,
     stepsRun: stepNumber,
     ...(violation.rule === 'runs-on' && { isCrash: true }),
-    ...(judge.hasRestored && { hasRestored: true }),
+    ...(judge.messages.incarnation > 1 && { hasRestarted: true }),
     ...(isHint && { isHint }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };

@@ -38,8 +38,8 @@ interface Failed<Rule> {
   readonly stepsRun: number;
   /** Set if the node exited. A handwritten test case then fails under its own rule, whatever the cause. */
   readonly isCrash?: true;
-  /** Set if the node had restarted, or had been sent a snapshot, before the violation. */
-  readonly hasRestored?: true;
+  /** Set if the node had restarted before the violation. */
+  readonly hasRestarted?: true;
   /**
    * The result for the rule that the test case itself tests: passed or skipped. Set only if the test case
    * finished, and the runner's final checks then found a violation of a different rule.
