@@ -8,7 +8,15 @@ import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
-import { folder, latest, main, raftLab, singleNodeCommand, testSingleNode } from './testdata/command-line.ts';
+import {
+  brief,
+  folder,
+  latest,
+  main,
+  raftLab,
+  singleNodeCommand,
+  testSingleNode,
+} from './testdata/command-line.ts';
 
 const file = 'expected-failures.yaml';
 const accept = ['--expected-failures', file];
@@ -74,21 +82,11 @@ test('grade and drill ignore a file of expected failures in a submission', async
   for (const [name, content] of Object.entries(files))
     await writeFile(join(cwd, name), JSON.stringify(content));
   // Write the file with `test`, so that it lists exactly the failures that the graders will see.
-  await raftLab(
-    [
-      'test',
-      '--cmd',
-      command,
-      '--cluster',
-      'process',
-      '--plan',
-      '../../quiet.json',
-      '--out',
-      '../../store',
-      ...update,
-    ],
+  const run = await raftLab(
+    ['test', '--cmd', command, ...brief, '--out', '../../store', ...update],
     submission,
   );
+  expect(run).toMatchObject({ stderr: expect.stringContaining(file) });
   expect(await entriesIn(submission)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
 
   const drill = ['drill', '--cmd', command, '--rubric', '../../rubric.json', '--out', '../../store'];
