@@ -115,7 +115,7 @@ func (rf *Raft) campaign() {`,
         ],
       ],
     },
-    // The student's own config.go has a variable, uses max, and creates a log file that must not exist yet.
+    // The student's own config.go has a variable, and creates a log file that must not exist yet.
     {
       file: 'config.go',
       changes: [
@@ -129,7 +129,7 @@ import (
 	"6.5840/tester1"
 )
 
-var electionAfter = max(3*heartbeatEvery, 0)
+var electionAfter = 3 * heartbeatEvery
 
 func init() {
 	if _, err := os.OpenFile("raft.log", os.O_CREATE|os.O_EXCL, 0o644); err != nil {

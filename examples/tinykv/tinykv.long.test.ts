@@ -89,7 +89,7 @@ testWithGo(
 const quirks = [
   ['a response with a higher term does not set Reject', ', Reject: isOld}', '}', '5.1'],
   [
-    'an append that begins below the commit index is answered with that index',
+    'an append that begins below the commit index gets that index as its response',
     '\t\t// Entries in the snapshot are',
     '\t\tif m.Index < r.RaftLog.committed {\n\t\t\tresponse.Index = r.RaftLog.committed\n\t\t\treturn\n\t\t}\n\t\t// Entries in the snapshot are',
     'deposed-leader-appends-nothing',

@@ -3,9 +3,9 @@
  * lab's own Go code in `bridge/`.
  */
 import { spawnSync } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { runConformanceTests } from '../jest/index.ts';
 import { buildCourse } from './build-course.ts';
@@ -75,7 +75,7 @@ const minutes = 60_000;
       const mapping = await readMapping(program);
       expect(mapping.fatal).toEqual([expect.stringContaining('lastLogTerm')]);
       const lines = describeMapping(mapping, {}).split('\n');
-      const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, ignored';
+      const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, leaderCommit, ignored';
       expect(lines).toContain(line);
       const file = join(home, 'hints.yaml');
       const printed = lines.slice(lines.lastIndexOf('')).join('\n');
@@ -106,6 +106,47 @@ const minutes = 60_000;
       await writeFile(join(home, 'real/src/go.mod'), 'module 6.5840\n\ngo 1.16\n');
       await symlink('real', join(home, 'link'));
       await expect(buildCourse(join(home, 'link/src/raft1'), program)).resolves.toBeUndefined();
+    },
+    5 * minutes,
+  );
+
+  /** Copies the sample into a module, with further files by their paths in the module. */
+  const moduleWith = async (name: string, files: Readonly<Record<string, string>>): Promise<string> => {
+    await cp(sample, join(home, name, 'raft1'), { recursive: true });
+    for (const [path, text] of Object.entries(files)) {
+      await mkdir(dirname(join(home, name, path)), { recursive: true });
+      await writeFile(join(home, name, path), text);
+    }
+    return join(home, name, 'raft1');
+  };
+
+  test(
+    'builds code without go.mod that uses min, and a type that the student added to labrpc',
+    async () => {
+      const raft = await moduleWith('added', {
+        'labrpc/labrpc.go': 'package labrpc\n\ntype ClientEnd struct{}\n\ntype Pair struct{ A, B int }\n',
+        'raft1/own.go': 'package raft\n\nimport "6.5840/labrpc"\n\nvar _ = min(labrpc.Pair{}.A, 1)\n',
+      });
+      await expect(buildCourse(raft, program)).resolves.toBeUndefined();
+    },
+    5 * minutes,
+  );
+
+  test(
+    'blames the environment for an import with C code on a Mac, and names the import',
+    async () => {
+      const raft = await moduleWith('with-c', {
+        'go.mod': 'module 6.5840\n\ngo 1.22\n',
+        'engine/engine.go': 'package engine\n\nimport "C"\n',
+        'raft1/own.go': 'package raft\n\nimport _ "6.5840/engine"\n',
+      });
+      const { platform } = process;
+      const setPlatform = (value: string): void => void Object.defineProperty(process, 'platform', { value });
+      setPlatform('darwin');
+      await expect(buildCourse(raft, program).finally(() => setPlatform(platform))).rejects.toMatchObject({
+        code: 'environment',
+        message: expect.stringContaining('6.5840/engine'),
+      });
     },
     5 * minutes,
   );

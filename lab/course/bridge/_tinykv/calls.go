@@ -59,7 +59,7 @@ type Reply struct {
 	Term    uint64
 	Success bool
 	// MatchIndex is set if the follower acknowledges less than the whole append. As in etcd, a follower may
-	// answer an append that begins below its commit index with that index, and ignore the entries.
+	// respond to an append that begins below its commit index with that index, and ignore the entries.
 	MatchIndex uint64
 	Message    Message
 }
@@ -100,7 +100,7 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *Reply) {
 	}
 	response := rf.handleRequest(args.LeaderId, message)
 	*reply = Reply{Term: response.Term, Success: agrees(response, args.Term), Message: Message{response}}
-	// As in etcd, a follower may answer an earlier leader with an empty response, which acknowledges nothing.
+	// As in etcd, a follower may send an earlier leader an empty response, which acknowledges nothing.
 	if term, _ := rf.GetState(); uint64(term) > args.Term && (response.Index == 0 || len(entries) == 0) {
 		reply.Success = false
 	}

@@ -29,7 +29,7 @@ var meanings = []struct {
 	hasType     func(reflect.Type) bool
 	valueIn     func(situation) int64
 }{
-	{"from", anyRequest, `^(leader|candidate|server|peer|node|from|sender|src|my)(id|idx|index|no|num)?$|^(id|me)$`, isNumber, func(s situation) int64 { return int64(s.from) }},
+	{"from", anyRequest, sender, isNumber, func(s situation) int64 { return int64(s.from) }},
 	{"to", anyRequest, `^(to|target|dst|follower|receiver)(id)?$`, isNumber, func(s situation) int64 { return int64(s.to) }},
 	{"entryCount", "AppendEntries", onlyByHint, isNumber, func(s situation) int64 { return int64(s.count) }},
 	{"hasEntries", "AppendEntries", onlyByHint, isBool, func(s situation) int64 { return oneIf(s.count > 0) }},
@@ -41,6 +41,7 @@ var meanings = []struct {
 
 const (
 	anyRequest = "RequestVote AppendEntries InstallSnapshot"
+	sender     = `^(leader|candidate|server|peer|node|from|sender|src|my)(id|idx|index|no|num)?$|^(id|me)$`
 	entryIndex = `^(log|entry|command|cmd)?(index|idx)$`
 )
 
@@ -163,11 +164,11 @@ func explain(f field, call string, samples []sample) extra {
 			return e
 		}
 	}
-	return flagIn(f, samples)
+	return flagIn(f, call, samples)
 }
 
 // flagIn returns the values of a flag that depends only on whether there are entries.
-func flagIn(f field, samples []sample) extra {
+func flagIn(f field, call string, samples []sample) extra {
 	var seen [2][]string // with and without entries
 	isUnused := !isNumber(f.kind) || f.matches(`snap`)
 	for _, s := range samples {
@@ -181,6 +182,7 @@ func flagIn(f field, samples []sample) extra {
 	switch all := append(loaded[:len(loaded):len(loaded)], empty...); {
 	// Any other number that is constant in the samples could be a term or an index that changes later.
 	case !f.isFlag() && !isUnused || f.matches(preVote) || len(loaded) > 1:
+	case call == "AppendEntries" && len(loaded) == 0:
 	case len(empty) <= 1:
 		return extra{"flag", [3]string{all[0], all[len(all)-1]}}
 	case len(empty) == 2 && len(loaded) == 1 && contains(empty, loaded[0]):

@@ -98,7 +98,7 @@ func readShape(structure reflect.Type, call string) shape {
 	for _, part := range missing {
 		var suitable []field
 		for _, f := range s.others {
-			if _, hint := f.hint(); hint == "" && part.hasType(f.kind) {
+			if _, hint := f.hint(); hint == "" && part.hasType(f.kind) && !f.matches(sender) {
 				suitable = append(suitable, f)
 			}
 		}

@@ -172,6 +172,13 @@ func TestExtraFieldsAreExplainedBySamples(t *testing.T) {
 	}
 }
 
+func TestAFlagIsNotLearnedFromHeartbeatsAlone(t *testing.T) {
+	args := reflect.ValueOf(struct{ IsHeartbeat bool }{true})
+	if got := explain(fieldsOf(args.Type())[0], "AppendEntries", []sample{{args, situation{}}}); got.Meaning != "" {
+		t.Errorf("got %v", got)
+	}
+}
+
 type FlaggedArgs struct {
 	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
 	Entries                                       []Entry

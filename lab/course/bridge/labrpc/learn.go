@@ -1,12 +1,13 @@
 package labrpc
 
 import (
+	"reflect"
 	"time"
 )
 
 const (
 	electionTimeout = 5 * time.Second // any working Raft wins an election within this time
-	appendTimeout   = 3 * time.Second // and sends a new entry within this time
+	appendTimeout   = 2 * time.Second // and sends a new entry within this time after the response to a heartbeat
 	stepTimeout     = time.Second
 	learnerCommand  = "learn"
 )
@@ -34,8 +35,8 @@ func Learn(data string, makeModel MakeModel) error {
 	return saveTraits(data)
 }
 
-// isAnswerable reports whether every field of Figure 2 is mapped. Extra fields may still be unknown.
-func (m *method) isAnswerable() bool {
+// isMapped reports whether every field of Figure 2 is mapped. Extra fields may still be unknown.
+func (m *method) isMapped() bool {
 	_, hasOutcome := traits.Outcomes[m.name]
 	return m.call != "" && len(m.inArgs.gaps)+len(m.inEntry.gaps) == 0 && (hasOutcome || len(m.inReply.gaps) == 0)
 }
@@ -45,12 +46,12 @@ func (l *learner) learnVotes() bool {
 	isHopeless := func(r request) bool {
 		l.traitsLock.RLock()
 		defer l.traitsLock.RUnlock()
-		return r.call == "" || (traits.Handlers["RequestVote"] == r.name || r.isForPreVotes) && !r.isAnswerable()
+		return r.call == "" || (traits.Handlers["RequestVote"] == r.name || r.isForPreVotes) && !r.isMapped()
 	}
 	leads := func() bool { return l.leader.MethodByName("GetState").Call(nil)[1].Bool() }
 	l.waitUntil(electionTimeout, func() bool { return len(l.sent(isHopeless)) > 0 || leads() })
 	isElected := leads()
-	// Without a won election, the samples may be pre-votes only, and the bridge may have answered them wrongly.
+	// Without a won election, the samples may be pre-votes only, and the bridge may have responded wrongly.
 	l.update(func() {
 		if !isElected {
 			traits.PreVote = nil
@@ -60,18 +61,28 @@ func (l *learner) learnVotes() bool {
 	return isElected
 }
 
-// learnAppends waits for the first append with entries. No append is answered yet.
+// learnAppends waits for the first append with entries. If none comes, it responds to heartbeats, because some
+// leaders wait for that.
 func (l *learner) learnAppends() bool {
+	l.update(func() { traits.Append = traits.Vote }) // the best estimate until the Raft has sent entries
 	var appends []request
-	l.waitUntil(appendTimeout, func() bool {
+	hasSentEntries := func() bool {
 		appends = l.sent(func(r request) bool { return r.call == "" || r.hasEntries() || len(r.inArgs.gaps) > 0 })
 		if len(appends) == 0 {
 			l.start(1)
 		}
 		return len(appends) > 0
-	})
+	}
+	if !l.waitUntil(stepTimeout, hasSentEntries) {
+		l.respondWith(func(m *method, args reflect.Value, to int) reflect.Value {
+			if m.entriesIn(args).Len() > 0 {
+				return reflect.Value{}
+			}
+			return l.accept(m, args, to)
+		})
+		l.waitUntil(appendTimeout, hasSentEntries)
+	}
 	l.learnFromRequests(true)
-	l.update(func() { traits.Append = traits.Vote }) // the best estimate for a Raft that sends no entries yet
 	if len(appends) == 0 || !appends[0].hasEntries() || len(appends[0].inArgs.gaps)+len(appends[0].inEntry.gaps) > 0 {
 		return false
 	}
@@ -82,7 +93,7 @@ func (l *learner) learnAppends() bool {
 			l.learnOutcome(heartbeat)
 		}
 	})
-	return appends[0].isAnswerable()
+	return appends[0].isMapped()
 }
 
 // learnMore collects more kinds of appends if the first ones leave a doubt: heartbeats, and appends of

@@ -54,7 +54,7 @@ func (l *learner) handle(to int, name string, args, reply reflect.Value) bool {
 }
 
 // grant returns the reply that grants a vote. The first request shows which method handles votes and how it
-// describes an empty log. That method's replies are learned here, before the request is answered.
+// describes an empty log. That method's replies are learned here, before the first reply is built.
 func (l *learner) grant(m *method, args reflect.Value, to int) reflect.Value {
 	l.update(func() {
 		if traits.Handlers["RequestVote"] == "" && !m.isForPreVotes {
@@ -71,7 +71,7 @@ func (l *learner) grant(m *method, args reflect.Value, to int) reflect.Value {
 func (l *learner) accept(m *method, args reflect.Value, to int) reflect.Value {
 	l.traitsLock.RLock()
 	defer l.traitsLock.RUnlock()
-	if !m.isAnswerable() {
+	if !m.isMapped() {
 		return reflect.Value{}
 	}
 	term := m.inArgs.get(args, "term")

@@ -85,7 +85,7 @@ func (all methods) handlerFor(kind string) *method {
 	return nil
 }
 
-// whyNotRead lists the reasons why the lab can neither read nor answer the method's requests.
+// whyNotRead lists the reasons why the lab can neither read nor respond to the method's requests.
 func (m *method) whyNotRead() []problem {
 	if m.call == "" {
 		return []problem{{Text: fmt.Sprintf("the method %s matches no RPC of Figure 2", m.name)}}

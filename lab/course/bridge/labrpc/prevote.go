@@ -3,7 +3,7 @@ package labrpc
 import "reflect"
 
 // preVoteTerms says which terms a student's pre-votes carry, relative to the sender's current term. In
-// docs/rpc.md a pre-vote has the current term, but many students send the next one. The lab reads and answers
+// docs/rpc.md a pre-vote has the current term, but many students send the next one. The lab reads and responds to
 // a node's pre-votes, and sends none itself.
 type preVoteTerms struct{ Request, Grant int64 }
 
@@ -18,7 +18,7 @@ func (m *method) isPreVote(args reflect.Value) bool {
 
 // learnPreVotes sends a new node's first pre-vote to a model, which is still in the same term as that node.
 func (l *learner) learnPreVotes(m *method, args reflect.Value) {
-	if !m.isAnswerable() {
+	if !m.isMapped() {
 		return
 	}
 	d := l.newModel()

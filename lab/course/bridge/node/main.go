@@ -22,9 +22,7 @@ import (
 const pollInterval = 10 * time.Millisecond
 
 func main() {
-	// The course's tester seeds the generator, and Go does so by itself only since 1.20. Without a seed, all
-	// nodes would draw the same election timeouts.
-	rand.Seed(time.Now().UnixNano() ^ int64(os.Getpid())<<32)
+	seedRandom()
 	data := os.Getenv("RAFT_DATA")
 	if len(os.Args) > 1 && os.Args[1] == "learn" {
 		orDie(labrpc.Learn(data, modelOf))
@@ -77,6 +75,10 @@ func main() {
 		service.pollState()
 	}
 }
+
+// seedRandom seeds the global generator, as the course's tester does. Go does so by itself only since 1.20.
+// Without a seed, all nodes would draw the same election timeouts.
+func seedRandom() { rand.Seed(time.Now().UnixNano() ^ int64(os.Getpid())<<32) }
 
 func orDie(err error) {
 	if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math/rand"
 	"reflect"
 	"testing"
 )
@@ -21,5 +22,13 @@ func TestOnlyThePrescribedSnapshotAPIIsUsed(t *testing.T) {
 		if got := (student{raft: reflect.ValueOf(test.raft), deliversSnapshots: test.delivers}).canSnapshot(); got != test.expected {
 			t.Errorf("test %d: got %t", i, got)
 		}
+	}
+}
+
+func TestTheDefaultSeedOfOlderGoIsReplaced(t *testing.T) {
+	rand.Seed(1)
+	seedRandom()
+	if rand.Int63() == rand.New(rand.NewSource(1)).Int63() {
+		t.Error("the generator still has the seed 1")
 	}
 }
