@@ -43,6 +43,7 @@ test.each([
   [['installs-redundant-snapshots'], 'passed', ['entries-behind-snapshot-stay']],
   [['keeps-trailing-entries'], 'skipped', ['snapshot-brings-state', 'lost-snapshot-sent-again']],
   [['long-timeouts', 'lease-reads'], 'passed', ['sleeper-reads-nothing-old']],
+  [['no-op-after-commit', 'replicates-on-heartbeat'], 'passed', ['writes-wait-for-successor']],
 ])('a correct node with the variants %j: %s', async (variants, verdict, names) => {
   expect(await verdicts(withVariants(variants), ...names)).toEqual(all(verdict, names));
 });

@@ -132,8 +132,9 @@ function mustVote(
 async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<void>): Promise<void> {
   await mustVote(harness, 'to which it has sent TimeoutNow', async () => {
     await harness.electNodeAndCommit();
-    const { last } = harness.peers.latestLog;
     await waitForTimeoutNow(harness, 'n3');
+    // The node may append entries of its own until it sends TimeoutNow.
+    const { last } = harness.peers.latestLog;
     await meanwhile?.();
     return requestVote(harness, 'n3', harness.peers.newTerm(), last);
   });
