@@ -178,7 +178,7 @@ function reportsTable(): readonly Block[] {
     '## Bugs in other implementations',
     `The following table links each test case to public reports of the bug that it detects. ${allCases.filter(({ reports }) => reports === undefined).length} of ${allCases.length} test cases have no such report.`,
     markdownTable(['test case or rule', 'correct behaviour', 'reports'], reported),
-    'A default run injects combinations of faults that are designed to trigger known bugs. The following table links each combination to public reports of those bugs.',
+    'Generated plans have combinations of faults that are designed to trigger known bugs. The following table links each combination to public reports of those bugs.',
     markdownTable(
       ['faults', 'reports'],
       [...combinations].map(([name, reports]) => [name, reportsInMarkdown(reports)]),
