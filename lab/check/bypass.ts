@@ -129,9 +129,10 @@ function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | und
 
 /** Finds a follower of a leader from which the capture has no RPC to that follower, in the whole run. */
 function withoutRpcs(facts: Facts): Evidence | undefined {
-  const { messages = [], proxy } = facts;
+  const { messages = [], proxy, unread = [] } = facts;
   // Only the capture of a real proxy is known to be complete, and only if it has no gap.
-  if (proxy === undefined || messages.some((line) => 'unheard' in line)) return undefined;
+  if (proxy === undefined || unread.length > 0 || messages.some((line) => 'unheard' in line))
+    return undefined;
   const links = new Set(messages.flatMap((line) => ('call' in line ? `${line.from} ${line.to}` : [])));
   const follower = followersOf(facts).find(({ leader, node }) => !links.has(`${leader} ${node}`));
   if (follower === undefined || links.size === 0) return undefined;

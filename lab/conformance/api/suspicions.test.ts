@@ -58,7 +58,7 @@ test('a new leader may reject a membership change until it has committed an entr
   expect(await outcomeOf('membership-in-force', notYet)).toBe('pass');
 });
 
-test('a follower may name the previous leader until it hears from the new one', async () => {
+test('a follower may name the previous leader until the new one has contacted it', async () => {
   let refusals = 0;
   const reply = refusing((node, leader) =>
     problem('not-leader', '', { leader: ++refusals === 1 ? node : leader }),

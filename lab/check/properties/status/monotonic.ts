@@ -24,15 +24,12 @@ type Peaks = Map<Field, Peak>;
 export function decreasedFields({ history, polls, pollsByNode }: Facts): Check {
   // A node forgets everything when the lab wipes its disk, so compare only the statuses between two wipes.
   const wipes = history.filter((event) => event.f === 'emptied');
-  const diskOf = ({ node, askedNs }: Poll): number =>
-    wipes.filter((wipe) => wipe.node === node && wipe.time <= askedNs).length;
-  const spansWipe = (poll: Poll): boolean => diskOf(poll) !== diskOf({ ...poll, askedNs: poll.answeredNs });
-  const perDisk = [...pollsByNode.values()].flatMap((nodePolls) => [
-    ...Map.groupBy(
-      nodePolls.filter((poll) => !spansWipe(poll)),
-      diskOf,
-    ).values(),
-  ]);
+  const perDisk = [...pollsByNode].flatMap(([node, nodePolls]) => {
+    const diskAt = (atNs: number): number =>
+      wipes.filter((wipe) => wipe.node === node && wipe.time <= atNs).length;
+    const certain = nodePolls.filter(({ askedNs, answeredNs }) => diskAt(askedNs) === diskAt(answeredNs));
+    return [...Map.groupBy(certain, ({ askedNs }) => diskAt(askedNs)).values()];
+  });
   return {
     findings: perDisk.flatMap((diskPolls) => decreasesIn(diskPolls).map(violation)),
     ...conclude(

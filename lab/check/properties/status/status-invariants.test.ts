@@ -316,17 +316,20 @@ describe('configurations at any time', () => {
       features: ['snapshot' as const],
       appliedIndex,
     });
-    const run = (...statuses: readonly Partial<Status>[]) => {
+    const factsOf = (...statuses: readonly Partial<Status>[]) => {
       const built = new RunBuilder().allUp(1).status(10, 'n1', at(7, 7, three));
       for (const [i, status] of statuses.entries()) built.status(20 + 10 * i, 'n2', status);
-      return statusInvariants(built.build());
+      return built.build();
     };
+    const run = (...statuses: readonly Partial<Status>[]) => statusInvariants(factsOf(...statuses));
     const forgetful = run(knows(8, 4), knows(9, 4));
     expect(forgetful).toMatchObject({ verdict: 'fail', concern: 'safety' });
     expect(summaryOf(forgetful)).toMatch(mentioning('n2', 7, 'n1', '0.010 s', 8, '0.020 s', 4, '0.030 s'));
     expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ verdict: 'pass' });
-    const numberedByLab = { ...knows(8, 4), features: [] };
-    expect(run(numberedByLab, numberedByLab)).toMatchObject({ verdict: 'pass' });
+    const withoutSnapshots = { ...knows(8, 4), features: [] };
+    expect(run(withoutSnapshots, withoutSnapshots)).toMatchObject({ verdict: 'pass' });
+    const numberedByLab = { ...factsOf(knows(8, 4), knows(9, 4)), hasAdapter: true } as const;
+    expect(statusInvariants(numberedByLab)).toMatchObject({ verdict: 'pass' });
     expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ verdict: 'pass' });
   });
 

@@ -73,7 +73,7 @@ test('reads no messages from a connection that starts with another byte than the
   expect(codec.isOtherProtocol).toBe(true);
 });
 
-test('does not mistake other bytes for an RPC with empty fields', () => {
+test('does not read other bytes as an RPC with empty fields', () => {
   expect(() => opened().readCalls(Buffer.of(1, 0, 0, 0))).toThrow('MessagePack');
 });
 

@@ -129,7 +129,7 @@ export const followerChecks: readonly Check[] = [
         const response = await send();
         if (problemTypeOf(response) === 'not-leader') refusals += 1;
         if (!namesAnother(response)) continue;
-        // A follower names the previous leader until it hears from the new one.
+        // A follower names the previous leader until the new one has contacted it.
         if (await nodes.eventually(nodes.limits.effectMs, async () => !namesAnother(await send()))) continue;
         const name = jsonObjectOf(response)?.leader;
         // The follower named another leader. That may have been correct if the leader changed during the

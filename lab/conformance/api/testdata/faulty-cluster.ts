@@ -122,7 +122,7 @@ export class FaultyCluster extends SimCluster {
   }
 
   override async playPeers(node: NodeId, events: PeerEvents): Promise<PeerSimulator> {
-    const { badLineProblem, rewriteRpcResponse = (response) => response } = this.#fault;
+    const { badLineProblem, rewriteRpcResponse = (response: RpcResponse) => response } = this.#fault;
     if (badLineProblem !== undefined) events.onBadLine('n2', badLineProblem);
     const peers = await super.playPeers(node, events);
     return {
