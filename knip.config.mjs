@@ -22,7 +22,7 @@ export default {
         'docs/.vitepress/{config,make-parts,theme/index}.ts',
         'examples/ci/{jest.config.mjs,tests/*.test.ts}',
         'examples/hostile/**/*.mjs',
-        'examples/own-api/*.ts',
+        'examples/{own-api,rqlite}/*.ts',
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/node.ts',
         'lab/cli/{start,start-command}.cjs',

@@ -7,18 +7,12 @@ import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { testWith } from '../lab/support/testing/test-with.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const ownApi = join(root, 'examples/own-api');
 const store = mkdtempSync(join(tmpdir(), 'raft-lab-systems-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
-
-/** Returns `test`, or prints a message and returns `test.skip` if the program is not installed. */
-function testWith(program: string): typeof test | typeof test.skip {
-  if (spawnSync('which', [program]).status === 0) return test;
-  process.stderr.write(`SKIPPED: no system was started, since ${program} is not installed here.\n`);
-  return test.skip;
-}
 
 function runLab(...args: readonly string[]) {
   return spawnSync(join(root, 'raft-lab'), ['test', '--cluster', 'process', '--out', store, ...args], {
