@@ -133,7 +133,7 @@ func agrees(response eraftpb.Message, term uint64) bool {
 // response, it exits the handler's goroutine, so the peer receives nothing.
 func (rf *Raft) handleRequest(peer int, message eraftpb.Message) eraftpb.Message {
 	from := uint64(peer) + 1
-	if from == rf.me { // labrpc/model.go sends requests under the receiver's own id; many Rafts ignore those, so use another id
+	if from == rf.me { // a model (labrpc/model.go) can get a request under its own id; many Rafts ignore those, so use another id
 		from = from%uint64(len(rf.peers)) + 1
 	}
 	if response := rf.step(from, message); response != nil {
