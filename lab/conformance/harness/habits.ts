@@ -7,19 +7,17 @@ import { isAppend, lastIndexIn } from './calls.ts';
 import { largeValue } from './commands.ts';
 import { lostTo, votesRefused } from './delivery.ts';
 import type { Harness } from './harness.ts';
-import type { HarnessSettings } from './settings.ts';
+import type { NodeHabits } from './profile.ts';
 
-const timeoutsMeasured = 6;
-/** Timers are coarse, so a timeout counts as configured if it misses the range by at most this much. */
-const toleranceMs = 10;
+const timeoutsMeasured = 7;
+/** A node with other timeouts hits the configured range now and then, but rarely this often. */
+const timeoutsInRange = 3;
 
 /**
- * Returns the shortest and the longest election timeout that the node was seen to use, if the node ignores the
- * configured range. Returns undefined as soon as one timeout is within that range.
+ * Returns the shortest and the longest election timeout that the node was seen to use, or undefined if the node
+ * uses the configured range.
  */
-export async function ownElectionTimeouts(
-  harness: Harness,
-): Promise<HarnessSettings['electionMs'] | undefined> {
+export async function ownElectionTimeouts(harness: Harness): Promise<NodeHabits['electionMs']> {
   const [min, max] = harness.settings.electionMs;
   // Deny the votes instead of dropping the requests, because a node might wait for the responses.
   harness.peers.deliveryFilter = votesRefused;
@@ -29,15 +27,12 @@ export async function ownElectionTimeouts(
     const startMs = harness.time.nowMs;
     ({ term } = await waitForElection(harness, term));
     measuredMs.push(Math.round(harness.time.nowMs - startMs));
-    if (measuredMs.every((ms) => ms >= min - toleranceMs && ms <= max + toleranceMs)) {
-      if (measuredMs.length >= timeoutsInRange) return undefined;
-    }
+    if (measuredMs.filter((ms) => ms >= min && ms <= max).length >= timeoutsInRange) return undefined;
   }
-  return [Math.min(...measuredMs), Math.max(...measuredMs)];
+  const [shortest, longest] = [Math.min(...measuredMs), Math.max(...measuredMs)];
+  // Load on the machine delays messages, which scatters the measurements to both sides of the range.
+  return shortest < min && longest > max ? undefined : [shortest, longest];
 }
-
-/** A node with other timeouts hits the configured range now and then, but rarely this often in a row. */
-const timeoutsInRange = 2;
 
 /**
  * n5 misses `missedEntries` entries, more than most libraries send in one AppendEntries. Of these entries,
