@@ -33,7 +33,7 @@ test('each example reproduces its own violation and no other', async () => {
     }
   }
   expect(found).toEqual([
-    'always-truncates: log-matching',
+    'always-truncates: truncates-conflicts-only',
     'stale-reads: answers',
     'never-truncates: log-matching',
   ]);

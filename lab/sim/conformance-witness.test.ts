@@ -13,7 +13,7 @@ import { withVariants } from './changed-node.ts';
 import { runCasesInVirtualTime, simulatedSingleNode } from './conformance.ts';
 import { courseBugs, forgettingOwnVote, mistakesCommands } from './testdata/course-bugs.ts';
 
-type Node = Omit<ReturnType<typeof withVariants>, 'name'>;
+type Node = Partial<ReturnType<typeof withVariants>>;
 
 function run(node: Node, ...names: readonly string[]): Promise<readonly TestResult[]> {
   const cases = allCases.filter(({ name }) => names.includes(name));

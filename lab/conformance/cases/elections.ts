@@ -36,6 +36,7 @@ const timeoutsCompared = 20;
 const toleranceFraction = 0.05;
 
 const appendsPerTerm = 3;
+const lateVoteRounds = 3;
 
 export const elections: CaseDefinitions = {
   'two-of-five-elect-nobody': {
@@ -64,16 +65,21 @@ export const elections: CaseDefinitions = {
     reports: ['andreev-io/little-raft#44, 2025'],
     withoutWrites: true,
     async run(harness) {
-      let first: number | undefined;
-      harness.peers.deliveryFilter = (to, call) => {
-        if (!isVoteRequest(call)) return 'delivered';
-        first ??= call.term;
-        return call.term === first && (to === 'n2' || to === 'n3') ? 'held' : 'lost';
-      };
-      const { term } = await waitForElection(harness);
-      await waitForElection(harness, term);
-      harness.peers.release();
-      await harness.time.wait(harness.settings.electionMs[0] / 2);
+      // Repeat, because some nodes give up on the responses of an election after a random time.
+      for (let round = 0; round < lateVoteRounds; round += 1) {
+        let first: number | undefined;
+        harness.peers.deliveryFilter = (to, call) => {
+          if (!isVoteRequest(call)) return 'delivered';
+          first ??= call.term;
+          return call.term === first && (to === 'n2' || to === 'n3') ? 'held' : 'lost';
+        };
+        const term = await harness.time.until('n1 starts an election', () => first, {
+          requiredBy: () => 'voters-campaign',
+        });
+        await waitForElection(harness, term);
+        harness.peers.release();
+        await harness.time.wait(harness.settings.electionMs[0] / 2);
+      }
       harness.peers.deliveryFilter = allDelivered;
       await harness.electNode();
     },

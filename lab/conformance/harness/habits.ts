@@ -12,6 +12,8 @@ import type { NodeHabits } from './profile.ts';
 const timeoutsMeasured = 7;
 /** A node with other timeouts hits the configured range now and then, but rarely this often. */
 const timeoutsInRange = 3;
+/** Scheduling and disk writes make a timeout look up to this much longer than it is. */
+const delayFactor = 1.2;
 
 /**
  * Returns the shortest and the longest election timeout that the node was seen to use, or undefined if the node
@@ -27,7 +29,8 @@ export async function ownElectionTimeouts(harness: Harness): Promise<NodeHabits[
     const startMs = harness.time.nowMs;
     ({ term } = await waitForElection(harness, term));
     measuredMs.push(Math.round(harness.time.nowMs - startMs));
-    if (measuredMs.filter((ms) => ms >= min && ms <= max).length >= timeoutsInRange) return undefined;
+    if (measuredMs.filter((ms) => ms >= min && ms <= delayFactor * max).length >= timeoutsInRange)
+      return undefined;
   }
   const [shortest, longest] = [Math.min(...measuredMs), Math.max(...measuredMs)];
   // Load on the machine delays messages, which scatters the measurements to both sides of the range.

@@ -68,6 +68,8 @@ export class Harness implements AsyncDisposable {
   mayExit = false;
   /** Whether the node is allowed to ignore its peers, because it was removed from the cluster. */
   isRemoved = false;
+  /** Whether a scenario has sent a commit index beyond the entries that the node was known to have. */
+  hasSentCommitBeyondEntries = false;
   /** The number of the running step, counted from 1. A handwritten test case is a single step. */
   stepNumber = 1;
   #leader: FakeLeader | undefined;

@@ -68,9 +68,8 @@ function dependsOnTimeouts(result: Result): boolean {
   );
 }
 
-/** Only the fake leaders of scenarios send such a commit index. The one test case that does has `doesHarm`. */
-function dependsOnLeaderCommit({ outcome, testCase }: Result): boolean {
-  return outcome === 'failed' && testCase.profile?.supply !== undefined;
+function dependsOnLeaderCommit(result: Result): boolean {
+  return result.outcome === 'failed' && result.hasSentCommitBeyondEntries === true;
 }
 
 /** Returns whether the test case ran without adapting to a habit that is now known, and that matters to it. */

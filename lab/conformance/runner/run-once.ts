@@ -107,7 +107,7 @@ function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {
 function failure<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   error: ViolationError,
-  { stepNumber, judge }: Harness,
+  { stepNumber, judge, hasSentCommitBeyondEntries }: Harness,
   ownResult: PassedOrSkipped | undefined,
 ): TestOutcome<Rule> {
   const { violation } = error;
@@ -125,6 +125,7 @@ function failure<Rule extends CheckName>(
     stepsRun: stepNumber,
     ...(violation.rule === 'runs-on' && { isCrash: true }),
     ...(judge.messages.incarnation > 1 && { hasRestarted: true }),
+    ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
     ...(isHint && { isHint }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };

@@ -31,6 +31,8 @@ interface Failed<Rule> {
   readonly isTimingIndependent: boolean;
   /** Set if the test case had no witness. The result's `testCase` is then marked as advice. */
   readonly isHint?: true;
+  /** Set if a scenario sent the node a commit index that some correct nodes do not expect (`NodeHabits`). */
+  readonly hasSentCommitBeyondEntries?: true;
   /**
    * How many steps had been started when the violation occurred. If it occurred in the final checks after the
    * last step, the value is the number of steps plus one.

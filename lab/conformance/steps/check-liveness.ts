@@ -6,7 +6,7 @@ import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, logEndIn } from '../harness/calls.ts';
 import { unsupported } from '../harness/members.ts';
-import { Inconclusive, violation } from '../harness/outcome.ts';
+import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/cluster-client.ts';
@@ -23,6 +23,8 @@ const staleCandidatesMax = 2;
 const heartbeatsAwaited = 3;
 /** The liveness check ends with a membership change that adds n6 as a voter, or removes n6 if it is one. */
 const newNode = 'n6';
+/** A node that rejects every possible request in this many terms is stuck, however loaded the machine is. */
+const rejectingTerms = 4;
 
 export async function checkLiveness(executor: StepExecutor): Promise<void> {
   const { harness, peers, elections, clients } = executor;
@@ -111,19 +113,19 @@ async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promi
   const laggards = harness.peers.voters.filter((peer) => !hasLatestLog(harness, peer));
   for (const peer of laggards.slice(0, staleCandidatesMax)) await peers.requestVote({ do: 'ask', peer });
   await electAnyone(peers);
+  // The new entry matters: a node that has committed the whole log may reject every other request.
   await peers.append(['z'], 'all');
-  await mustSucceed(harness, 'takes-entries', 'an acknowledgement of all entries of its leader', async () => {
+  const entry = `entry ${peers.leader?.lastIndex ?? harness.peers.latestLog.last.index}`;
+  const { rejectedCatchUps } = peers;
+  const isReplicated = async (): Promise<boolean> => {
     if (peers.leader === undefined) await electAnyone(peers);
-    else if (!peers.leader.isReplicated) await peers.append([], 'all');
     // If no peer can be elected, the node has the newest log and there is nothing to replicate.
-    if (peers.leader === undefined || peers.leader.isReplicated) return true;
-    // A node that has committed the whole log may acknowledge nothing but a new entry.
-    const { lastIndex } = peers.leader;
-    if (lastIndex > harness.judge.index.commits.highestIndex) return false;
-    await peers.append(['z'], 'all');
-    // If all recorded writes are used up, the peers cannot try that, so the node is not blamed.
-    return peers.replicator?.leader.lastIndex === lastIndex || peers.replicator?.leader.isReplicated === true;
-  });
+    if (peers.leader === undefined) return true;
+    if (!peers.leader.isReplicated) await peers.append([], 'all');
+    return peers.replicator?.leader.isReplicated === true;
+  };
+  const isRejecting = (): boolean => peers.rejectedCatchUps - rejectedCatchUps >= rejectingTerms;
+  await mustSucceed(harness, 'takes-entries', `an acknowledgement of ${entry}`, isReplicated, isRejecting);
   // Read while the node is a follower, because it may serve reads itself, with a read index from its leader.
   for (const key of keys) await clients.read({ key });
 }
@@ -163,19 +165,23 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
 /**
  * Repeats `attempt` until it succeeds. If the liveness timeout expires first, the node has violated `rule`.
  * On an overloaded machine, the timeout makes the result inconclusive instead.
+ * @param isUnrelatedToLoad returns whether the node's responses rule out overload as the cause
  */
 async function mustSucceed(
   { time }: Harness,
   rule: RaftRuleName,
   expected: string,
   attempt: () => Promise<boolean>,
+  isUnrelatedToLoad = (): boolean => false,
 ): Promise<void> {
   const { timeout } = await time.retry(attempt, (isDone) => isDone);
   if (timeout === undefined) return;
   const seen = `did not happen within ${time.livenessTimeoutMs} ms, although all nodes were connected`;
+  const message = `n1 was required to produce ${expected}, but that ${seen}`;
+  if (isUnrelatedToLoad()) throw provenViolation({ timedOut: timeout }, expected, message, rule);
   throw time.wasOverloaded
     ? new Inconclusive(expected, `it ${seen}`)
-    : violation({ timedOut: timeout }, expected, `${expected} was required of n1, but ${seen}`, rule);
+    : violation({ timedOut: timeout }, expected, message, rule);
 }
 
 /** Asserts that the node, as leader, replicates its log to all voters. */

@@ -18,7 +18,7 @@ import { isVoterIn, voterConfigOf } from './configurations.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import { findLostEntry } from '../harness/log-end.ts';
 import { errorFor } from '../harness/outcome.ts';
-import { Replicator } from './replicator.ts';
+import { Replicator, withSafeCommitIndex } from './replicator.ts';
 import { StalledDisk } from './stalled-disk.ts';
 import type { Receivers, StepOf } from './steps.ts';
 
@@ -63,6 +63,8 @@ export class CorrectPeers {
   connected: ReadonlySet<NodeId>;
   /** The previous fake leader, which may not know yet that it was deposed. */
   formerLeader: FakeLeader | undefined;
+  /** How often the node has rejected every request with which a leader could bring it up to date. */
+  rejectedCatchUps = 0;
   readonly disk: StalledDisk;
   readonly #fakes: FakePeers;
   readonly #commits = new Commits(0);
@@ -109,9 +111,11 @@ export class CorrectPeers {
   }
 
   async call(...args: Parameters<FakePeers['call']>): Promise<RpcResponse | undefined> {
-    const [from, call] = args;
+    const [from, call, ...options] = args;
     this.#commits.add(from, call);
-    const response = await this.#fakes.call(...args);
+    const matchIndex = this.leader?.term === call.term ? this.leader.matchIndex : 0;
+    const request = withSafeCommitIndex(this.harness, call, matchIndex);
+    const response = await this.#fakes.call(from, request, ...options);
     // If the node responds with a later term than the one it led, it has stepped down and its lease has
     // ended.
     if ((response?.term ?? 0) > this.#nodeLeadership.term) this.#nodeLeadership.lastContactMs = -Infinity;
@@ -275,12 +279,13 @@ export class CorrectPeers {
   }
 
   /**
-   * A node that rejects every request after an entry that it has acknowledged may have lost that entry. The
-   * leader then steps down, so that the node starts an election. Its vote request shows whether it has.
+   * A node that rejects every request may have lost an entry. The leader then steps down, so that the node
+   * starts an election, and its vote request shows whether it has. The next leader tries again in a new term.
    */
   async #catchUp(replicator: Replicator): Promise<void> {
     const { leader } = replicator;
-    if ((await replicator.catchUp()) !== 'rejected' || leader.matchIndex === 0) return;
+    if ((await replicator.catchUp()) !== 'rejected') return;
+    this.rejectedCatchUps += 1;
     this.stepDown(leader, leader.term);
     await findLostEntry(this.harness);
   }

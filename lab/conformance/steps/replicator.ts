@@ -2,9 +2,9 @@
  * Log replication by a `FakeLeader` that does not know the node's log. The leader sends its entries from one
  * starting point after another, and then its snapshot, until the node accepts a request.
  */
-import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
+import type { RpcResponse, AppendEntries, Call } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { lastIndexIn } from '../harness/calls.ts';
+import { isAppend, lastIndexIn } from '../harness/calls.ts';
 import { FakeLeader } from '../harness/fake-leader.ts';
 import type { Harness } from '../harness/harness.ts';
 import { startingPoints } from '../harness/starting-points.ts';
@@ -133,14 +133,25 @@ export class Replicator {
 }
 
 /**
+ * Returns the request as it may be sent to this node. A commit index beyond the entries that the node is known
+ * to have is legal, but it is lowered for a node whose own leaders never send one.
+ */
+export function withSafeCommitIndex(harness: Harness, request: Call, matchIndex: number): Call {
+  if (!isAppend(request)) return request;
+  const known = Math.max(matchIndex, request.entries.length > 0 ? lastIndexIn(request) : 0);
+  if (request.leaderCommit <= known) return request;
+  if (harness.habits.trustsLeaderCommit === true) return { ...request, leaderCommit: known };
+  harness.hasSentCommitBeyondEntries = true;
+  return request;
+}
+
+/**
  * Sends one heartbeat unless the leader is partitioned from the node. The leader steps down if it sees a
  * later term.
  */
 export async function sendHeartbeat(peers: ReplicationContext, leader: FakeLeader): Promise<void> {
   if (!peers.isConnected(leader.name)) return;
   const { matchIndex, commitIndex } = leader;
-  const commit =
-    peers.harness.habits.trustsLeaderCommit === true ? Math.min(commitIndex, matchIndex) : commitIndex;
-  const response = await leader.send(matchIndex, matchIndex, commit, true);
+  const response = await leader.send(matchIndex, matchIndex, commitIndex, true);
   if (response !== undefined && response.term > leader.term) peers.stepDown(leader, response.term);
 }

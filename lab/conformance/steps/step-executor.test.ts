@@ -3,6 +3,7 @@
  * pass every sequence of steps.
  */
 import { expect, test } from '@jest/globals';
+import { rewriteIncoming } from '@raft-lab/node/mutants/interceptors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
@@ -34,7 +35,7 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   ['applies-last-only', 'answers', [write('all', 2)]],
   [
     'never-truncates',
-    'leader-completeness',
+    'log-matching',
     [
       { do: 'connect', to: ['n2'] },
       write('none'),
@@ -179,6 +180,20 @@ async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<
 test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
   expect(await run(steps, mutant)).toMatchObject({ outcome: 'failed', rule });
   expect(await run(steps)).toMatchObject({ outcome: 'passed' });
+});
+
+test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
+  const steps: Step[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
+  const parts = rewriteIncoming((message, { status }) =>
+    message.kind === 'append' && message.entries.length > 0 && message.previous.index < status.lastLogIndex
+      ? { ...message, previous: { ...message.previous, term: message.term + 1 } }
+      : message,
+  );
+  await using runner = new TestRunner({
+    open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts } }),
+  });
+  const result = await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
+  expect(result).toMatchObject({ outcome: 'failed', rule: 'takes-entries' });
 });
 
 test('the transcript ends with the stale read', async () => {
