@@ -39,16 +39,17 @@ test('a cluster bootstraps, and the capture has no gap after a compressed snapsh
     return Promise.resolve();
   }));
 
-test('a single node votes, and sends and installs compressed snapshots', () =>
-  retryTest(attemptsMax, () => {
-    const cases = ['one-vote', 'lagging-follower-brought-back', 'installed-state-survives-restart'];
-    expect(runLab('rules', ...compressing, '--only', cases.join())).toMatchObject({ status: 0 });
-    const { answers } = JSON.parse(readFileSync(join(store, 'rules.json'), 'utf8')) as {
-      readonly answers: readonly { readonly outcome: string }[];
-    };
-    expect(answers.map(({ outcome }) => outcome)).toEqual(cases.map(() => 'kept'));
-    return Promise.resolve();
-  }));
+test.each(['one-vote', 'lagging-follower-brought-back', 'installed-state-survives-restart'])(
+  'a single node with compressed snapshots passes %s',
+  (name) =>
+    retryTest(attemptsMax, () => {
+      expect(runLab('rules', ...compressing, '--only', name)).toMatchObject({ status: 0 });
+      expect(JSON.parse(readFileSync(join(store, 'rules.json'), 'utf8'))).toMatchObject({
+        answers: [{ name, outcome: 'kept' }],
+      });
+      return Promise.resolve();
+    }),
+);
 
 test('a forwarded write is applied twice, as docs/found.md says', () =>
   retryTest(attemptsMax, () => {
