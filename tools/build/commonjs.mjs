@@ -28,6 +28,9 @@ export async function buildCommonJs(root, manifest, libraries) {
   const out = join(dist, 'commonjs');
   const declarations = Object.values(manifest.exports).map(({ types }) => join(root, types));
   copyDeclarations(declarations, dist, out);
+  // The declarations also import this package, which has only ES modules.
+  const workloads = join(root, 'workloads/dist');
+  copyDeclarations([join(workloads, 'index.d.ts')], workloads, join(out, 'node_modules/@raft-lab/workloads'));
   writeFileSync(join(out, 'package.json'), '{ "type": "commonjs" }\n');
 
   // All entry points share one bundle, so that they share classes and state. Each is loaded on first use,
@@ -62,10 +65,10 @@ export async function buildCommonJs(root, manifest, libraries) {
  * Copies the declarations of the entry points, and those that they import. TypeScript takes a declaration file's
  * module format from the nearest package.json, so it cannot use the originals.
  */
-function copyDeclarations(entries, dist, out) {
+function copyDeclarations(entries, from, to) {
   const files = new Set(entries);
   for (const file of files) {
-    cpSync(file, join(out, relative(dist, file)));
+    cpSync(file, join(to, relative(from, file)));
     for (const [, path] of readFileSync(file, 'utf8').matchAll(
       /\b(?:from |import[ (])['"](\.[^'"]+)\.ts['"]/g,
     ))
