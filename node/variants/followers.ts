@@ -139,7 +139,14 @@ export const followers: Variants = {
     // The follower's rule is safe only because no leader sends a commit index beyond the matching entries.
     hooks: (state) => ({
       step(input, next) {
-        next(input);
+        const append = currentAppend(state, input);
+        if (append === undefined || append.message.entries.length === 0) next(input);
+        else {
+          // An append with entries is handled as usual, because the simulator's network may cut off its end.
+          const { previous, entries, commit } = append.message;
+          const message = { ...append.message, commit: Math.min(commit, previous.index + entries.length) };
+          next({ kind: 'message', from: append.from, message });
+        }
         if (state.role.kind === 'follower') state.role.verified = Math.max(state.role.verified, state.commit);
       },
       send({ to, message }) {

@@ -2,9 +2,11 @@
 import { expect, test } from '@jest/globals';
 import { votersOnly } from '../core/configuration.ts';
 import type { Entry } from '../core/entry.ts';
+import type { Message } from '../core/messages.ts';
 import { compose } from '../mutants/mutant.ts';
 import { encodeCommand } from '../registers/command.ts';
 import { referenceComposition, type Composition } from '../runtime/composition.ts';
+import type { Core } from '../runtime/driver.ts';
 import { combine, variants, withNeeded } from './variants.ts';
 
 const nodeWith = (...names: string[]): Composition => compose(combine(names), referenceComposition);
@@ -19,29 +21,55 @@ test('a variant brings the variants that it needs, and the order of the names do
   expect(withNeeded(Object.keys(variants).toReversed())).toEqual(Object.keys(variants));
 });
 
+const start = { index: 0, term: 0 };
+const configuration = votersOnly(['n1', 'n2', 'n3']);
+
+/** Returns a follower in term 3 with two uncommitted entries, after it has received a message from n2. */
+function followerAfter({ createRaft, rules }: Composition, message: Message): Core {
+  const entries = [1, 2].map((index): Entry => ({ index, term: 3, payload: { kind: 'no-op' } }));
+  const raft = createRaft({
+    ...{ id: 'n1', incarnation: 1, keptEntries: 0, rules, random: () => 0 },
+    timing: { heartbeatTicks: 1, electionTicksMin: 5, electionTicksMax: 10, catchUpTicks: 10 },
+    recovered: {
+      hardState: { term: 3, votedFor: null, commit: 0 },
+      base: start,
+      entries,
+      configuration,
+      snapshot: null,
+    },
+  });
+  raft.step({ kind: 'message', from: 'n2', message });
+  return raft;
+}
+
+test('fixed-timeouts ignores the configured timeouts', () => {
+  const configured = {
+    heartbeatMs: 100,
+    electionMs: [1_000, 2_000],
+    snapshotEntries: 5,
+    leaseReads: false,
+  } as const;
+  expect(nodeWith().tune?.(configured)).toEqual(configured);
+  expect(nodeWith('fixed-timeouts').tune?.(configured)).toEqual({
+    ...configured,
+    heartbeatMs: 50,
+    electionMs: [150, 300],
+  });
+});
+
 test('term-zero-is-local follows a leader of term 0, which the reference node refuses', () => {
-  const leaderAfterHeartbeat = ({ createRaft, rules }: Composition): string | null => {
-    const start = { index: 0, term: 0 };
-    const raft = createRaft({
-      ...{ id: 'n1', incarnation: 1, keptEntries: 0, rules, random: () => 0 },
-      timing: { heartbeatTicks: 1, electionTicksMin: 5, electionTicksMax: 10, catchUpTicks: 10 },
-      recovered: {
-        hardState: { term: 3, votedFor: null, commit: 0 },
-        base: start,
-        entries: [],
-        configuration: votersOnly(['n1', 'n2', 'n3']),
-        snapshot: null,
-      },
-    });
-    raft.step({
-      kind: 'message',
-      from: 'n2',
-      message: { kind: 'heartbeat', term: 0, round: 1, commit: 0, sent: start },
-    });
-    return raft.status.leader;
-  };
-  expect(leaderAfterHeartbeat(nodeWith())).toBeNull();
-  expect(leaderAfterHeartbeat(nodeWith('term-zero-is-local'))).toBe('n2');
+  const heartbeat = { kind: 'heartbeat', term: 0, round: 1, commit: 0, sent: start } as const;
+  expect(followerAfter(nodeWith(), heartbeat).status.leader).toBeNull();
+  expect(followerAfter(nodeWith('term-zero-is-local'), heartbeat).status.leader).toBe('n2');
+});
+
+test('installs-redundant-snapshots installs a snapshot of a prefix of its log', () => {
+  const snapshot = { base: { index: 1, term: 3 }, configuration, data: new Uint8Array(1) };
+  const chunk = { kind: 'snapshot-chunk', term: 3, ...snapshot, offset: 0, isLast: true } as const;
+  expect(followerAfter(nodeWith(), chunk).takeEffects().install).toBeNull();
+  expect(followerAfter(nodeWith('installs-redundant-snapshots'), chunk).takeEffects().install).toEqual(
+    snapshot,
+  );
 });
 
 test('drops-duplicate-commands skips a repeated command, even after a snapshot', () => {
