@@ -69,8 +69,8 @@ variants: $(RUNTIME) ## check in virtual time that the conformance tests fail no
 	@$(RAFT_LAB) sim --variants --seeds $(or $(COMBINATIONS),2000) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 
 .PHONY: correct-nodes right-nodes
-correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= COMBINATIONS= FIRST_SEED= RESUME=1
-	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
+	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
 
 .PHONY: mine

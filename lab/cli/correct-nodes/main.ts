@@ -9,6 +9,9 @@ import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { casesOf } from '../../sim/campaign/variant-campaign.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
@@ -35,6 +38,8 @@ interface CorrectNode {
   readonly cmd?: string;
   readonly course?: string;
   readonly variant?: string;
+  /** All test cases by default. */
+  readonly cases?: readonly TestCase[];
 }
 
 const root = join(import.meta.dirname, '../../..');
@@ -53,13 +58,17 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '10' },
     combinations: { type: 'string', default: '20' },
     'first-seed': { type: 'string', default: '1' },
+    sample: { type: 'string' },
     resume: { type: 'boolean', default: false },
   },
 });
 const rounds = Number(values.rounds);
 const combinations = Array.from({ length: Number(values.combinations) }, (_, at) => {
-  const variant = randomVariants(Number(values['first-seed']) + at).join(',');
-  return { name: `variants ${variant}`, variant, rounds: 1 };
+  const seed = Number(values['first-seed']) + at;
+  const variant = randomVariants(seed).join(',');
+  const caseNames = casesOf(seed, { sample: Number(values.sample ?? Infinity) });
+  const cases = allCases.filter(({ name }) => caseNames.includes(name));
+  return { name: `variants ${variant}`, variant, cases, rounds: 1 };
 });
 const nodes = [
   { name: 'reference', rounds: 3 * rounds },
@@ -93,7 +102,7 @@ const failed = allRounds.filter(({ falsePositive }) => falsePositive !== '');
 logLine(`${allRounds.length} rounds, ${failed.length} with a false positive. The results are in ${file}`);
 process.exitCode = failed.length > 0 ? 1 : 0;
 
-async function runRound({ name, ...choice }: CorrectNode, round: number): Promise<Round> {
+async function runRound({ name, cases, ...choice }: CorrectNode, round: number): Promise<Round> {
   const node = await chooseNode({ cluster: 'process', ...choice }, logLine);
   const loops = Array.from({ length: round % 2 === 0 ? busyLoops : 0 }, () =>
     spawn(process.execPath, ['-e', busyLoop]),
@@ -101,7 +110,7 @@ async function runRound({ name, ...choice }: CorrectNode, round: number): Promis
   const began = performance.now();
   const results: TestResult[] = [];
   try {
-    for await (const result of testNode({ ...node, env: {} }, { signal: interrupt.signal }))
+    for await (const result of testNode({ ...node, env: {} }, { cases, signal: interrupt.signal }))
       results.push(result);
   } finally {
     for (const loop of loops) loop.kill('SIGKILL');
