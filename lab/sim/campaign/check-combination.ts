@@ -135,7 +135,7 @@ function summarize(result: TestResult<CheckName>): CaseResult {
   return {
     testCase,
     outcome: isAdvice === true ? 'hint' : 'failed',
-    rule: result.rule ?? '',
+    rule: result.rule,
     seen: result.seen,
   };
 }
