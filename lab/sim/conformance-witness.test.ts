@@ -11,7 +11,7 @@ import type { Receivers, Step } from '../conformance/steps/steps.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { withVariants } from './changed-node.ts';
 import { runCasesInVirtualTime, simulatedSingleNode } from './conformance.ts';
-import { courseBugs, forgettingOwnVote, mistakesCommands } from './testdata/course-bugs.ts';
+import { courseBugs, forgettingOwnVote, confusesCommands } from './testdata/course-bugs.ts';
 
 type Node = Partial<ReturnType<typeof withVariants>>;
 
@@ -65,7 +65,7 @@ test('no fake peer leads in term 0, even if the node ignores a vote request of t
 });
 
 test('a node is not blamed for taking a replayed command for its own', async () => {
-  const parts = mistakesCommands((applied, own) => applied.incarnation !== own.incarnation);
+  const parts = confusesCommands((applied, own) => applied.incarnation !== own.incarnation);
   const names = ['replaced-write-not-acknowledged', 'works-after-lost-leadership'];
   expect(await verdicts({ parts }, ...names)).toEqual(all('passed', names));
 });
@@ -93,7 +93,7 @@ describe('a node with its own election timeouts', () => {
     expect(await verdicts(faulty, name)).toEqual({ [name]: 'one-vote-a-term' });
   });
 
-  test('is told the range that an inconclusive test case asks for', async () => {
+  test('learns from an inconclusive result which range the test case asks for', async () => {
     const cases = allCases.slice(0, 1).map((testCase): typeof testCase => ({
       ...testCase,
       run: ({ time }) => time.until('nothing', () => undefined, { withinMs: 1 }),

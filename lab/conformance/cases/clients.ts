@@ -62,7 +62,7 @@ export const clients: CaseDefinitions = {
       const outcome = await write;
       if (outcome.type === 'fail')
         throw violation(
-          { toldClient: outcome },
+          { outcome },
           '"maybe", because the new leader n2 has the write in its log',
           `n1 responded with ${outcome.error}, which guarantees that the write never takes effect`,
         );
@@ -151,7 +151,7 @@ export const clients: CaseDefinitions = {
         const { outcome, swapped: again } = await swap(from, request);
         if (again !== first)
           throw violation(
-            { toldClient: outcome },
+            { outcome },
             `"swapped": ${first}, as in the first response`,
             `n1 returned "swapped": ${again}`,
           );

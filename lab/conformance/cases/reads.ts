@@ -49,7 +49,7 @@ async function mustNotReadStale(
   const value = valueIn(outcome);
   if (isDefinite(outcome) && value !== undefined && earlier.includes(value))
     throw violation(
-      { toldClient: outcome },
+      { outcome },
       'the value "two", or no value at all',
       `n1 returned ${JSON.stringify(value)} ${why}`,
     );
@@ -182,7 +182,7 @@ export const reads: CaseDefinitions = {
       const last = outcomes.at(-1);
       if (last?.type === 'ok' && valueIn(last) !== 'two')
         throw violation(
-          { toldClient: last },
+          { outcome: last },
           'x = "two", which was written before the read',
           `n1 responded with ${describeOutcome(last)}`,
         );

@@ -52,12 +52,7 @@ export function notAccept(response: RpcResponse | undefined, index: number, why:
 /** Asserts that a client write was not acknowledged. */
 export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?: RaftRuleName): void {
   if (outcome?.type === 'ok')
-    throw violation(
-      { toldClient: outcome },
-      'no acknowledgement yet',
-      `the write was acknowledged ${why}`,
-      rule,
-    );
+    throw violation({ outcome }, 'no acknowledgement yet', `the write was acknowledged ${why}`, rule);
 }
 
 /**
@@ -130,11 +125,7 @@ export async function readValue(
   if (harness.replayed.mayBeDropped(key))
     throw notApplicable(`n1 may have dropped a replayed write to ${key} as a duplicate`);
   const show = (text: string | null): string => JSON.stringify(text?.slice(0, valueShown) ?? null);
-  throw violation(
-    { toldClient: result },
-    `${key} = ${show(value)}, ${why}`,
-    `n1 returned ${show(valueRead)}`,
-  );
+  throw violation({ outcome: result }, `${key} = ${show(value)}, ${why}`, `n1 returned ${show(valueRead)}`);
 }
 
 /** Stops the fake leader, and asserts that the node's next vote request shows a log that contains `entry`. */

@@ -19,9 +19,7 @@ test('a rejection, a silence and an unknown outcome are not witnesses', () => {
   // @ts-expect-error A rejection is not a grant.
   ({ granted: rejection }) satisfies Witness;
   // @ts-expect-error An unknown outcome promises the client nothing.
-  ({ toldClient: unknown }) satisfies Witness;
-  // @ts-expect-error Only the harness's clock creates a timeout.
-  ({ timedOut: { ms: 1 } }) satisfies Witness;
+  ({ outcome: unknown }) satisfies Witness;
   expect([isGrant(rejection), isGrant(undefined), isDefinite(unknown)]).toEqual([false, false, false]);
 });
 

@@ -42,7 +42,8 @@ export type Witness =
   /** An RPC that the node sent. */
   | { readonly sent: Call }
   | { readonly granted: Grant }
-  | { readonly toldClient: DefiniteOutcome }
+  /** The node's response to a client. */
+  | { readonly outcome: DefiniteOutcome }
   /** Why the responses to clients fit no sequential execution. */
   | { readonly clientHistory: string }
   /** The configuration that the node reported as its own. */

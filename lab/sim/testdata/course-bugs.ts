@@ -63,10 +63,10 @@ class KeepsMatchUntilResponse extends ExtensibleRaft {
 
 /**
  * A service that responds to a waiting client when another command is applied at the index of its write.
- * @param isMistaken whether the service takes the `applied` command for the `own` one
+ * @param isConfused whether the service takes the `applied` command for the `own` one
  */
-export function mistakesCommands(isMistaken: (applied: Command, own: Command) => boolean): ChangeParts {
-  class MistakesCommands extends Raft {
+export function confusesCommands(isConfused: (applied: Command, own: Command) => boolean): ChangeParts {
+  class ConfusesCommands extends Raft {
     readonly #own = new Map<LogIndex, Command>();
 
     override step(input: Input, nowMs?: number): void {
@@ -83,12 +83,12 @@ export function mistakesCommands(isMistaken: (applied: Command, own: Command) =>
       const own = this.#own.get(entry.index);
       if (own === undefined || entry.payload.kind !== 'command') return entry;
       const applied = decodeCommand(entry.payload.command);
-      if (!isMistaken(applied, own)) return entry;
+      if (!isConfused(applied, own)) return entry;
       const command = encodeCommand({ ...applied, incarnation: own.incarnation, request: own.request });
       return { ...entry, payload: { kind: 'command', command } };
     }
   }
-  return withCore(MistakesCommands);
+  return withCore(ConfusesCommands);
 }
 
 /** Makes a node grant every vote while it is a follower, as if it had forgotten its vote for itself. */
@@ -123,6 +123,6 @@ export const courseBugs = {
   },
   /** Compares only the part of a command that names the process which created it. */
   'recognizes-commands-by-node': {
-    parts: mistakesCommands((applied, own) => applied.incarnation === own.incarnation),
+    parts: confusesCommands((applied, own) => applied.incarnation === own.incarnation),
   },
 } satisfies Mutations;
