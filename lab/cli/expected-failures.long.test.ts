@@ -1,22 +1,15 @@
 /** Expected failures from the command line and the test API, with real processes. */
 import { spawnSync } from 'node:child_process';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
 import { retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
-import {
-  brief,
-  folder,
-  latest,
-  main,
-  raftLab,
-  singleNodeCommand,
-  testSingleNode,
-} from './testdata/command-line.ts';
+import { folder, latest, main, raftLab, testSingleNode } from './testdata/command-line.ts';
 
 const file = 'expected-failures.yaml';
 const accept = ['--expected-failures', file];
@@ -68,34 +61,29 @@ test('a run continues after an expected violation, and check reaches the same re
 
 test('grade and drill ignore a file of expected failures in a submission', async () => {
   const cwd = await folder();
-  const submission = join(cwd, 'class/ada');
-  await mkdir(submission, { recursive: true });
-  const command = `env SINGLE_NODE_BUG=reads-are-stale ${singleNodeCommand}`;
-  const item = { name: 'quiet', points: 1, says: 'Serves.', plan: 'quiet.json', seeds: [1] };
-  const part = { name: 'serving', says: 'Serves.', judgedBy: ['linearizable'], items: [item] };
-  const workload = { name: 'registers', rate: 200, concurrency: 3, keys: 2 };
-  const files = {
-    'rubric.json': { version: 1, title: 'Small', parts: [part] },
-    'quiet.json': { nodes: ['n1'], durationMs: 2_000, workload },
-    'class/ada/raft-lab.json': { name: 'Ada', command },
+  const [mutant, name] = ['votes-for-any-log', 'newer-last-term-wins'];
+  const item = { name: 'votes', points: 1, says: 'Votes.', rules: [name] };
+  const rubric = {
+    version: 1,
+    title: 'Small',
+    parts: [{ name: 'election', says: 'Elects.', items: [item] }],
   };
-  for (const [name, content] of Object.entries(files))
-    await writeFile(join(cwd, name), JSON.stringify(content));
-  // Write the file with `test`, so that it lists exactly the failures that the graders will see.
-  const run = await raftLab(
-    ['test', '--cmd', command, ...brief, '--out', '../../store', ...update],
-    submission,
-  );
-  expect(run).toMatchObject({ stderr: expect.stringContaining(file) });
-  expect(await entriesIn(submission)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
+  await writeClass(cwd, { ada: { name: 'Ada', mutant } }, JSON.stringify(rubric));
+  const submission = join(cwd, 'class/ada');
+  await writeFile(join(submission, file), JSON.stringify([{ case: name, reason: 'Hard to fix.' }]));
+  const node = ['--mutant', mutant, '--cluster', 'process', '--out', '../../store'];
+  expect(await raftLab(['rules', ...node, '--only', name, ...accept], submission)).toMatchObject({
+    exitCode: 0,
+  });
 
-  const drill = ['drill', '--cmd', command, '--rubric', '../../rubric.json', '--out', '../../store'];
+  const drill = ['drill', ...node, '--rubric', '../../rubric.yaml'];
   expect(await raftLab(drill, submission)).toMatchObject({ exitCode: 1 });
   expect(await raftLab([...drill, ...accept], submission)).toMatchObject({ exitCode: 64 });
-  const grade = ['grade', 'class', '--rubric', 'rubric.json', '--cluster', 'process'];
+  const grade = ['grade', 'class', '--rubric', 'rubric.yaml', '--cluster', 'process'];
   const env = { ...process.env, XDG_STATE_HOME: cwd };
   spawnSync(process.execPath, ['--conditions=raft-lab:source', main, ...grade], { cwd, env });
-  const page = await readFile(join(cwd, 'grades/submissions/ada/results.json'), 'utf8');
-  expect(JSON.parse(page)).toMatchObject({ score: 0 });
-  expect(page).toContain('linearizable');
+  expect(JSON.parse(await readFile(join(cwd, 'grades/submissions/ada/results.json'), 'utf8'))).toMatchObject({
+    score: 0,
+    tests: [{ status: 'failed', output: expect.stringContaining(name) }],
+  });
 });
