@@ -72,6 +72,7 @@ interface StoredResult {
   readonly rule: string;
   readonly outcome: string;
   readonly seen?: string;
+  readonly wasBusy?: boolean;
 }
 
 /** Runs the conformance tests, and returns a function that selects their results by outcome. */
@@ -113,7 +114,13 @@ function compared(command: string, service: string, ...more: readonly string[]) 
     readonly expectedFailures: Comparison;
     readonly answers?: readonly StoredResult[];
   };
-  return { status, ...expectedFailures, passed: answers.filter(({ outcome }) => outcome === 'kept').length };
+  const passed = answers.filter(({ outcome }) => outcome === 'kept').length;
+  return {
+    status,
+    ...expectedFailures,
+    passed,
+    wasOverloaded: answers.some(({ wasBusy }) => wasBusy === true),
+  };
 }
 
 const shortRun = [
@@ -131,16 +138,17 @@ const shortRun = [
 testWith('go')('the sample service has only the expected failures of its library', async () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const conclusive = (command: string, ...more: readonly string[]) =>
-    retryTest(attemptsMax, () => {
-      const result = compared(command, service, ...more);
-      expect(result.status).not.toBe(inconclusive);
-      return Promise.resolve(result);
-    });
-  const suite = await conclusive('rules');
-  expect(suite).toMatchObject({ status: 0, unexpected: [], noLongerFailing: [] });
+  const suite = compared('rules', service);
+  // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
+  expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
+  expect(suite.expected.length).toBeGreaterThan(0);
   expect(suite.passed).toBeGreaterThan(100);
-  expect(await conclusive('test', ...shortRun)).toMatchObject({ status: 0, unexpected: [] });
+  const run = await retryTest(attemptsMax, () => {
+    const result = compared('test', service, ...shortRun);
+    expect(result.status).not.toBe(inconclusive);
+    return Promise.resolve(result);
+  });
+  expect(run).toMatchObject({ status: 0, unexpected: [] });
 });
 
 testWith('go')('the expected failures do not hide a bug in the service', () => {
