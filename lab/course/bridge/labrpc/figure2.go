@@ -63,7 +63,7 @@ var figure2 = map[string][]fieldSpec{
 }
 
 const (
-	ownTerm    = `^(curr?|current|my|now|new|reply|resp|response|follower|receiver|peer|server|node)?t(er|re)m$`
+	ownTerm    = `^(curr?|current|my|now|new|reply|resp|response|follower|receiver|peer|server|node|voter|own|local|self|ret)?t(er|re)m(id|no|num|number)?$`
 	yes        = `^(is)?(succ|ok$|accept|agree)`
 	onlyByHint = `^ ` // matches no name
 )

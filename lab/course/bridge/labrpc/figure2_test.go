@@ -124,6 +124,16 @@ func TestRejectedIsNotMappedToSuccess(t *testing.T) {
 	}
 }
 
+func TestTheTermOfAReplyIsToldFromAConflictTerm(t *testing.T) {
+	type Reply struct {
+		ConflictTermId, TermId int
+		OK                     bool
+	}
+	if shape := readShape(reflect.TypeOf(Reply{}), "AppendEntries response"); len(shape.gaps) > 0 || shape.fields["term"].name != "Reply.TermId" {
+		t.Errorf("got %v", shape)
+	}
+}
+
 type Header struct{ Term, LeaderId int }
 
 type SnapshotArgs struct {
