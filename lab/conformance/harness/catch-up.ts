@@ -5,7 +5,7 @@
 import { showsLeader } from './calls.ts';
 import { fillerWrite } from './commands.ts';
 import { findLostEntry, requireEntry } from './log-end.ts';
-import { ignoreTestEnd, Inconclusive } from './outcome.ts';
+import { Inconclusive } from './outcome.ts';
 import type { FakePeers, HarnessContext } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
 import { startingPoints } from './starting-points.ts';
@@ -81,7 +81,6 @@ async function advance({ time, judge }: Context, leader: Leader): Promise<boolea
   const lowest = Math.max(matchIndex, log.base.index);
   for (const previous of startingPoints(lowest, lastIndex - 1, [lowest, judge.index.commits.highestIndex])) {
     const sending = leader.sendBatch(previous);
-    sending.catch(ignoreTestEnd);
     const response = await (previous === lowest ? sending : time.within(sending, attemptMs));
     judge.throwIfViolated();
     if (response !== undefined && response.term > term)

@@ -1,8 +1,10 @@
 /** A test case cannot fail a node without a witness. */
 import { expect, test } from '@jest/globals';
 import { sourcesOf } from '../../check/invariants/testdata/deciders.ts';
+import { Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { exitCodeOf } from '../runner/suite-result.ts';
+import { carriesEntries } from './calls.ts';
 import * as must from './must.ts';
 import { hint, Inconclusive } from './outcome.ts';
 import type { TestCase } from './test-case.ts';
@@ -28,6 +30,16 @@ test('no other code creates the errors and timeouts that stand for a witness', (
     sourcesOf('conformance/**/*.ts').flatMap(({ file, text }) => (pattern.test(text) ? file : []));
   expect(filesWith(/new (?:ViolationError|CaseViolation)\(/)).toEqual(['conformance/harness/outcome.ts']);
   expect(filesWith(/new Timeout\(/)).toEqual(['conformance/harness/time.ts']);
+});
+
+test('entries that the peer protocol cannot express skip the test case', async () => {
+  const run: TestCase['run'] = async (harness) => {
+    const call = harness.peers.call.bind(harness.peers);
+    harness.peers.call = (...args) =>
+      carriesEntries(args[1]) ? Promise.reject(new Untranslatable('joint-change', '')) : call(...args);
+    await harness.lead('n2').write('x', 'one').replicate();
+  };
+  expect(await exitCodeWith(run)).toBe(3);
 });
 
 test('a hint does not fail the suite', async () => {
