@@ -124,7 +124,7 @@ func TestRejectedIsNotMappedToSuccess(t *testing.T) {
 	}
 }
 
-func TestTheTermOfAReplyIsToldFromAConflictTerm(t *testing.T) {
+func TestAConflictTermIsNotTheTermOfAReply(t *testing.T) {
 	type Reply struct {
 		ConflictTermId, TermId int
 		OK                     bool
