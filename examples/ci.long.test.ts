@@ -10,7 +10,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
-import { failedPropertiesIn, run, runConclusively, succeed } from '../lab/cli/testdata/user-shell.ts';
+import {
+  failedPropertiesIn,
+  run,
+  runConclusively,
+  runUntilFailure,
+  succeed,
+} from '../lab/cli/testdata/user-shell.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
 
@@ -46,7 +52,7 @@ describe.each(runners)('the example for %s', (runner) => {
 
   test('fails with stale reads, and prints the path of the report', async () => {
     const env = { RAFT_LAB_MUTANT: 'stale-reads' };
-    expect(await runConclusively(() => run('npm test', { cwd, env }))).toEqual({
+    expect(await runUntilFailure(() => run('npm test', { cwd, env }))).toEqual({
       status: 1,
       output: expect.stringMatching(/store\/\S+\/report\.html/),
     });

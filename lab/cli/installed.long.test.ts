@@ -19,7 +19,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../docs/testing/markdown.ts';
 import { retryTest } from '../support/testing/retry-test.ts';
 import { nodes } from './testdata/nodes.ts';
-import { failedPropertiesIn, run, runConclusively, succeed } from './testdata/user-shell.ts';
+import { failedPropertiesIn, run, runConclusively, runUntilFailure, succeed } from './testdata/user-shell.ts';
 
 // Installing takes a minute, and several on a busy machine.
 jest.setTimeout(1_800_000);
@@ -200,7 +200,7 @@ describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
     });
 
     test('the first example of docs/jest.md fails with stale reads', async () => {
-      const result = await runConclusively(() => runFirstExample('mutants/run.js stale-reads'));
+      const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
       expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
       expect(failedPropertiesIn(project)).toContain('linearizable');
     });

@@ -13,7 +13,6 @@ test('an isolated leader serves no stale reads', async () => {
   // While it is paused, the old leader cannot notice that it has lost its majority.
   await cluster.pause(old);
   await cluster.client(await cluster.leader({ except: old })).write('x', '2');
-  await cluster.resume(old);
-  await cluster.client(old).read('x');
+  await Promise.all([cluster.client(old).read('x'), cluster.resume(old)]);
   expect(await cluster.history()).toBeLinearizable();
 });

@@ -57,6 +57,18 @@ export function runConclusively(runTests: () => Result): Promise<Result> {
   });
 }
 
+/**
+ * Repeats a user's tests until they fail. A stale read is detected only if the old leader handles the read before
+ * it steps down, and on an overloaded machine it may not.
+ */
+export function runUntilFailure(runTests: () => Result): Promise<Result> {
+  return retryTest(attemptsMax, async () => {
+    const result = await runConclusively(runTests);
+    if (result.status === 0) throw new Error(`The tests passed.\n${result.output}`);
+    return result;
+  });
+}
+
 /** Returns the names of the properties that failed in the project's latest run. Throws if there is no run. */
 export function failedPropertiesIn(project: string): string[] {
   const results = readFileSync(join(project, 'store/latest/results.json'), 'utf8');
