@@ -7,7 +7,7 @@ import type { EndpointRequest } from '../../cluster/adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ApiRequest } from './requests.ts';
 import { exchange, jsonObjectOf, type Exchange } from './exchange.ts';
-import { problemTypeOf, type Expectation } from './expectations.ts';
+import { isMaybe, problemTypeOf, type Expectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
@@ -97,7 +97,7 @@ export class ExaminedNodes {
       const mayTryAgain =
         type === 'not-leader' ||
         type === 'no-leader' ||
-        (type === 'maybe' && !(request.method === 'POST' && request.path.startsWith('/registers/')));
+        (isMaybe(response) && !(request.method === 'POST' && request.path.startsWith('/registers/')));
       if (!mayTryAgain) {
         this.#leader = node;
         return response;

@@ -90,10 +90,17 @@ export function problemTypeOf(exchange: Exchange): ProblemType | undefined {
   return isProblemType(type) && statusOfProblem[type] === responseOf(exchange)?.status ? type : undefined;
 }
 
+/** Whether the node responded that the outcome is unknown. Any error that an adapter throws means the same. */
+export function isMaybe(exchange: Exchange): boolean {
+  return (
+    problemTypeOf(exchange) === 'maybe' || (isFromAdapter(exchange) && responseOf(exchange)?.status === 500)
+  );
+}
+
 /** Whether the request timed out, or the node reported that its outcome is unknown. */
 export function isUnknown(exchange: Exchange): boolean {
   const { outcome } = exchange;
-  return outcome.kind === 'none' ? outcome.code === 'timeout' : problemTypeOf(exchange) === 'maybe';
+  return outcome.kind === 'none' ? outcome.code === 'timeout' : isMaybe(exchange);
 }
 
 /** Expects an error response with one of these problem types, and the matching HTTP status. */

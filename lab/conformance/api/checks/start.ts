@@ -1,6 +1,6 @@
 /** Checks that the nodes start and elect a leader. Most other checks depend on this. */
 import type { Check } from '../check.ts';
-import { describeOutcome, jsonObjectOf } from '../exchange.ts';
+import { describeOutcome, isFromAdapter, jsonObjectOf } from '../exchange.ts';
 import { Mismatch } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
@@ -27,9 +27,13 @@ async function agreeOnLeader(nodes: ExaminedNodes): Promise<boolean> {
   const [leader, ...rivals] = responses.filter((response) => jsonObjectOf(response)?.role === 'leader');
   if (leader === undefined || rivals.length > 0) return false;
   const term = jsonObjectOf(leader)?.term;
-  return responses
-    .map(jsonObjectOf)
-    .every((status) => status?.leader === leader.node && status.term === term);
+  return responses.every((response) => {
+    const status = jsonObjectOf(response);
+    // With an adapter, the lab withholds a follower's new term and leader until the term is certainly on disk.
+    const isWithheld =
+      isFromAdapter(response) && status?.leader === null && Number(status.term) < Number(term);
+    return isWithheld || (status?.leader === leader.node && status.term === term);
+  });
 }
 
 export const nodesElectLeader: Check = {
