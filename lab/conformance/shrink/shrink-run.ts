@@ -56,7 +56,7 @@ export async function shrinkRun(
 export function labelled(reproducer: Reproducer, { observed }: Pick<FailedRun, 'observed'>): Reproducer {
   const { mistake, seen } = reproducer;
   const [main] = observed;
-  if (main === undefined || mistake === undefined) return reproducer;
+  if (main === undefined) return reproducer;
   const withNote = (note: string): Reproducer => ({ ...reproducer, seen: `${seen} (${note})` });
   if (!observed.includes(mistake))
     return withNote(

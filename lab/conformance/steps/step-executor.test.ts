@@ -3,12 +3,12 @@
  * pass every sequence of steps.
  */
 import { expect, test } from '@jest/globals';
-import { rewriteIncoming } from '@raft-lab/node/mutants/interceptors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { features } from '../../formats/history/features.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
+import { rejectsConflicts } from '../../sim/testdata/course-bugs.ts';
 import { generateSteps } from '../fuzz/generate-steps.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { replayOn } from '../reproducer/replay.ts';
@@ -184,13 +184,8 @@ test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
 
 test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
   const steps: Step[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
-  const parts = rewriteIncoming((message, { status }) =>
-    message.kind === 'append' && message.entries.length > 0 && message.previous.index < status.lastLogIndex
-      ? { ...message, previous: { ...message.previous, term: message.term + 1 } }
-      : message,
-  );
   await using runner = new TestRunner({
-    open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts } }),
+    open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts: rejectsConflicts } }),
   });
   const result = await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
   expect(result).toMatchObject({ outcome: 'failed', rule: 'takes-entries' });

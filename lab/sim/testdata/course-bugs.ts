@@ -3,7 +3,7 @@ import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry, Position } from '@raft-lab/node/core/entry.ts';
 import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
-import { rewriteOutgoing, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
+import { rewriteIncoming, rewriteOutgoing, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { decodeCommand, encodeCommand, type Command } from '@raft-lab/node/registers/command.ts';
 import { ExtensibleRaft } from './bug-reports/extensible-raft.ts';
@@ -126,3 +126,10 @@ export const courseBugs = {
     parts: confusesCommands((applied, own) => applied.incarnation === own.incarnation),
   },
 } satisfies Mutations;
+
+/** A follower that rejects every append that would replace one of its entries. */
+export const rejectsConflicts: ChangeParts = rewriteIncoming((message, { status }) =>
+  message.kind === 'append' && message.entries.length > 0 && message.previous.index < status.lastLogIndex
+    ? { ...message, previous: { ...message.previous, term: message.term + 1 } }
+    : message,
+);

@@ -118,9 +118,9 @@ export class IncomingCalls {
         return this.#settle(term, (open) => {
           if (open.term !== term) return false;
           if (open.kind === 'append') {
-            const answered =
+            const respondsUpTo =
               'offered' in message ? Math.max(message.offered, message.matched) : message.matched;
-            return lastOf(open) <= answered && success(message.matched, lastOf(open));
+            return lastOf(open) <= respondsUpTo && success(message.matched, lastOf(open));
           }
           return open.kind === 'snapshot-chunk' && open.base.index <= message.matched && {};
         });
