@@ -518,13 +518,14 @@ describe('the rules', () => {
   });
 });
 
-test('production code imports no mutant or test helper', () => {
+test('production code imports no mutant, variant or test helper', () => {
   const node = join(import.meta.dirname, '..');
   const files = readdirSync(node, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => file.endsWith('.ts') && !/\.test\.ts$|^(dist|node_modules|mutants|testing)\//.test(file),
+    (file) =>
+      file.endsWith('.ts') && !/\.test\.ts$|^(dist|node_modules|mutants|variants|testing)\//.test(file),
   );
   const importers = files.filter((file) =>
-    /from '[^']*(mutants|testing)\//.test(readFileSync(join(node, file), 'utf8')),
+    /from '[^']*(mutants|variants|testing)\//.test(readFileSync(join(node, file), 'utf8')),
   );
   expect(files).toContain('main.ts');
   expect(importers).toEqual([]);
