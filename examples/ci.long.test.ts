@@ -78,7 +78,7 @@ test('the CommonJS build loads an adapter from a file, and its entry points shar
       expect(lab.LabError).toBe(testkit.LabError);
       const etcd = await lab.adapterFor('etcd');
       Object.assign(globalThis, { etcd });
-      expect(await lab.adapterFor('./modules/adapter.ts')).toMatchObject({ name: etcd.name });
+      expect(await lab.adapterFor('./modules/adapter.ts')).toEqual(etcd);
     });`,
   );
   expect(succeed(`npm test -- --testMatch '**/*.check.ts'`, { cwd })).toContain('1 passed, 1 total');
