@@ -157,7 +157,11 @@ pack: build ## write tarballs to .cache/packs: the complete raft-lab, and the pa
 
 .PHONY: checker-branch
 checker-branch: pack ## create the branch porcupine-ts, which installs only the checker; push it together with main
-	@tools/checker-branch.sh
+	@tools/package-branch.sh porcupine-ts porcupine-ts
+
+.PHONY: package-branch
+package-branch: pack ## create the branch package, which installs the lab without a build; push it together with main
+	@tools/package-branch.sh raft-lab package
 
 .PHONY: bench-checker
 bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test

@@ -44,7 +44,8 @@ beforeAll(() => {
     if (file !== '') cpSync(join(root, file), join(checkout, file), { recursive: true, force: true });
   const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
   const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
-  const commands = 'git init -q . && git add -A && git commit -qm all && make --silent checker-branch';
+  const commands =
+    'git init -q . && git add -A && git commit -qm all && make --silent checker-branch package-branch';
   succeed(commands, { cwd: checkout, node: oldestNode, env });
 });
 
@@ -57,7 +58,22 @@ test('a checkout runs the lab without the tools for tests, checks and the site',
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
   const [install] = commands.split('\n');
-  expect(JSON.parse(succeed(`${install} --dry-run --json`, { cwd: root }))).toMatchObject({ remove: [] });
+  const output = succeed(`${install} --dry-run --json`, { cwd: root });
+  // npm lists the planned changes as text before the JSON.
+  expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });
+});
+
+test('the branch "package" installs the same files as the tarball', () => {
+  const cwd = join(directory, 'from-branch');
+  mkdirSync(cwd);
+  succeed(`npm install --prefix . 'git+file://${checkout}#package'`, { cwd });
+  const packed = succeed(`tar -tzf '${tarball('raft-lab')}'`, { cwd })
+    .trim()
+    .split('\n');
+  const isInstalled = (file: string): boolean =>
+    existsSync(join(cwd, file.replace(/^package/, 'node_modules/raft-lab')));
+  expect(packed.filter((file) => !isInstalled(file))).toEqual([]);
+  succeed('npx raft-lab rules --only one-vote', { cwd });
 });
 
 /** Returns a code block of docs/jest.md, by its position among the blocks of that language. */
