@@ -33,6 +33,13 @@ const installs = [
     // The first call is included, because on an old Node it downloads the pinned one.
     install: 'npm install --save-dev "git+file://$1#$(git -C "$1" rev-parse "$2")" && npx raft-lab --version',
   },
+  {
+    name: 'from the git branch "package"',
+    // A commit without `make package-branch` is installed as it is. The build has an npm cache of its own.
+    prepare: `echo {} > package.json && git clone -q "$1" lab && (cd lab && git checkout -q "$2" && git branch package &&
+      if grep -q ^package-branch: Makefile; then npm_config_cache=$PWD/.cache/npm make package-branch >/dev/null 2>&1; fi)`,
+    install: 'npm install --save-dev "git+file://$PWD/lab#package" && npx raft-lab --version',
+  },
 ];
 
 interface Sample {
