@@ -76,16 +76,20 @@ interface StoredResult {
 }
 
 /** Runs the conformance tests, and returns a function that selects their results by outcome. */
-function runSuite(adapter: string, cmd: string): (outcome: string) => StoredResult[] {
+function runSuite(
+  adapter: string,
+  cmd: string,
+  ...more: readonly string[]
+): (outcome: string) => StoredResult[] {
   const out = join(store, 'rules');
-  const args = ['rules', '--adapter', adapter, '--cmd', cmd, '--out', out];
+  const args = ['rules', '--adapter', adapter, '--cmd', cmd, '--out', out, ...more];
   const { stdout } = spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' });
   const json = JSON.parse(readFileSync(join(out, 'rules.json'), 'utf8')) as {
     readonly answers: readonly StoredResult[];
   };
   rmSync(out, { recursive: true });
   const withOutcome = (outcome: string) => json.answers.filter((result) => result.outcome === outcome);
-  if (withOutcome('kept').length === 0) throw new Error(stdout);
+  if (json.answers.length === 0) throw new Error(stdout);
   return withOutcome;
 }
 
@@ -190,13 +194,16 @@ testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () =>
   });
 });
 
-testWith('etcd')('etcd passes the conformance tests, and fails them without fsync', () => {
+testWith('etcd')('etcd passes the conformance tests, and fails them without fsync', async () => {
   const withOutcome = runSuite('etcd', 'etcd');
   expect(withOutcome('kept').length).toBeGreaterThan(100);
   expect(withOutcome('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);
-  expect(runSuite('etcd', 'etcd --unsafe-no-fsync')('broken').map(({ name }) => name)).toContain(
-    'log-survives-restart',
-  );
+  // A stall of the lab during the restart makes the test case inconclusive.
+  await retryTest(attemptsMax, () => {
+    const withoutFsync = runSuite('etcd', 'etcd --unsafe-no-fsync', '--only', 'log-survives-restart');
+    expect(withoutFsync('broken')).toMatchObject([{ name: 'log-survives-restart' }]);
+    return Promise.resolve();
+  });
 });
 
 testWith('etcd')('etcd passes a run with partitions and membership changes', async () => {

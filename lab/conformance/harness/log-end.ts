@@ -10,7 +10,7 @@ import type { FakePeers, HarnessContext } from './peers.ts';
 
 type Context = HarnessContext & { readonly peers: FakePeers };
 
-/** How long `findLostEntry` waits, in maximum election timeouts. A learner never starts an election. */
+/** How long `probeLogEndBriefly` waits, in maximum election timeouts. A learner never starts an election. */
 const probeTimeouts = 4;
 
 /**
@@ -30,13 +30,17 @@ export function probeLogEnd(
   );
 }
 
+/** Like `probeLogEnd`, but returns undefined if the node starts no election within a few timeouts. */
+export function probeLogEndBriefly(harness: Context): Promise<RequestVote | undefined> {
+  return probeLogEnd(harness, probeTimeouts * harness.settings.electionMs[1]).catch(ignoreInconclusive);
+}
+
 /**
  * Follows up on rejections that suggest a lost entry. Throws `ViolationError` if the node's next vote request
  * confirms the loss. Otherwise returns that request, if the node sends one.
  */
 export async function findLostEntry(harness: Context): Promise<RequestVote | undefined> {
-  const withinMs = probeTimeouts * harness.settings.electionMs[1];
-  const request = await probeLogEnd(harness, withinMs).catch(ignoreInconclusive);
+  const request = await probeLogEndBriefly(harness);
   harness.judge.throwIfEntryLost(request);
   return request;
 }

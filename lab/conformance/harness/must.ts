@@ -8,13 +8,14 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
-import type { Position } from '../../check/invariants/term-log.ts';
+import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
 import { carriesEntries, isAppend, isCampaign } from './calls.ts';
 import { valueShown } from './commands.ts';
-import { probeLogEnd, requireEntry } from './log-end.ts';
+import { FakeLog } from './fake-log.ts';
+import { probeLogEnd, probeLogEndBriefly, requireEntry } from './log-end.ts';
 import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { pollConfiguration, retryChangeMembers } from './members.ts';
-import { getVote, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
+import { getVote, urgentVoteRequest, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
 import { hint, violation, isNoResponse, notApplicable, noEvidence, Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { describeOutcome, isServed, valueIn } from './client.ts';
@@ -128,10 +129,33 @@ export async function readValue(
   throw violation({ outcome: result }, `${key} = ${show(value)}, ${why}`, `n1 returned ${show(valueRead)}`);
 }
 
-/** Stops the fake leader, and asserts that the node's next vote request shows a log that contains `entry`. */
+/**
+ * Stops the fake leader, and asserts that the node's next vote request shows a log that contains `entry`. A node
+ * that has lost its configuration along with its log starts no election. It is caught when it votes for a
+ * candidate that does not have the entry.
+ */
 export async function retainEntry(harness: Harness, entry: Position, when: string): Promise<void> {
   harness.stopLeader();
-  requireEntry(await probeLogEnd(harness), entry, when);
+  const request = await probeLogEndBriefly(harness);
+  if (request === undefined) await notVoteWithout(harness, entry, when);
+  requireEntry(request ?? (await probeLogEnd(harness)), entry, when);
+}
+
+async function notVoteWithout(harness: Harness, entry: Position, when: string): Promise<void> {
+  const { judge, peers } = harness;
+  const initial = new FakeLog(harness.commands.first).last;
+  if (isUpToDate(initial, entry)) return;
+  judge.throwIfViolated();
+  const call = urgentVoteRequest(harness, peers.newTerm(), initial);
+  const response = await peers.whileIsolated(() => peers.call('n5', call));
+  // This replaces the judge's own violation, which would blame the rule for votes instead of the lost entry.
+  if (isGrant(response))
+    judge.violation = violation(
+      { granted: response },
+      `a log that contains entry ${entry.index} (term ${entry.term}), which it has acknowledged`,
+      `n1 started no election ${when}, and voted for a candidate whose log ends at ${initial.index} (term ${initial.term})`,
+    );
+  judge.throwIfViolated();
 }
 
 /** Asserts that the node accepts the whole log of its leader, in one of the ways that Raft allows. */
