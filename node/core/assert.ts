@@ -23,8 +23,14 @@ export const assertions = { areOn: true };
 
 /**
  * Throws `InvariantViolation` if `condition` is false.
- * @param invariant the expected condition in words, including the actual values.
+ * @param invariant the expected condition in words, including the actual values. Code that runs for every
+ * message passes a function, so that the text is built only if the assertion fails.
  */
-export function assert(condition: boolean, invariant: string, property?: SafetyProperty): asserts condition {
-  if (!condition && assertions.areOn) throw new InvariantViolation(invariant, property);
+export function assert(
+  condition: boolean,
+  invariant: string | (() => string),
+  property?: SafetyProperty,
+): asserts condition {
+  if (condition || !assertions.areOn) return;
+  throw new InvariantViolation(typeof invariant === 'string' ? invariant : invariant(), property);
 }

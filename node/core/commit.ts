@@ -29,7 +29,7 @@ export function commitTo(state: State, index: LogIndex): void {
   if (index <= state.commit) return;
   assert(
     index <= state.log.lastIndex,
-    `the commit index (${index}) is at most the last index (${state.log.lastIndex})`,
+    () => `the commit index (${index}) is at most the last index (${state.log.lastIndex})`,
   );
   while (state.commit < index) {
     state.commit += 1;

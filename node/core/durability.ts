@@ -83,7 +83,7 @@ export class Durability {
   persisted(sequence: number): void {
     assert(
       sequence <= this.#sequence,
-      `write ${sequence} started before it completed (last write: ${this.#sequence})`,
+      () => `write ${sequence} started before it completed (last write: ${this.#sequence})`,
     );
     for (let write = this.#inFlight[0]; write !== undefined; write = this.#inFlight[0]) {
       if (write.sequence > sequence) return;

@@ -34,7 +34,7 @@ export function leaderReceives(state: State, leader: Leader, from: NodeId, messa
 function onMatched(state: State, leader: Leader, progress: Progress, matched: LogIndex): void {
   assert(
     matched <= state.log.lastIndex,
-    `a peer's match index (${matched}) is at most the leader's last index`,
+    () => `a peer's match index (${matched}) is at most the leader's last index`,
   );
   const advanced = progress.matched(matched);
   if (progress.state !== 'replicate' && matched >= progress.match && matched >= state.log.base.index) {

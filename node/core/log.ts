@@ -28,9 +28,9 @@ export class Log {
     for (const entry of entries) {
       assert(
         entry.index === previous.index + 1,
-        `entry ${entry.index} directly follows entry ${previous.index}`,
+        () => `entry ${entry.index} directly follows entry ${previous.index}`,
       );
-      assert(entry.term >= previous.term, `terms in the log never decrease (index ${entry.index})`);
+      assert(entry.term >= previous.term, () => `terms in the log never decrease (index ${entry.index})`);
       previous = entry;
     }
   }
@@ -69,7 +69,7 @@ export class Log {
    * `maxBytes`. The first entry is always included, even if it is larger than `maxBytes`.
    */
   slice(from: LogIndex, upTo: LogIndex, maxBytes: number): readonly Entry[] {
-    assert(from > this.#base.index, `entry ${from} is not compacted (base ${this.#base.index})`);
+    assert(from > this.#base.index, () => `entry ${from} is not compacted (base ${this.#base.index})`);
     let end = from - this.#base.index - 1;
     const start = end;
     const limit = Math.min(upTo - this.#base.index, this.#entries.length);
@@ -79,15 +79,15 @@ export class Log {
       if (end > start && bytes > maxBytes) break;
       end += 1;
     }
-    return this.#entries.slice(start, end);
+    return end > start ? this.#entries.slice(start, end) : [];
   }
 
   append(entry: Entry): void {
     const { index, term } = this.last;
-    assert(entry.index === index + 1, `entry ${entry.index} directly follows entry ${index}`);
+    assert(entry.index === index + 1, () => `entry ${entry.index} directly follows entry ${index}`);
     assert(
       entry.term >= term,
-      `terms in the log never decrease (${entry.term} after ${term} at ${entry.index})`,
+      () => `terms in the log never decrease (${entry.term} after ${term} at ${entry.index})`,
     );
     this.#entries.push(entry);
   }

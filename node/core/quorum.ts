@@ -11,13 +11,21 @@ import type { NodeId } from './ids.ts';
 export function quorumValue(configuration: Configuration, valueOf: (voter: NodeId) => number): number {
   let reached = Infinity;
   for (const voters of halves(configuration)) {
-    if (voters.length === 0) return 0;
-    const values = voters.map(valueOf).sort((a, b) => b - a);
-    // The values are in descending order, so a majority of the voters has at least the middle value. For
-    // example, with five voters the first three have at least `values[2]`.
-    reached = Math.min(reached, values[Math.floor(voters.length / 2)] ?? 0);
+    reached = Math.min(reached, majorityValue(voters.map(valueOf)));
   }
   return reached;
+}
+
+/** Returns the highest of the values that a majority of them has reached. */
+function majorityValue(values: readonly number[]): number {
+  let highest = 0;
+  for (const candidate of values) {
+    if (candidate <= highest) continue;
+    let reached = 0;
+    for (const value of values) if (value >= candidate) reached += 1;
+    if (reached > values.length / 2) highest = candidate;
+  }
+  return highest;
 }
 
 export type VoteResult = 'won' | 'lost' | 'pending';

@@ -46,8 +46,9 @@ function requestReadIndex(state: State, leader: NodeId, requests: readonly Reque
     incarnation: state.incarnation,
     attempt,
   });
+  if (state.pendingReadIndexes.size <= maxPendingReadIndexes) return;
   const oldest = state.pendingReadIndexes.entries().next().value;
-  if (oldest !== undefined && state.pendingReadIndexes.size > maxPendingReadIndexes) {
+  if (oldest !== undefined) {
     state.pendingReadIndexes.delete(oldest[0]);
     refuse(state, oldest[1]);
   }
@@ -88,7 +89,7 @@ function confirmRounds(state: State, leader: Leader): void {
 }
 
 function releaseReaders(state: State, readers: readonly Reader[], index: number): void {
-  assert(index <= state.commit, `the read index (${index}) is committed`);
+  assert(index <= state.commit, () => `the read index (${index}) is committed`);
   for (const reader of readers) {
     if (reader.kind === 'local') state.readable.push(...reader.requests);
     else {

@@ -49,7 +49,7 @@ function hasMore(state: State, progress: Progress): boolean {
 function sendAppend(state: State, leader: Leader, peer: NodeId, progress: Progress): void {
   const index = progress.next - 1;
   const term = state.log.termAt(index);
-  assert(term !== undefined, `the entry before the next index of ${peer} (${index}) is in the log`);
+  assert(term !== undefined, () => `the entry before the next index of ${peer} (${index}) is in the log`);
   const entries = state.log.slice(progress.next, state.log.lastIndex, maxAppendBytes);
   const previous = { index, term };
   state.outbox.send(peer, { kind: 'append', term: state.term, previous, entries, commit: state.commit });

@@ -25,8 +25,9 @@ export function takeWrites(state: State): { append: AppendEffect | null; send: r
   const { term, votedFor, saved, durability, log, unsavedBase: base } = state;
   const mustSave = term !== saved.term || votedFor !== saved.votedFor || log.hasUnsaved() || base !== null;
   let { send, then } = state.outbox.take();
-  if (!mustSave && durability.idle) [send, then] = [[...send, ...then], []];
-  else if (term !== durability.term) [send, then] = [[], [...send, ...then]];
+  if (!mustSave && durability.idle)
+    return { append: null, send: then.length === 0 ? send : [...send, ...then] };
+  if (term !== durability.term) [send, then] = [[], [...send, ...then]];
   if (!mustSave && then.length === 0) return { append: null, send };
   const { truncateFrom, entries } = log.takeUnsaved();
   const hardState: HardState = { term, votedFor, commit: state.commit };

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
+import { crc32c } from './crc32c.ts';
 import { decode, flag, listOf, text } from './formats.ts';
 
 describe('bytes', () => {
@@ -19,6 +20,15 @@ describe('bytes', () => {
     expect(reader.text()).toBe('größer');
     expect(reader.bytes()).toEqual(Buffer.alloc(10_000, 7));
     reader.end();
+  });
+
+  test('a reader and a checksum of a range see no byte outside it', () => {
+    const writer = new ByteWriter();
+    for (const word of ['before', 'inside', 'after']) writer.text(word);
+    const bytes = writer.finish();
+    expect(decode(text, bytes, 10, 20)).toBe('inside');
+    expect(() => decode(text, bytes, 10, 19)).toThrow(MalformedBytes);
+    expect(writer.checksum(10, 20)).toBe(crc32c(bytes.slice(10, 20)));
   });
 
   test('rejects truncated input, trailing bytes and invalid values', () => {

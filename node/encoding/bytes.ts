@@ -1,4 +1,5 @@
 /** Binary encoding: little-endian numbers and length-prefixed strings. Runs in Node and in browsers. */
+import { crc32cOfRange } from './crc32c.ts';
 
 /** Thrown when bytes are not in the expected format. */
 export class MalformedBytes extends Error {
@@ -44,7 +45,7 @@ export class ByteWriter {
   #bytes: Uint8Array;
   #length = 0;
 
-  constructor(capacity = 1_024) {
+  constructor(capacity = 256) {
     this.#bytes = allocate(capacity);
   }
 
@@ -105,9 +106,14 @@ export class ByteWriter {
     bytes[at + 3] = value >>> 24;
   }
 
-  /** Returns the bytes from offset `from` onward, without copying them. */
-  view(from: number): Uint8Array {
-    return this.#bytes.subarray(from, this.#length);
+  /** Returns the CRC-32C of a range of the written bytes. `previous` is the checksum to continue from. */
+  checksum(from: number, to: number, previous = 0): number {
+    return crc32cOfRange(this.#bytes, from, to, previous);
+  }
+
+  /** Discards the written bytes, so that the buffer can be used again. */
+  clear(): void {
+    this.#length = 0;
   }
 
   /** Returns all written bytes. The writer must not be used afterwards. */
@@ -141,14 +147,18 @@ function isShortAscii(value: string): boolean {
 /** Reads what a `ByteWriter` wrote. Every method throws `MalformedBytes` if the input is truncated. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
-  #at = 0;
+  readonly #end: number;
+  #at: number;
 
-  constructor(bytes: Uint8Array) {
+  /** Reads the bytes from offset `from` up to offset `to`. */
+  constructor(bytes: Uint8Array, from = 0, to = bytes.length) {
     this.#bytes = bytes;
+    this.#at = from;
+    this.#end = to;
   }
 
   get remaining(): number {
-    return this.#bytes.length - this.#at;
+    return this.#end - this.#at;
   }
 
   u8(): number {
@@ -170,7 +180,7 @@ export class ByteReader {
 
   u53(): number {
     const at = this.#advance(8);
-    floatBytes.set(this.#bytes.subarray(at, at + 8));
+    for (let i = 0; i < 8; i += 1) floatBytes[i] = this.#byte(at + i);
     const value = float[0] ?? NaN;
     if (!Number.isSafeInteger(value) || value < 0) throw new MalformedBytes(`expected a count, saw ${value}`);
     return value;

@@ -25,14 +25,20 @@ const t5 = shifted(t4);
 const t6 = shifted(t5);
 const t7 = shifted(t6);
 
+const at8 = (table: Uint32Array, byte: number): number => table[byte & 0xff] ?? 0;
+
 /**
  * Returns the unsigned 32-bit checksum of `bytes`. `previous` is the checksum of the preceding bytes, if any.
  */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
+  return crc32cOfRange(bytes, 0, bytes.length, previous);
+}
+
+/** Like `crc32c` of `bytes.subarray(from, to)`. For a short range, creating that view costs more than the checksum. */
+export function crc32cOfRange(bytes: Uint8Array, from: number, to: number, previous = 0): number {
   let crc = ~previous;
-  let at = 0;
-  const at8 = (table: Uint32Array, byte: number): number => table[byte & 0xff] ?? 0;
-  for (const end = bytes.length - 7; at < end; at += 8) {
+  let at = from;
+  for (const end = to - 7; at < end; at += 8) {
     const low =
       crc ^
       ((bytes[at] ?? 0) |
@@ -49,6 +55,6 @@ export function crc32c(bytes: Uint8Array, previous = 0): number {
       at8(t1, bytes[at + 6] ?? 0) ^
       at8(t0, bytes[at + 7] ?? 0);
   }
-  for (; at < bytes.length; at += 1) crc = at8(t0, crc ^ (bytes[at] ?? 0)) ^ (crc >>> 8);
+  for (; at < to; at += 1) crc = at8(t0, crc ^ (bytes[at] ?? 0)) ^ (crc >>> 8);
   return ~crc >>> 0;
 }

@@ -1,7 +1,8 @@
 /** The binary format of entries and configurations, used both on disk and between peers. */
 import type { Configuration } from '../core/configuration.ts';
 import type { Entry, Payload, Position } from '../core/entry.ts';
-import { bytes, type Format, listOf, oneOf, record, text, u48 } from './formats.ts';
+import type { ByteReader } from './bytes.ts';
+import { among, type Format, listOf, record, text, u48 } from './formats.ts';
 
 const names = listOf(text, 4);
 
@@ -16,21 +17,25 @@ export const configurationFormat: Format<Configuration> = record({
   removed: names,
 });
 
-const payloadFormat = oneOf<Payload>('an entry', {
-  'no-op': {},
-  command: { command: bytes },
-  configuration: { configuration: configurationFormat },
-});
+const payloadKind = among<Payload['kind']>('the kind of an entry', ['no-op', 'command', 'configuration']);
 
 /**
- * The format of a log entry. It is handwritten instead of using the `record` combinator for speed, because
+ * The format of a log entry. It is handwritten instead of using the combinators for speed, because
  * every entry is encoded and decoded many times.
  */
 export const entryFormat: Format<Entry> = {
   write(writer, { index, term, payload }) {
     writer.u48(index);
     writer.u48(term);
-    payloadFormat.write(writer, payload);
+    payloadKind.write(writer, payload.kind);
+    if (payload.kind === 'command') writer.bytes(payload.command);
+    else if (payload.kind === 'configuration') configurationFormat.write(writer, payload.configuration);
   },
-  read: (reader) => ({ index: reader.u48(), term: reader.u48(), payload: payloadFormat.read(reader) }),
+  read: (reader) => ({ index: reader.u48(), term: reader.u48(), payload: readPayload(reader) }),
 };
+
+function readPayload(reader: ByteReader): Payload {
+  const kind = payloadKind.read(reader);
+  if (kind === 'command') return { kind, command: reader.bytes() };
+  return kind === 'no-op' ? { kind } : { kind, configuration: configurationFormat.read(reader) };
+}

@@ -55,7 +55,9 @@ export function listOf<Item>(format: Format<Item>, bytesMin: number): Format<rea
       const length = reader.u32();
       if (length * bytesMin > reader.remaining)
         throw new MalformedBytes(`expected ${length} items, ${reader.remaining} bytes remain`);
-      return Array.from({ length }, () => format.read(reader));
+      const items: Item[] = [];
+      while (items.length < length) items.push(format.read(reader));
+      return items;
     },
   };
 }
@@ -136,9 +138,14 @@ export function encode<Value>({ write }: Format<Value>, value: Value, capacity =
   return writer.finish();
 }
 
-/** @throws MalformedBytes unless the bytes contain exactly one value. */
-export function decode<Value>({ read }: Format<Value>, from: Uint8Array): Value {
-  const reader = new ByteReader(from);
+/** @throws MalformedBytes unless the bytes between the offsets `from` and `to` contain exactly one value. */
+export function decode<Value>(
+  { read }: Format<Value>,
+  bytes: Uint8Array,
+  from = 0,
+  to = bytes.length,
+): Value {
+  const reader = new ByteReader(bytes, from, to);
   const value = read(reader);
   reader.end();
   return value;

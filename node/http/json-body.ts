@@ -12,27 +12,31 @@ export type JsonObject = Readonly<Record<string, unknown>>;
  */
 export function readJsonObject(request: HttpRequest, fields: readonly string[]): JsonObject {
   checkMediaType(request);
-  const expected = `a JSON object with ${fields.length === 1 ? 'the field' : 'the fields'} ${fields.join(', ')}`;
+  const expected = (): string =>
+    `a JSON object with ${fields.length === 1 ? 'the field' : 'the fields'} ${fields.join(', ')}`;
   let value: unknown;
   try {
     value = JSON.parse(utf8.decode(request.body));
   } catch (error) {
     throw new Problem(
       'bad-request',
-      `Expected ${expected}; the body is not JSON in UTF-8: ${String(error)}.`,
+      `Expected ${expected()}; the body is not JSON in UTF-8: ${String(error)}.`,
     );
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new Problem('bad-request', `Expected ${expected}, saw ${kindOf(value)}.`);
+    throw new Problem('bad-request', `Expected ${expected()}, saw ${kindOf(value)}.`);
   }
   for (const field of fields) {
     if (!Object.hasOwn(value, field)) {
-      throw new Problem('bad-request', `Expected ${expected}; ${field} is missing.`);
+      throw new Problem('bad-request', `Expected ${expected()}; ${field} is missing.`);
     }
   }
   for (const field of Object.keys(value)) {
     if (!fields.includes(field)) {
-      throw new Problem('bad-request', `Expected ${expected}; ${JSON.stringify(field)} is an unknown field.`);
+      throw new Problem(
+        'bad-request',
+        `Expected ${expected()}; ${JSON.stringify(field)} is an unknown field.`,
+      );
     }
   }
   return value as JsonObject;

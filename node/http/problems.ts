@@ -36,7 +36,11 @@ export class Problem extends Error {
 
   /** @param detail states what was expected, what was received, and what to do next. */
   constructor(type: keyof typeof statuses, detail: string, { headers, extensions }: ProblemOptions = {}) {
+    // A problem is an expected outcome. Nobody reads its stack trace, and capturing one is slow.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(detail);
+    Error.stackTraceLimit = stackTraceLimit;
     const status = statuses[type];
     const title = type.charAt(0).toUpperCase() + type.slice(1).replaceAll('-', ' ');
     this.response = {

@@ -1,5 +1,5 @@
 /** Client commands for the registers, and their encoding in log entries. */
-import { decode, encode, type Format, oneOf, optional, text } from '../encoding/formats.ts';
+import { among, decode, encode, type Format, optional, text } from '../encoding/formats.ts';
 
 export type Operation =
   | { readonly kind: 'write'; readonly key: string; readonly value: string }
@@ -29,10 +29,22 @@ const sessionFormat = optional<SessionKey>({
   },
   read: (reader) => ({ client: reader.text(), number: reader.u53() }),
 });
-const operationFormat = oneOf<Operation>('an operation', {
-  write: { key: text, value: text },
-  cas: { key: text, from: optional(text), to: text },
-});
+const operationKind = among<Operation['kind']>('the kind of an operation', ['write', 'cas']);
+const textOrNull = optional(text);
+const operationFormat: Format<Operation> = {
+  write(writer, operation) {
+    operationKind.write(writer, operation.kind);
+    writer.text(operation.key);
+    if (operation.kind === 'cas') textOrNull.write(writer, operation.from);
+    writer.text(operation.kind === 'cas' ? operation.to : operation.value);
+  },
+  read(reader) {
+    const kind = operationKind.read(reader);
+    const key = reader.text();
+    if (kind === 'write') return { kind, key, value: reader.text() };
+    return { kind, key, from: textOrNull.read(reader), to: reader.text() };
+  },
+};
 const format: Format<Command> = {
   write(writer, { incarnation, request, session, operation }) {
     writer.u48(incarnation);
@@ -49,7 +61,7 @@ const format: Format<Command> = {
 };
 
 export function encodeCommand(command: Command): Uint8Array {
-  return encode(format, command);
+  return encode(format, command, 96);
 }
 
 /** @throws MalformedBytes if the bytes are not a valid command. */

@@ -4,9 +4,7 @@
  */
 import type { Entry } from '../core/entry.ts';
 import { ByteReader, ByteWriter } from '../encoding/bytes.ts';
-import { crc32c } from '../encoding/crc32c.ts';
 import { entryFormat } from '../encoding/entries.ts';
-import { encode } from '../encoding/formats.ts';
 import type { Command, Operation } from './command.ts';
 import { decodeCommand } from './command.ts';
 import type { OperationResult, SessionLimits } from './sessions.ts';
@@ -22,12 +20,19 @@ export interface AppliedCommand {
   readonly answer: OperationResult | { readonly kind: 'superseded' };
 }
 
+const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** Returns the lowest byte as two hexadecimal digits. A table is faster than `toString(16)`. */
+const hexOf = (value: number): string => hexBytes[value & 0xff] ?? '';
+
 export class Registers {
   readonly #limits: SessionLimits | undefined;
   #values = new Map<string, string>();
   #sessions: Sessions;
   #appliedIndex = 0;
   #hash = 0;
+  /** The buffer into which each entry is encoded for the hash. */
+  readonly #encoded = new ByteWriter();
 
   constructor(limits?: SessionLimits) {
     this.#limits = limits;
@@ -42,7 +47,7 @@ export class Registers {
    * A running checksum of all applied entries. Correct nodes have the same hash at the same applied index.
    */
   get appliedHash(): string {
-    return this.#hash.toString(16).padStart(8, '0');
+    return hexOf(this.#hash >>> 24) + hexOf(this.#hash >>> 16) + hexOf(this.#hash >>> 8) + hexOf(this.#hash);
   }
 
   read(key: string): string | null {
@@ -51,7 +56,9 @@ export class Registers {
 
   /** Applies the next entry and returns the result for the client, or null if the entry has no command. */
   apply(entry: Entry): AppliedCommand | null {
-    this.#hash = crc32c(encode(entryFormat, entry), this.#hash);
+    this.#encoded.clear();
+    entryFormat.write(this.#encoded, entry);
+    this.#hash = this.#encoded.checksum(0, this.#encoded.length, this.#hash);
     this.#appliedIndex = entry.index;
     if (entry.payload.kind !== 'command') return null;
     const command = decodeCommand(entry.payload.command);
@@ -65,7 +72,7 @@ export class Registers {
 
   /** Serializes the whole state, including the sessions and the hash. */
   snapshot(): Uint8Array {
-    const writer = new ByteWriter(65_536);
+    const writer = new ByteWriter();
     writer.u48(this.#appliedIndex);
     writer.u32(this.#hash);
     writer.u32(this.#values.size);

@@ -64,10 +64,15 @@ export class Sessions {
     const bytes = overheadBytes + client.length + value.length;
     this.#sessions.set(client, { number, result, bytes });
     this.#bytes += bytes;
+    if (this.#isWithinLimits()) return;
     for (const oldest of this.#sessions.keys()) {
-      if (this.#sessions.size <= this.#limits.maxClients && this.#bytes <= this.#limits.maxBytes) return;
       if (oldest !== client) this.#forget(oldest);
+      if (this.#isWithinLimits()) return;
     }
+  }
+
+  #isWithinLimits(): boolean {
+    return this.#sessions.size <= this.#limits.maxClients && this.#bytes <= this.#limits.maxBytes;
   }
 
   write(writer: ByteWriter): void {

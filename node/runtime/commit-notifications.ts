@@ -30,6 +30,7 @@ export class CommitNotifications {
    * waiting for it. A held notification is released as soon as another message goes to the same peer.
    */
   pass(outgoing: readonly Outgoing[]): readonly Outgoing[] {
+    if (outgoing.length === 0) return outgoing;
     const now: Outgoing[] = [];
     for (const each of outgoing) {
       if (isNotification(each.message) && !this.#isAwaited(each.to, each.message))
@@ -37,10 +38,11 @@ export class CommitNotifications {
       else now.push(each);
     }
     if (this.#waiting.size === 0) return now;
-    for (const to of new Set(now.map((each) => each.to))) {
+    for (const { to } of [...now]) {
       const notification = this.#waiting.get(to);
+      if (notification === undefined) continue;
       this.#waiting.delete(to);
-      if (notification !== undefined) now.push(notification);
+      now.push(notification);
     }
     return now;
   }

@@ -6,6 +6,7 @@
 import { assert } from '../core/assert.ts';
 import type { AppendEffect, ChangeResult, Effects, Input } from '../core/effects.ts';
 import type { Snapshot } from '../core/entry.ts';
+import type { NodeId } from '../core/ids.ts';
 import type { Message, Outgoing } from '../core/messages.ts';
 import type { Raft } from '../core/raft.ts';
 import type { Registers } from '../registers/registers.ts';
@@ -59,7 +60,11 @@ export class Driver {
   /** Passes an input to the core. Its effects are performed at the end of this event loop iteration. */
   step(input: Input): void {
     if (this.#stopped) return;
-    this.#guard(() => this.#options.raft.step(input, this.#options.nowMs()));
+    try {
+      this.#options.raft.step(input, this.#options.nowMs());
+    } catch (error) {
+      this.#fail(error);
+    }
     if (input.kind === 'tick') this.#ticked = true;
     else if (input.kind === 'message' && input.message.kind === 'forward') {
       this.#commitNotifications.forwarded(input.from, this.#options.raft.status.lastLogIndex);
@@ -75,27 +80,30 @@ export class Driver {
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#options.nextTurn(() => {
-      this.#scheduled = false;
-      this.#turn();
-    });
+    this.#options.nextTurn(this.#scheduledTurn);
   }
 
+  readonly #scheduledTurn = (): void => {
+    this.#scheduled = false;
+    this.#turn();
+  };
+
   #turn(): void {
-    if (!this.#stopped) this.#guard(() => this.carryOut(this.#options.raft.takeEffects()));
+    if (this.#stopped) return;
+    try {
+      this.carryOut(this.#options.raft.takeEffects());
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  #guard(work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      this.#stopped = true;
-      this.#options.onFailure(error);
-    }
+  #fail(error: unknown): void {
+    this.#stopped = true;
+    this.#options.onFailure(error);
   }
 
   /** Performs the effects in the order that the core requires. */
@@ -170,23 +178,28 @@ export class Driver {
       .catch(onFailure);
   }
 
-  #append({ then, sequence, ...write }: AppendEffect): void {
+  #append(write: AppendEffect): void {
     this.#options.log.append(write, () => {
       if (this.#stopped) return;
-      this.#guard(() => this.#send(then));
-      this.step({ kind: 'persisted', sequence });
+      try {
+        this.#send(write.then);
+      } catch (error) {
+        this.#fail(error);
+      }
+      this.step({ kind: 'persisted', sequence: write.sequence });
     });
   }
 
+  /** Sends each peer its messages as one batch. */
   #send(outgoing: readonly Outgoing[]): void {
     if (outgoing.length === 0) return;
-    const byPeer = new Map<string, Message[]>();
+    const batches: { readonly to: NodeId; readonly messages: Message[] }[] = [];
     for (const { to, message } of outgoing) {
-      const messages = byPeer.get(to);
-      if (messages === undefined) byPeer.set(to, [message]);
-      else messages.push(message);
+      const batch = batches.find((each) => each.to === to);
+      if (batch === undefined) batches.push({ to, messages: [message] });
+      else batch.messages.push(message);
     }
-    for (const [to, messages] of byPeer) {
+    for (const { to, messages } of batches) {
       if (this.#options.transport.send(to, messages)) continue;
       for (const message of messages) this.#undelivered({ to, message });
     }

@@ -13,10 +13,24 @@ export interface NodeStatus extends Omit<RaftStatus, 'outgoing'> {
 }
 
 export function nodeStatus(raft: Core, registers: StateMachine, omitted?: readonly Feature[]): NodeStatus {
-  const { appliedIndex, appliedHash } = registers;
-  const { outgoing: _outgoing, ...status } = raft.status;
-  const listed = omitted === undefined ? features : features.filter((feature) => !omitted.includes(feature));
-  return { ...status, features: listed, appliedIndex, appliedHash };
+  const { status } = raft;
+  return {
+    id: status.id,
+    role: status.role,
+    term: status.term,
+    leader: status.leader,
+    commitIndex: status.commitIndex,
+    lastLogIndex: status.lastLogIndex,
+    snapshotIndex: status.snapshotIndex,
+    voters: status.voters,
+    learners: status.learners,
+    configIndex: status.configIndex,
+    electionsStarted: status.electionsStarted,
+    snapshotsInstalled: status.snapshotsInstalled,
+    features: omitted === undefined ? features : features.filter((feature) => !omitted.includes(feature)),
+    appliedIndex: registers.appliedIndex,
+    appliedHash: registers.appliedHash,
+  };
 }
 
 /** The response body of `GET /membership`. */

@@ -195,6 +195,25 @@ describe('the log on disk', () => {
     });
   });
 
+  test('stops if the directory cannot be flushed after a new file was renamed into it', async () => {
+    await recovered();
+    let isFull = false;
+    const noSpace = Object.assign(new Error('no space'), { code: 'ENOSPC' });
+    const flushDirectory = (): Promise<void> => (isFull ? Promise.reject(noSpace) : Promise.resolve());
+    const failures: Error[] = [];
+    const { log } = await openFileLog(
+      options({
+        disk: { ...disk, flushDirectory },
+        fileBytesMax: 1,
+        onFailure: (error) => failures.push(error),
+      }),
+    );
+    isFull = true;
+    await append(log, { hardState: hardState(1) });
+    await log[Symbol.asyncDispose]();
+    expect(failures).toEqual([noSpace]);
+  });
+
   test('compaction replaces entries with the snapshot and removes obsolete files', async () => {
     const snapshot: Snapshot = {
       base: { index: 6, term: 1 },

@@ -217,7 +217,8 @@ class FileLog implements LogStorage {
       await this.#handle.close();
       this.#handle = next;
     } catch (error) {
-      if (!isFull(error)) throw error;
+      // Once the new file has its name, recovery would replay its hard state after that of the current file.
+      if (!isFull(error) || (await disk.list(this.#directory)).includes(fileName(number))) throw error;
       return false;
     }
     this.#fullFiles.push(this.#file);

@@ -25,15 +25,25 @@ export const fileSystemDisk: Disk = {
     const begin = state === 'new' ? constants.O_CREAT | constants.O_TRUNC : 0;
     const flag = flushes ? flushOnWrite : 0;
     const handle = await open(path, constants.O_RDWR | begin | flag);
+    const writeAll = async (bytes: Uint8Array, position: number): Promise<void> => {
+      for (let at = 0; at < bytes.length;) {
+        at += (await writeAt(handle.fd, bytes, at, bytes.length - at, position + at)).bytesWritten;
+      }
+    };
     return {
       async write(bytes, position) {
-        for (let at = 0; at < bytes.length;) {
-          at += (await writeAt(handle.fd, bytes, at, bytes.length - at, position + at)).bytesWritten;
-        }
+        await writeAll(bytes, position);
         if (flushes && flag === 0) await handle.datasync();
       },
       truncate: (length) => handle.truncate(length),
-      flush: () => handle.sync(),
+      async flush() {
+        // After a failed flush, Linux keeps the data in the page cache but marks it as written, even for later
+        // processes. Such data reaches the disk only if it is written again.
+        const { size } = await handle.stat();
+        const { buffer, bytesRead } = await handle.read(Buffer.alloc(size), 0, size, 0);
+        await writeAll(buffer.subarray(0, bytesRead), 0);
+        await handle.sync();
+      },
       close: () => handle.close(),
     };
   },

@@ -5,10 +5,10 @@
 import type { Configuration } from '../core/configuration.ts';
 import type { Entry, HardState, Position } from '../core/entry.ts';
 import type { LogIndex, NodeId } from '../core/ids.ts';
-import { type ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
-import { crc32c } from '../encoding/crc32c.ts';
+import { ByteReader, type ByteWriter, MalformedBytes } from '../encoding/bytes.ts';
+import { crc32cOfRange } from '../encoding/crc32c.ts';
 import { configurationFormat, entryFormat, positionFormat } from '../encoding/entries.ts';
-import { decode, type Format, oneOf, record, text, u32, u48 } from '../encoding/formats.ts';
+import { decode, type Format, oneOf, text, u32, u48 } from '../encoding/formats.ts';
 import { StorageError } from './storage.ts';
 
 export type LogRecord =
@@ -23,17 +23,21 @@ export type LogRecord =
   | { readonly kind: 'hard-state'; readonly hardState: HardState };
 
 export const formatVersion = 1;
-/** Encodes null as the empty string, which is not a valid node name. */
-const nameOrNone: Format<NodeId | null> = {
-  write: (writer, name) => writer.text(name ?? ''),
-  read: (reader) => reader.text() || null,
+/** Encodes a missing vote as the empty string, which is not a valid node name. */
+const hardStateFormat: Format<HardState> = {
+  write(writer, { term, commit, votedFor }) {
+    writer.u48(term);
+    writer.u48(commit);
+    writer.text(votedFor ?? '');
+  },
+  read: (reader) => ({ term: reader.u48(), commit: reader.u48(), votedFor: reader.text() || null }),
 };
 const recordFormat = oneOf<LogRecord>('a record', {
   file: { version: u32, node: text },
   base: { base: positionFormat, configuration: configurationFormat },
   entry: { entry: entryFormat },
   truncate: { from: u48 },
-  'hard-state': { hardState: record({ term: u48, commit: u48, votedFor: nameOrNone }) },
+  'hard-state': { hardState: hardStateFormat },
 });
 const headerBytes = 12;
 /** The unit that a disk writes atomically. */
@@ -44,8 +48,8 @@ export function writeRecord(writer: ByteWriter, record: LogRecord): void {
   const start = writer.length;
   recordFormat.write(writer, record);
   writer.patchU32(header, writer.length - start);
-  writer.patchU32(header + 4, crc32c(writer.view(start)));
-  writer.patchU32(header + 8, crc32c(writer.view(header).subarray(0, 8)));
+  writer.patchU32(header + 4, writer.checksum(start, writer.length));
+  writer.patchU32(header + 8, writer.checksum(header, header + 8));
 }
 
 export interface FileContent {
@@ -67,23 +71,23 @@ export interface FileContent {
  * @throws StorageError `damaged`, naming the file and the offset.
  */
 export function readRecords(file: string, bytes: Uint8Array): FileContent {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const u32At = (offset: number): number => new ByteReader(bytes, offset).u32();
   const records: LogRecord[] = [];
   let at = 0;
   let [wholeRecords, wholeLength] = [0, 0];
   while (at + headerBytes <= bytes.length) {
     const content = at + headerBytes;
-    if (crc32c(bytes.subarray(at, at + 8)) !== view.getUint32(at + 8, true)) {
+    if (crc32cOfRange(bytes, at, at + 8) !== u32At(at + 8)) {
       if (hasMissingSector(bytes, at, content)) break;
       throw damaged(file, at, 'header');
     }
-    const end = content + view.getUint32(at, true);
+    const end = content + u32At(at);
     if (end > bytes.length) break;
-    if (crc32c(bytes.subarray(content, end)) !== view.getUint32(at + 4, true)) {
+    if (crc32cOfRange(bytes, content, end) !== u32At(at + 4)) {
       if (hasMissingSector(bytes, at, end)) break;
       throw damaged(file, at, 'content');
     }
-    const record = readRecord(file, at, bytes.subarray(content, end));
+    const record = readRecord(file, bytes, at, end);
     records.push(record);
     at = end;
     if (record.kind === 'hard-state') [wholeRecords, wholeLength] = [records.length, at];
@@ -109,9 +113,9 @@ function hasMissingSector(bytes: Uint8Array, from: number, to: number): boolean 
   return false;
 }
 
-function readRecord(file: string, offset: number, content: Uint8Array): LogRecord {
+function readRecord(file: string, bytes: Uint8Array, offset: number, end: number): LogRecord {
   try {
-    return decode(recordFormat, content);
+    return decode(recordFormat, bytes, offset + headerBytes, end);
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
     throw new StorageError(

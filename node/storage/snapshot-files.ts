@@ -85,7 +85,7 @@ function nameOf({ index, term }: Position): string {
 function fileOf(snapshot: Snapshot): Uint8Array {
   const writer = new ByteWriter(snapshot.data.length + 1_024);
   format.write(writer, snapshot);
-  writer.u32(crc32c(writer.view(0)));
+  writer.u32(writer.checksum(0, writer.length));
   return writer.finish();
 }
 

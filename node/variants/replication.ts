@@ -62,6 +62,16 @@ export const replication: Variants = {
       },
     }),
   },
+  'holds-back-earlier-terms': {
+    needs: ['no-no-op'],
+    hooks: (state) => ({
+      send({ to, message }) {
+        if (message.kind !== 'append' || state.log.last.term === state.term) return [{ to, message }];
+        const entries = message.entries.filter(({ index }) => index <= state.commit);
+        return [{ to, message: { ...message, entries } }];
+      },
+    }),
+  },
   'rewinds-to-start': {
     hooks: () => ({
       step(input, next) {
