@@ -10,6 +10,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Adapter } from './adapters/adapter.ts';
 import type { Endpoint } from './adapters/endpoint.ts';
+import type { Recording } from './disks/recording.ts';
 import type { PeerEvents, PeerSimulator } from './peers/peer-simulator.ts';
 
 export type ClusterKind = 'docker' | 'process' | 'sim';
@@ -71,8 +72,10 @@ export interface ClusterOptions {
    * of `docs/rpc.md` (`RAFT_RPC`), and no network faults are injected into its links.
    */
   readonly alone?: NodeId;
-  /** Whether to give the nodes disks that support power cuts, if the machine can mount such disks. */
+  /** Whether to give the nodes disks that support power cuts, if the machine has such disks. */
   readonly powerCuts?: boolean;
+  /** Whether to try loop devices before the recorder. By default, this is true unless `alone` is set. */
+  readonly prefersLoopDisks?: boolean;
   /**
    * Whether to capture the messages between nodes, which allows faults that target a single message. The
    * nodes must then use the peer protocol of `docs/rpc.md`.
@@ -129,6 +132,14 @@ export interface Cluster extends AsyncDisposable {
    * Undefined in all other cases.
    */
   readonly captureSkipped?: Skip | undefined;
+  /** Why the properties that bound times or amounts of data do not apply on this cluster, if they do not. */
+  readonly timingSkipped?: Skip | undefined;
+  /** Resolves if a node exceeds a limit of the simulator. The run then stops, and cannot pass. */
+  readonly exceededLimit?: Promise<{
+    readonly node: NodeId;
+    readonly kind: string;
+    readonly message: string;
+  }>;
   /** The secret in `RAFT_CLUSTER_TOKEN`. */
   readonly token: string;
   /**
@@ -172,6 +183,8 @@ export interface Cluster extends AsyncDisposable {
    * faults (`steadyPower` is set).
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
+  /** Returns the record of a node's file operations. Undefined unless the node runs on a recorded disk. */
+  recording?(node: NodeId): Recording | undefined;
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;

@@ -214,7 +214,8 @@ export class Clients implements ClientControl {
     const { keeper, observer } = this.#stage;
     const available = keeper.nodes.filter((node) => this.#isThere(node));
     if (route.kind === 'pinned') return available.find((node) => node === route.node);
-    if (this.#isThere(observer.leader)) return observer.leader;
+    const { leader } = observer;
+    if (this.#isThere(leader)) return leader;
     return available.length === 0 ? undefined : random.pick(available);
   }
 

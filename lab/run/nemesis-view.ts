@@ -12,12 +12,13 @@ export function viewOf(
   targets: ReadonlyMap<string, readonly NodeId[]>,
 ): View {
   const { possible } = configurations;
-  const members = possible.flatMap(({ voters, learners }) => [...voters, ...learners]);
+  const isMember = (node: NodeId): boolean =>
+    possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
   const { started, running } = keeper;
   // An initial voter never counts as a spare node, even while it is removed from the cluster. The plan step
   // that removed the voter will add it back.
   const outsiders = plan.nodes.filter((node) => !plan.voters.includes(node));
-  const spares = outsiders.filter((node) => !members.includes(node));
+  const spares = outsiders.filter((node) => !isMember(node));
   return {
     nodes: started,
     running,
@@ -28,7 +29,7 @@ export function viewOf(
       ...spares.filter((node) => !started.includes(node)),
       ...spares.filter((node) => running.includes(node)),
     ],
-    temporaryMembers: outsiders.filter((node) => members.includes(node)),
+    temporaryMembers: outsiders.filter(isMember),
     targetsOfStep: (step) => targets.get(step),
     status: (node) => observer.status(node),
   };

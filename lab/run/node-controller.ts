@@ -1,4 +1,6 @@
 import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
+import { unsupportedDesignIn } from '../cluster/unsupported-design.ts';
+import { unsupportedDesign } from '../formats/history/limits.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { NodeControl } from './nemesis/nemesis.ts';
 import { isDoneBefore } from './is-done-before.ts';
@@ -24,6 +26,7 @@ interface NodeRecord {
  * history.
  */
 export class NodeController implements NodeControl {
+  readonly nodes: readonly NodeId[];
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
   readonly #nodes: ReadonlyMap<NodeId, NodeRecord>;
@@ -39,6 +42,7 @@ export class NodeController implements NodeControl {
     onLost: (node: NodeId) => void,
     signal: AbortSignal,
   ) {
+    this.nodes = nodes;
     this.#signal = signal;
     this.#cluster = cluster;
     this.#recorder = recorder;
@@ -46,15 +50,12 @@ export class NodeController implements NodeControl {
     this.#nodes = new Map(nodes.map((node) => [node, { state: 'down', life: 0, ending: Promise.resolve() }]));
     cluster.onExit(({ node, code, signal, limit, output }) => {
       this.#of(node).state = 'lost';
+      if (this.#recordIfUnsupported(node, output)) return;
       const value = { code, signal, ...(limit === undefined ? {} : { limit }), output };
       recorder.observe({ f: 'exit', node, value });
       onLost(node);
     });
     cluster.onEmptied?.((node) => recorder.observe({ f: 'emptied', node, value: {} }));
-  }
-
-  get nodes(): readonly NodeId[] {
-    return [...this.#nodes.keys()];
   }
 
   /** The nodes that the lab has started in this run, including those that are down now. */
@@ -100,6 +101,7 @@ export class NodeController implements NodeControl {
       entry.state = 'lost';
       if (!(error instanceof NodeStartError)) throw error;
       const { reason, message, output } = error;
+      if (this.#recordIfUnsupported(node, output)) return;
       this.#recorder.observe({ f: 'start-failed', node, value: { reason, message, output } });
       this.#onLost(node);
       return;
@@ -150,6 +152,15 @@ export class NodeController implements NodeControl {
     if (entry.state !== 'paused') return;
     await this.#cluster.resume(node);
     entry.state = 'up';
+  }
+
+  /** Records a limit of the lab instead of a crash, and returns true, if the node's last output names one. */
+  #recordIfUnsupported(node: NodeId, output: string): boolean {
+    const design = unsupportedDesignIn(output);
+    if (design === undefined) return false;
+    const value = { kind: unsupportedDesign, message: `${node}: ${design.message}.`, remedy: design.remedy };
+    this.#recorder.observe({ f: 'limit', node, value });
+    return true;
   }
 
   #of(node: NodeId): NodeRecord {

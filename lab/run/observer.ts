@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import { EndpointError } from '../cluster/adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/history/features.ts';
@@ -12,6 +13,8 @@ const pollEveryMs = 100;
 const pollTimeoutMs = 1_000;
 const bodyShownMax = 200;
 const usageEveryMs = 5_000;
+/** A run parses thousands of statuses, and a compiled schema parses faster. */
+const compiledStatusSchema = z.compile(statusSchema);
 
 interface StatusPoll {
   readonly sentNs: number;
@@ -84,10 +87,8 @@ export class Observer {
   /** The running nodes that claim to be leader, highest term first. */
   get leaders(): readonly NodeId[] {
     return this.#keeper.running
-      .map((node) => ({ node, status: this.status(node) }))
-      .filter(({ status }) => status?.role === 'leader')
-      .sort((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))
-      .map(({ node }) => node);
+      .filter((node) => this.status(node)?.role === 'leader')
+      .sort((a, b) => (this.status(b)?.term ?? 0) - (this.status(a)?.term ?? 0));
   }
 
   /** The running node that claims to be leader in the highest term. */
@@ -121,7 +122,7 @@ export class Observer {
     const read =
       latest?.body === body
         ? { success: true as const, data: latest.status }
-        : statusSchema.safeParse(parseJson(body));
+        : compiledStatusSchema.safeParse(parseJson(body));
     if (!read.success) {
       const problem = read.error.issues
         .map(({ path, message }) => `${path.join('.') || 'body'}: ${message}`)
@@ -133,7 +134,8 @@ export class Observer {
     this.#features.set(node, read.data.features);
     this.#countInstalls(node, read.data.snapshotsInstalled ?? 0);
     if (life === this.#keeper.life(node)) this.#latest.set(node, { sentNs: sentNs, body, status: read.data });
-    this.#recorder.observe({ node, f: 'status', value: { life, asked: sentNs, status: read.data } });
+    const value = { life, asked: sentNs, status: read.data };
+    this.#recorder.record({ process: 'observer', type: 'info', node, f: 'status', value });
   }
 
   async #recordUsage(signal: AbortSignal): Promise<void> {

@@ -88,6 +88,7 @@ export class Progress {
         this.alarms.push(`${event.node} did not start: ${event.value.message}`);
         return;
       case 'lab-failure':
+      case 'limit':
         this.alarms.push(event.value.message);
         return;
       case 'setup':

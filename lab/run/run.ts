@@ -133,6 +133,9 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     if (await isDoneBefore(signal, creating)) {
       const own = await creating;
       void own.failure?.then(stopWith);
+      void own.exceededLimit?.then(({ node, kind, message }) => {
+        recorder.observe({ f: 'limit', node, value: { kind, message } });
+      });
       stage = new Stage({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
       recordSetup(recorder, stage.cluster, settings);
       await runPhases(stage, durationsMs, settings);
@@ -187,7 +190,7 @@ function startRecorder(
 
 function recordSetup(
   recorder: Recorder,
-  { proxy, hasAdapter, captureSkipped, steadyPower }: Cluster,
+  { proxy, hasAdapter, captureSkipped, timingSkipped, steadyPower }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
   const skipsDiskFaults = steadyPower !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
@@ -195,6 +198,7 @@ function recordSetup(
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter }),
     ...(captureSkipped && { captureSkipped }),
+    ...(timingSkipped && { timingSkipped }),
     ...(skipsDiskFaults && {
       skippedDiskFaults: { ...withoutDiskFaults(steadyPower), required: !diskFaultsOptional },
     }),

@@ -55,6 +55,8 @@ export class Stage implements Parts {
     this.observer = new Observer(cluster, this.keeper, recorder);
     recorder.onEvent((event) => {
       this.configurations.take(event);
+      if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
+      if (event.f !== 'lag' && event.f !== 'processor-wait') return;
       const { lags, processorWaits } = delaysOf([event]);
       this.#delays.lags.push(...lags);
       this.#delays.processorWaits.push(...processorWaits);

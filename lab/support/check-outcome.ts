@@ -52,6 +52,7 @@ export function describeSkip({ reason, remedy }: Skip): string {
 export function withoutDiskFaults(cause: string): Skip {
   return {
     reason: `power cuts and disk faults cannot be injected: ${cause}`,
-    remedy: 'Run as root (sudo), or in containers (--cluster docker).',
+    remedy:
+      'Install a C compiler and allow ptrace, or run as root (sudo) or in containers (--cluster docker). Leave RAFT_LAB_DISKS unset.',
   };
 }

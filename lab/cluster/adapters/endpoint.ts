@@ -38,7 +38,12 @@ export class EndpointError extends Error {
   readonly code: EndpointErrorCode;
 
   constructor(code: EndpointErrorCode, message: string) {
+    // Injected faults make these errors common. Callers use only the code and the message, and capturing a
+    // stack trace is slow.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(message);
+    Error.stackTraceLimit = stackTraceLimit;
     this.code = code;
   }
 }

@@ -43,7 +43,7 @@ export async function unsupportedFaultsOf(source: string | undefined): Promise<r
 export async function requirePeerProtocol(source: string): Promise<void> {
   if ((await adapterFor(source)).wire !== undefined) return;
   throw usage(
-    `The conformance tests need the peer protocol, but the adapter ${source} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/hashicorp-raft.md, docs/rpc.md). "raft-lab test" works without it.`,
+    `The conformance tests need the peer protocol, but the adapter ${source} has no \`wire\` field. Set it to one of ${protocolNames.join(', ')} (docs/adapter.md, docs/rpc.md). "raft-lab test" works without it.`,
   );
 }
 

@@ -13,9 +13,8 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { messageOf } from '../../support/lab-error.ts';
-import type { NodeId } from '../../formats/history/history.ts';
 import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import type { Disk } from './disk.ts';
 import { diskBytesMax } from './disk-limit.ts';
 
 /**
@@ -139,7 +138,7 @@ directory=$1 image=$2
 umount -l "$directory"
 rm -f "$image" "$3"`;
 
-export class LoopDisk {
+export class LoopDisk implements Disk {
   readonly #shell: RootShell;
   readonly #directory: string;
   readonly #imagePrefix: string;
@@ -165,15 +164,12 @@ export class LoopDisk {
     await this.#shell(mountScript, this.#directory, this.#nextImage());
   }
 
-  /** Discards all unflushed data. No process may use the disk meanwhile. */
   async losePower(): Promise<void> {
     const image = this.#image;
     await this.#shell(powerCutScript, this.#directory, image, this.#nextImage());
   }
 
-  /**
-   * Flushes all earlier writes, then blocks new writes until `resume` is called or `stallMsMax` has passed.
-   */
+  /** Freezing the file system also flushes all earlier writes. */
   async stall(): Promise<void> {
     this.#isStalled = true;
     this.#stalls += 1;
@@ -191,7 +187,6 @@ export class LoopDisk {
     await this.resume();
   }
 
-  /** Makes every write fail until `losePower`. */
   async fail(how: DiskFailure): Promise<void> {
     await this.#shell(how === 'full' ? fillScript : readOnlyScript, this.#directory);
   }
@@ -222,31 +217,4 @@ export class LoopDisk {
     this.#images += 1;
     return this.#image;
   }
-}
-
-export interface NodeDisks {
-  /** Empty if the machine cannot mount loop disks. */
-  readonly disks: ReadonlyMap<NodeId, LoopDisk>;
-  /** The reason why `disks` is empty, or undefined if the disks were mounted. */
-  readonly steadyPower: string | undefined;
-}
-
-export function noDisks(steadyPower: string): NodeDisks {
-  return { disks: new Map(), steadyPower };
-}
-
-/** Mounts all the disks, or none if one fails. */
-export async function mountDisks(disks: ReadonlyMap<NodeId, LoopDisk>): Promise<NodeDisks> {
-  const all = [...disks.values()];
-  const mounted = await Promise.allSettled(all.map((disk) => disk.mount()));
-  const failed = mounted.find((result) => result.status === 'rejected');
-  if (failed === undefined) return { disks, steadyPower: undefined };
-  await Promise.allSettled(all.map((disk) => disk.remove()));
-  return noDisks(`this machine cannot mount loop disks (${lastLineOf(failed.reason)})`);
-}
-
-/** Returns the last line of a failed script's error output, without a trailing period. */
-function lastLineOf(error: unknown): string {
-  const lines = messageOf(error).trim().split('\n');
-  return (lines.at(-1) ?? '').trim().replace(/\.$/, '');
 }

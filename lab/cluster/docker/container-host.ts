@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../cluster.ts';
+import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
 import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import { incarnationOf } from './container-incarnation.ts';
@@ -11,6 +12,7 @@ import { fileLimit, cpuLimit, type EngineCpus } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import type { LabNetwork } from './networks.ts';
 import { bindOf, makeDataDirectory, volumesOf } from './node-volume.ts';
+import { recorderInContainer } from './volume-disks.ts';
 import type { VolumeSizes } from './volume-sizes.ts';
 
 /** Nodes are given IP addresses and need no DNS. These settings make every DNS lookup fail quickly. */
@@ -42,10 +44,12 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
 
   async function firstStart(): Promise<Incarnation> {
     await engine.createVolume({ Name: volume, Labels: labels });
-    const entries = await options.initialData();
-    const node = nodeContainer(options).withPreparation(async (created) => {
+    const entries =
+      disk instanceof RecordedDisk && !(await disk.isEmpty()) ? [] : await options.initialData();
+    const node = (await nodeContainer(options)).withPreparation(async (created) => {
       await makeDataDirectory(created, entries);
       if (entries.length > 0) await disk?.flush();
+      if (disk instanceof RecordedDisk) await disk.beginIncarnation();
       volumes = await volumesOf(created);
     });
     const started = await node.start().finally(() => (container = node.created));
@@ -54,6 +58,7 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
 
   async function restart(stopped: Docker.Container): Promise<Incarnation> {
     const waitForEnd = await captureOutput(engine, stopped, log);
+    if (disk instanceof RecordedDisk) await disk.beginIncarnation();
     await stopped.start();
     return incarnationOf(engine, stopped, waitForEnd());
   }
@@ -80,10 +85,11 @@ export function containerHost(options: ContainerHostOptions): NodeHost {
  * Configures a node's container. It needs no Testcontainers wait strategy, because the lab itself polls `GET
  * /status` until the node is ready.
  */
-function nodeContainer(options: ContainerHostOptions): LabContainer {
-  const { engine, image, log, name, labels, network, volume, cpus, folder, hosts = [] } = options;
+async function nodeContainer(options: ContainerHostOptions): Promise<LabContainer> {
+  const { engine, image, log, name, labels, network, volume, cpus, folder, disk, hosts = [] } = options;
   const { arguments: more, environment } = options.launch();
   const command = [...options.command, ...more];
+  const recorder = disk instanceof RecordedDisk ? recorderInContainer(disk) : { binds: [], prefix: [] };
   const container = new LabContainer(engine, image, log)
     .withName(name)
     .withLabels(labels)
@@ -91,8 +97,24 @@ function nodeContainer(options: ContainerHostOptions): LabContainer {
     .withStaticAddresses([network], 'node')
     // Toxiproxy serves every advertised address, including the node's own.
     .withExtraHosts(hosts.map(([host]) => ({ host, ipAddress: network.subnet.proxy })))
-    .withHostConfig({ ...cpuLimit(cpus), ...fileLimit, ...noDns, Binds: [bindOf(volume)] });
-  if (folder !== undefined) return container.withCommandIn(folder, command);
+    .withHostConfig({
+      ...cpuLimit(cpus),
+      ...fileLimit,
+      ...noDns,
+      Binds: [bindOf(volume), ...recorder.binds],
+    });
+  if (folder !== undefined) container.withCommandIn(folder, command);
+  if (recorder.prefix.length > 0) {
+    const { Entrypoint: entrypoint, Cmd: ownCommand } = (await engine.getImage(image).inspect()).Config;
+    const argv =
+      folder !== undefined && command.length > 0
+        ? command
+        : [entrypoint ?? [], command.length > 0 ? command : ownCommand].flat();
+    return container
+      .withEntrypoint(recorder.prefix)
+      .withCommand(argv.filter((word) => typeof word === 'string'));
+  }
+  if (folder !== undefined) return container;
   return command.length === 0 ? container : container.withCommand(command);
 }
 

@@ -7,7 +7,6 @@ import { describeCluster } from '../testing/cluster.conformance.ts';
 import { NodeStartError, type ClusterOptions } from '../cluster.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
 import { createProcessCluster } from './process-cluster.ts';
-import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { rangeWithTakenPort } from '../testdata/taken-port.ts';
 
@@ -17,7 +16,7 @@ describeCluster('process', {
   create: createProcessCluster,
   source: { kind: 'command', argv: [process.execPath, echoNode] },
   leftovers: (runId) => Promise.resolve(leftoversOf(runId)),
-  hasPowerCuts: hasLoopDevices(),
+  hasPowerCuts: true,
 });
 
 /** Long enough for a program to start on a busy machine. */

@@ -8,17 +8,16 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { proxyNameOf, ToxiproxyLinks } from '../network/toxiproxy-links.ts';
 import { directLinks } from '../network/direct-links.ts';
 import type { ClusterOptions, AccessPath } from '../cluster.ts';
-import { runningNodes } from '../supervisor/launch.ts';
-import { mountDisks, LoopDisk, noDisks, localShell, type NodeDisks } from '../disks/loop-disk.ts';
 import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { killMarked } from './kill-all.ts';
-import { environmentFor, isRoot, sandboxUserOf, runAs } from './sandbox-user.ts';
+import { environmentFor, sandboxUserOf, runAs } from './sandbox-user.ts';
 import { reservePorts } from './ports.ts';
+import { processDisks } from './process-disks.ts';
 import { processGroupOf } from './process-group.ts';
 import { processHost } from './process-host.ts';
 import { requireOwnHosts } from './spawn-command.ts';
-import { imagesOf, removeOldImages, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
+import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from './run-directory.ts';
 import { createTopology, extraPortsOf, peersOf, portsNeeded, type Topology } from './topology.ts';
 
 /**
@@ -67,7 +66,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
   building.defer(() => removeRunDirectory(runDirectory));
   if (user !== undefined) building.use(runAs(user));
-  const dataDirectoryOf = (node: NodeId) => join(runDirectory, node, 'data');
+  const dataDirectoryOf = (node: NodeId) => dataDirectoryIn(runDirectory, node);
   for (const node of options.nodes) {
     await mkdir(dataDirectoryOf(node), { recursive: true });
     if (user === undefined) continue;
@@ -85,7 +84,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     token,
     links,
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
-    disks: await disksFor(options, runDirectory),
+    disks: await processDisks(options, runDirectory, user),
     inherited: environmentFor(user, directory),
     addressesOf: (id) => ({
       peers: peersOf(id, topology),
@@ -116,20 +115,6 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     resources: building,
   });
 };
-
-/**
- * Mounts a disk that supports power cuts over each node's directory. If one mount fails, no node gets such a
- * disk.
- */
-async function disksFor(options: ClusterOptions, runDirectory: string): Promise<NodeDisks> {
-  if (options.powerCuts !== true) return noDisks('no power cut was planned');
-  if (!isRoot()) return noDisks('only root can mount loop disks, and the lab does not run as root');
-  await removeOldImages();
-  const images = imagesOf(runDirectory);
-  await mkdir(images);
-  const diskOf = (node: NodeId) => new LoopDisk(localShell, join(runDirectory, node), join(images, node));
-  return mountDisks(new Map(runningNodes(options).map((node) => [node, diskOf(node)])));
-}
 
 /**
  * Returns the bytes that each node has sent to its peers. A node sends upstream on the connections that it

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
+import { RecordedDisk } from '../disks/recorded-disk.ts';
+import { IncompleteRecord } from '../disks/recording.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
 import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
@@ -42,12 +44,14 @@ export function processHost(options: ProcessHostOptions): NodeHost {
   let isEmpty = true;
   return {
     async start() {
-      if (isEmpty) await writeInitialData(options);
+      const recorded = disk instanceof RecordedDisk ? disk : undefined;
+      if (isEmpty && (await recorded?.isEmpty()) !== false) await writeInitialData(options);
       isEmpty = false;
       const command = await commandOf(options);
       const problem = await whyNotEnterable(command.directory);
       if (problem !== undefined) throw cannotRun(command, problem);
-      return new ProcessIncarnation(options, command, await spawnCommand(command), node);
+      const recorder = recorded && { ...recorded.options, channel: await recorded.beginIncarnation() };
+      return new ProcessIncarnation(options, command, await spawnCommand({ ...command, recorder }), node);
     },
     async wipe() {
       isEmpty = true;
@@ -164,6 +168,9 @@ class ProcessIncarnation implements Incarnation {
       await this.kill();
       release();
       const { output, wasExecuted } = await finish();
+      const { disk, id } = this.#options;
+      if (isOwnEnd && disk instanceof RecordedDisk && (await disk.hasRecorderDied()))
+        throw new IncompleteRecord(`the recorder was killed, and ${id} with it`);
       if (wasExecuted && (this.#node.hasServed || !isOwnEnd)) return end;
       const problem = await whyNotRunnable(command.argv, command.directory, command.environment.PATH);
       if (problem === undefined && wasExecuted) return end;

@@ -15,6 +15,10 @@ export function runDirectoryOf(runId: string): string {
   return join(tmpdir(), `${directoryPrefix}${runId}`);
 }
 
+export function dataDirectoryIn(runDirectory: string, node: string): string {
+  return join(runDirectory, node, 'data');
+}
+
 /**
  * Returns the folder for a run's disk images. The folder's name includes the machine's boot ID. This
  * identifies images from before a reboot, which are no longer mounted and can be deleted.

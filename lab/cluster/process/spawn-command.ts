@@ -3,10 +3,11 @@
  * shell reports its progress on file descriptor 3. These reports let the lab distinguish a failure of the
  * shell from an exit of the node.
  */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import type { Channel } from '../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
 import { processGroupOf } from './process-group.ts';
@@ -36,6 +37,9 @@ export interface Command {
   readonly user: SandboxUser | undefined;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
+  /** If set, the command runs under this recorder, which records the changes to `directory`. */
+  readonly recorder?:
+    { readonly program: string; readonly directory: string; readonly channel: Channel } | undefined;
   readonly onOutput?: (chunk: Buffer) => void;
 }
 
@@ -57,16 +61,9 @@ export interface SpawnedCommand {
  * @throws LabError `environment`
  */
 export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
-  const { directory, environment, user, onOutput } = command;
+  const { onOutput } = command;
   const tag = newTag();
-  const [program, ...args] = wrap(command, tag);
-  const child = spawn(program, args, {
-    cwd: directory,
-    env: environment,
-    detached: true,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    ...user,
-  });
+  const child = spawnWrapped(command, tag);
   if (child.pid === undefined)
     throw notPrepared(command, messageOf(await new Promise((resolve) => child.once('error', resolve))));
   const root = { ...processGroupOf(child.pid), tag };
@@ -112,7 +109,19 @@ export async function requireOwnHosts(user: SandboxUser | undefined): Promise<vo
   ).exited;
 }
 
-function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Argv {
+function spawnWrapped(command: Command, tag: number): ChildProcess {
+  const [program, ...args] = wrap(command, tag);
+  using channel = command.recorder?.channel.openForRecorder();
+  return spawn(program, args, {
+    cwd: command.directory,
+    env: command.environment,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...(channel?.descriptors ?? [])],
+    ...command.user,
+  });
+}
+
+function wrap({ argv, environment, user, hostsFile, recorder }: Command, tag: number): Argv {
   const script = [
     tagCommand(tag),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
@@ -125,7 +134,11 @@ function wrap({ argv, environment, user, hostsFile }: Command, tag: number): Arg
   // The dash shell drops environment variables with names such as `log.level`, so restore them with `env`.
   const dropped = Object.entries(environment).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
   const restore = dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((entry) => entry.join('='))];
-  const shell = ['/bin/sh', '-c', script, 'sh'] as const;
+  // The recorder starts before the shell sets the tag, so its tracer is not part of the node's process tree.
+  // The tracer exits by itself after the node's last process. Its channel is on descriptors 4 and 5.
+  const plain = ['/bin/sh', '-c', script, 'sh'] as const;
+  const shell: Argv =
+    recorder === undefined ? plain : [recorder.program, recorder.directory, '4', '5', ...plain];
   // Only root may mount. Any other user becomes root in a new user namespace, which allows the mount but does
   // not change that user's file permissions.
   const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];

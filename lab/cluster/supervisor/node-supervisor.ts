@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { NodeStartError, type NodeExit } from '../cluster.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
-import type { LoopDisk } from '../disks/loop-disk.ts';
+import type { Disk } from '../disks/disk.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { untilReady } from './until-ready.ts';
@@ -18,7 +18,7 @@ export interface SupervisorOptions {
   readonly id: NodeId;
   readonly host: NodeHost;
   /** Undefined if the node's disk does not support power cuts. */
-  readonly disk: LoopDisk | undefined;
+  readonly disk: Disk | undefined;
   readonly log: NodeLog;
   readonly gate: LinkGate;
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */

@@ -12,7 +12,9 @@ import { watchDisks } from '../disks/disk-limit.ts';
 import { HttpEndpoint } from '../adapters/http-endpoint.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf, type NodeAddresses } from './launch.ts';
-import type { LoopDisk, NodeDisks } from '../disks/loop-disk.ts';
+import type { Disk, NodeDisks } from '../disks/disk.ts';
+import { RecordedDisk } from '../disks/recorded-disk.ts';
+import type { Recording } from '../disks/recording.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { processorWaitMs } from '../process/proc.ts';
@@ -59,8 +61,8 @@ export interface HostedNode {
   readonly initialData: () => Promise<readonly DataEntry[]>;
   /** The entries for the node's hosts file, if it finds its peers by host name. */
   readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
-  /** The disk that is mounted over the node's directory, if power cuts are supported. */
-  readonly disk: LoopDisk | undefined;
+  /** The disk of the node's directory, if power cuts are supported. */
+  readonly disk: Disk | undefined;
   readonly log: NodeLog;
 }
 
@@ -90,6 +92,7 @@ export class SupervisedCluster implements Cluster {
   readonly #failure = Promise.withResolvers<LabError>();
   readonly failure = this.#failure.promise;
   readonly #members: ReadonlyMap<NodeId, Member>;
+  readonly #disks: NodeDisks['disks'];
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #emptiedListeners: ((node: NodeId) => void)[] = [];
   readonly #resources: AsyncDisposableStack;
@@ -130,6 +133,7 @@ export class SupervisedCluster implements Cluster {
     this.nodes = options.nodes;
     this.token = token;
     this.steadyPower = parts.disks.steadyPower;
+    this.#disks = parts.disks.disks;
     this.links = links;
     void parts.failure?.then(this.#failure.resolve);
     this.proxy = parts.proxy;
@@ -155,6 +159,9 @@ export class SupervisedCluster implements Cluster {
       runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
     );
     const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
+    // Loop disks are unmounted together with their directory or volume, even if the lab is killed.
+    for (const disk of this.#disks.values())
+      if (disk instanceof RecordedDisk) this.#resources.defer(() => disk.remove());
     this.#resources.defer(() => remove(supervisors));
     this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
   }
@@ -171,6 +178,11 @@ export class SupervisedCluster implements Cluster {
   /** @deprecated Use `endpoint`. */
   door(node: NodeId, via: AccessPath): AddressedEndpoint {
     return this.endpoint(node, via);
+  }
+
+  recording(node: NodeId): Recording | undefined {
+    const disk = this.#disks.get(node);
+    return disk instanceof RecordedDisk ? disk : undefined;
   }
 
   onExit(listener: (exit: NodeExit) => void): void {

@@ -68,7 +68,7 @@ export class EchoClient {
 
   /**
    * Waits until the node `at` has received nothing from the node `from` for `silenceMs`, neither a `hello` nor a
-   * `response`.
+   * `response`. Call `receivesFrom` before the fault: a link that never carried a message does not count as cut off.
    */
   async isCutOffFrom(at: NodeId, from: NodeId): Promise<void> {
     await eventually(async () => {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isRoot } from '../process/sandbox-user.ts';
 
-/** Whether the lab can mount loop devices on this machine. Simulated power cuts need them. */
+/** Whether the lab can mount loop devices on this machine. */
 export function hasLoopDevices(): boolean {
   return isRoot() && existsSync('/dev/loop-control');
 }

@@ -118,6 +118,7 @@ export function describeCluster(name: string, subject: ClusterSubject): void {
     });
 
     test('pauses and resumes a node', async () => {
+      await echo.receivesFrom('n1', 'n2');
       await cluster.pause('n2');
       await expect(echo.increment('n2', 'observer', lostRequestTimeoutMs)).rejects.toMatchObject({
         code: 'timeout',

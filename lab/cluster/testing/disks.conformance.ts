@@ -8,6 +8,7 @@ import { eventually } from '../testdata/eventually.ts';
 export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {
   test('keeps a node’s data across a kill, and deletes it on a wipe', async () => {
     const { cluster, echo, exits } = fixture();
+    await echo.receivesFrom('n1', 'n3');
     await echo.increment('n3', 'clients');
     await echo.increment('n3', 'clients');
     await cluster.kill('n3');

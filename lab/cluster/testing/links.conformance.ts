@@ -38,13 +38,9 @@ export function testLinks(fixture: () => Fixture): void {
       { from: 'n1', to: other },
       { from: other, to: 'n1' },
     ]);
+    await Promise.all(around.map(({ from, to }) => echo.receivesFrom(to, from)));
     await cluster.links.impose('isolated', cutOf(kind, ...around));
-    await Promise.all([
-      echo.isCutOffFrom('n1', 'n2'),
-      echo.isCutOffFrom('n1', 'n3'),
-      echo.isCutOffFrom('n2', 'n1'),
-      echo.isCutOffFrom('n3', 'n1'),
-    ]);
+    await Promise.all(around.map(({ from, to }) => echo.isCutOffFrom(to, from)));
     await echo.receivesFrom('n2', 'n3');
     await cluster.links.lift('isolated');
     await Promise.all([

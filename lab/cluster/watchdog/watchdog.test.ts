@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { processGroupOf } from '../process/process-group.ts';
 import { livingProcesses, readStat } from '../process/proc.ts';
 import { eventually } from '../testdata/eventually.ts';
+import { isRoot } from '../process/sandbox-user.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
-import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { clear } from './clear.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -27,22 +27,22 @@ afterEach(async () => {
 describe('when the lab is killed', () => {
   const runId = `killed-${process.pid}`;
 
-  const startLab = async (): Promise<ChildProcess & { pid: number }> => {
+  const startLab = async (disks = 'auto'): Promise<ChildProcess & { pid: number }> => {
     const lab = spawn(process.execPath, [labScript, runId, scratch], {
       detached: true,
       stdio: ['ignore', 'pipe', 'inherit'],
-      env: { PATH: process.env.PATH },
+      env: { PATH: process.env.PATH, RAFT_LAB_DISKS: disks },
     });
     await once(lab.stdout, 'data');
     // Expect two nodes, their two daemons, the proxy, the watchdog and the run's directory, plus two loop
-    // devices if the machine supports them.
-    expect(leftoversOf(runId)).toHaveLength(hasLoopDevices() ? 9 : 7);
+    // devices or two recorders. Only root can identify the recorders.
+    expect(leftoversOf(runId)).toHaveLength(isRoot() ? 9 : 7);
     if (lab.pid === undefined) throw new Error('the lab was not started');
     return Object.assign(lab, { pid: lab.pid });
   };
 
-  test('by kill -9, nothing is left behind', async () => {
-    const { pid } = await startLab();
+  test.each(['auto', 'recorder'])('by kill -9, nothing is left behind (disks: %s)', async (disks) => {
+    const { pid } = await startLab(disks);
     process.kill(pid, 'SIGKILL');
     await eventually(() => expect(leftoversOf(runId)).toEqual([]));
   });

@@ -101,7 +101,9 @@ export class Configurations {
 
 /** Returns the nodes that vote in at least one possible configuration. */
 export function possibleVoters(possible: readonly Membership[]): readonly NodeId[] {
-  return [...new Set(possible.flatMap(({ voters }) => voters))].toSorted();
+  const all = new Set<NodeId>();
+  for (const { voters } of possible) for (const voter of voters) all.add(voter);
+  return [...all].sort();
 }
 
 /** Returns the nodes that vote in every possible configuration. */

@@ -31,16 +31,19 @@ export interface Delays {
 export const waitReportIntervalMs = 1_000;
 
 export function delaysOf(history: readonly HistoryEvent[]): Delays {
-  return {
-    lags: history.flatMap(({ index, time, ...event }) =>
-      event.f === 'lag' ? [{ index, fromNs: time - event.value.ms * 1e6, toNs: time }] : [],
-    ),
-    processorWaits: history.flatMap(({ time, ...event }) =>
-      event.f === 'processor-wait'
-        ? [{ ms: event.value.ms, fromNs: time - waitReportIntervalMs * 1e6, toNs: time }]
-        : [],
-    ),
-  };
+  const lags: Lag[] = [];
+  const processorWaits: CpuWait[] = [];
+  for (const event of history) {
+    if (event.f === 'lag')
+      lags.push({ index: event.index, fromNs: event.time - event.value.ms * 1e6, toNs: event.time });
+    else if (event.f === 'processor-wait')
+      processorWaits.push({
+        ms: event.value.ms,
+        fromNs: event.time - waitReportIntervalMs * 1e6,
+        toNs: event.time,
+      });
+  }
+  return { lags, processorWaits };
 }
 
 /**

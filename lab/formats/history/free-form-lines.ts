@@ -32,6 +32,11 @@ const notFreeForm = new RegExp(String.raw`^\{"raft":|^${incarnationMark}|^\[raft
  */
 const timeOfDay = /^\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? */;
 
+/** Returns a printed line as reports quote it, or an empty list if the line is not free-form. */
+export function quotedLine(text: string): readonly string[] {
+  return notFreeForm.test(text) ? [] : [text.replace(timeOfDay, '').slice(0, charactersMax)];
+}
+
 /** Returns the last free-form lines that a node printed up to an event at `atNs`. */
 export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly string[] {
   const log = logs.get(node) ?? '';
@@ -42,7 +47,7 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
     const line = log.slice(from, Math.min(to, from + lineLengthMax));
     const [, seconds, text = ''] = /^ *(\d+\.\d{3}) s {2}(.*)$/s.exec(line) ?? [];
     if (seconds !== undefined && Number(seconds) * 1e9 < atNs - lookBackNs) break;
-    if (!notFreeForm.test(text)) found.unshift(text.replace(timeOfDay, '').slice(0, charactersMax));
+    found.unshift(...quotedLine(text));
     to = from - 1;
   }
   return found;

@@ -157,6 +157,8 @@ export const statusSchema = z.object({
   id: z.string(),
   role: z.enum(['leader', 'follower', 'candidate', 'learner', 'idle']),
   term: z.int().min(0),
+  /** Set by a node whose `term` may not be on disk yet: a term that is. */
+  persistedTerm: z.int().min(0).optional(),
   leader: z.string().nullable(),
   features: z.array(z.string()),
   commitIndex: z.int().min(0).optional(),
@@ -202,6 +204,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     /** Set if the nodes ran through an adapter, and so are not bound by the limits of the node contract. */
     hasAdapter: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),
+    /** Set if the simulator slows the nodes down in ways that the plan does not show. */
+    timingSkipped: z.strictObject(skip).optional(),
     /**
      * Set if the plan has disk faults that cannot be injected. If they are `required`, the run cannot pass.
      */
@@ -248,6 +252,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutRun('processor-wait', { ms: z.number() }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
+  /** A simulated node used more work, messages or memory than the simulator allows. */
+  aboutNode('limit', { kind: z.string(), message: z.string(), remedy: z.string().optional() }),
   /**
    * During the final reads, the nodes in `cut` are isolated until the next `cut-off` event, and the remaining
    * nodes must serve reads. An empty list ends the isolation.

@@ -40,10 +40,10 @@ function isRefusal(status: number, type: string): boolean {
   return isProblemType(type) && statusOfProblem[type] === status && (status < 500 || status === 503);
 }
 
-const problemSchema = z.looseObject({ type: z.string(), leader: z.string().nullish() });
-const readBody = z.looseObject({ value: z.string().nullable() });
-const writeBody = z.looseObject({});
-const casBody = z.looseObject({ swapped: z.boolean(), value: z.string().nullish() });
+const problemSchema = z.compile(z.looseObject({ type: z.string(), leader: z.string().nullish() }));
+const readBody = z.compile(z.looseObject({ value: z.string().nullable() }));
+const writeBody = z.compile(z.looseObject({}));
+const casBody = z.compile(z.looseObject({ swapped: z.boolean(), value: z.string().nullish() }));
 const bodyShownMax = 200;
 
 export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): Outcome {

@@ -1,0 +1,81 @@
+/** Compiles the recorder on first use, and caches the executable under the hash of its source. */
+import { execFile } from 'node:child_process';
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { access, chmod, constants, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { ownTemporaryFolder } from '../process/work-folder.ts';
+
+const sourceFolder = fileURLToPath(new URL('recorder', import.meta.url));
+const compilers = ['cc', 'gcc', 'clang'];
+const compileTimeoutMs = 120_000;
+
+/**
+ * Returns the path of the recorder's executable. It is in the checkout's `.cache` if the lab runs from a
+ * checkout that it can write to, and otherwise in the temporary directory.
+ * @throws an error that says why this machine cannot build the recorder
+ */
+export async function buildRecorder(): Promise<string> {
+  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
+    throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
+  const files = (await readdir(sourceFolder)).filter((name) => /\.[ch]$/.test(name)).sort();
+  const hash = createHash('sha256').update(process.arch);
+  for (const name of files) hash.update(await readFile(join(sourceFolder, name)));
+  const program = join(await cacheFolder(), `recorder-${hash.digest('hex').slice(0, 16)}`);
+  if (existsSync(program)) return program;
+  // Several processes may build at once. Each writes its own file, and the rename is atomic.
+  const output = `${program}.${randomUUID()}`;
+  try {
+    await compile(
+      files.filter((name) => name.endsWith('.c')),
+      output,
+    );
+    await chmod(output, 0o755);
+    await rename(output, program);
+  } finally {
+    await rm(output, { force: true });
+  }
+  return program;
+}
+
+/** Whether an executable runs without a dynamic loader, whose path would be in its first page. */
+export async function isStatic(program: string): Promise<boolean> {
+  return !(await readFile(program)).subarray(0, 4_096).includes('/ld-');
+}
+
+async function cacheFolder(): Promise<string> {
+  const inCheckout = fileURLToPath(new URL('../../../.cache/recorder', import.meta.url));
+  const isUsable =
+    import.meta.url.endsWith('.ts') &&
+    (await mkdir(inCheckout, { recursive: true })
+      .then(() => access(inCheckout, constants.W_OK))
+      .then(
+        () => true,
+        () => false,
+      ));
+  return isUsable ? inCheckout : ownTemporaryFolder(`raft-lab-recorder-${process.getuid?.() ?? 0}`);
+}
+
+/** Links statically if the C library allows it, because only a static executable runs in every container. */
+async function compile(sources: readonly string[], output: string): Promise<void> {
+  let failure: string | undefined;
+  for (const compiler of compilers)
+    for (const linking of [['-static'], []]) {
+      try {
+        const options = { cwd: sourceFolder, timeout: compileTimeoutMs };
+        await promisify(execFile)(
+          compiler,
+          ['-std=gnu11', '-O1', ...linking, '-o', output, ...sources],
+          options,
+        );
+        return;
+      } catch (error) {
+        const { code, stderr = '' } = error as { readonly code?: unknown; readonly stderr?: string };
+        const line = stderr.split('\n').find((text) => text.includes('error')) ?? 'no error message';
+        if (code !== 'ENOENT') failure = `${compiler} could not compile it: ${line}`;
+      }
+    }
+  throw new Error(failure ?? 'no C compiler is installed');
+}

@@ -1,0 +1,40 @@
+import { expect, test } from '@jest/globals';
+import { diskKinds, mountDisks, type Disk } from './disk.ts';
+
+test('RAFT_LAB_DISKS selects one kind of disk or none, and by default both are tried', () => {
+  expect(['', 'auto', 'recorder', 'loop', 'none'].map((value) => diskKinds({}, value))).toEqual([
+    ['loop', 'recorder'],
+    ['loop', 'recorder'],
+    ['recorder'],
+    ['loop'],
+    [],
+  ]);
+  expect(diskKinds({ alone: 'n1' }, '')).toEqual(['recorder', 'loop']);
+  expect(() => diskKinds({}, 'off')).toThrow(expect.objectContaining({ code: 'usage' }));
+});
+
+test('if one disk cannot be mounted, all are removed and the next kind is tried', async () => {
+  const removed: string[] = [];
+  const disk = (name: string, mounts: boolean) =>
+    ({
+      mount: () => (mounts ? Promise.resolve() : Promise.reject(new Error('EPERM'))),
+      remove: () => Promise.resolve(void removed.push(name)),
+    }) as Disk;
+  const working = new Map([['n1', disk('recorded', true)]]);
+  const loop = () =>
+    Promise.resolve(
+      new Map([
+        ['n1', disk('n1', true)],
+        ['n2', disk('n2', false)],
+      ]),
+    );
+  const mounted = await mountDisks(['loop', 'recorder'], { loop, recorder: () => Promise.resolve(working) });
+  expect(mounted).toEqual({ disks: working, steadyPower: undefined });
+  expect(removed).toEqual(['n1', 'n2']);
+
+  const none = await mountDisks(['loop', 'recorder'], {
+    loop,
+    recorder: () => Promise.reject(new Error('ENOENT')),
+  });
+  expect(none).toEqual({ disks: new Map(), steadyPower: expect.stringMatching(/EPERM.*ENOENT/) });
+});

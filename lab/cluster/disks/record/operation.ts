@@ -1,0 +1,107 @@
+/** The file operations that the recorder observes in a node's data directory. */
+
+export const pageBytes = 4_096;
+
+/** Identifies a file, directory or symlink under all its names. Unlike an inode number, it is never reused. */
+export type FileId = number;
+
+/** The data directory itself. */
+export const rootDirectory: FileId = 0;
+
+export type FileType = 'file' | 'directory' | 'symlink';
+
+/** A directory entry. */
+export interface Name {
+  readonly directory: FileId;
+  readonly name: string;
+}
+
+interface Common {
+  /** The position in the record. It keeps counting when earlier operations are dropped. */
+  readonly index: number;
+  readonly file: FileId;
+  /**
+   * The file's path at the time of the call, relative to the data directory, whose own path is `.`. The path
+   * of a file that has lost its name ends in ` (deleted)`.
+   */
+  readonly path: string;
+}
+
+/** Says when a change can no longer be lost. Both fields are `Infinity` until then. */
+interface Durability {
+  /** The index of the flush that makes the change durable on ext4 (`data=ordered,noauto_da_alloc`). */
+  durableAt: number;
+  /** The index of the flush that makes the change durable on every file system, by `man 2 fsync`. */
+  portablyDurableAt: number;
+}
+
+/** Creates, adds, moves or removes a name. ext4 makes these changes durable in order, through its journal. */
+export interface NameChange extends Common, Durability {
+  readonly kind: 'create' | 'link' | 'rename' | 'remove';
+  /** The name that the file loses. */
+  readonly from?: Name;
+  /** The name that the file gets. A file that is created with `O_TMPFILE` gets none. */
+  readonly to?: Name;
+  /** The path of `to`, for `link` and `rename`. */
+  readonly newPath?: string;
+  /** The file that had the name `to` and gets the name `from`, for a rename with `RENAME_EXCHANGE`. */
+  readonly exchanged?: FileId;
+  /** Set for `create`. `target` is the content of a symlink. */
+  readonly created?: { readonly type: FileType; readonly mode: number; readonly target?: string };
+}
+
+/** Sets a file's length, by `truncate`, `O_TRUNC` or `fallocate`. It goes through the journal too. */
+export interface Truncate extends Common, Durability {
+  readonly kind: 'truncate';
+  readonly length: number;
+}
+
+export interface Write extends Common, Durability {
+  readonly kind: 'write';
+  readonly offset: number;
+  readonly bytes: Buffer;
+  /** Whether the write changes only pages that are already on the disk. ext4 needs no journal for it. */
+  readonly isOverwrite: boolean;
+  /**
+   * False for a store into mapped memory, which is recorded just before the next flush, and for a punched
+   * hole. A `CallFault` neither counts nor affects those.
+   */
+  readonly isCall: boolean;
+}
+
+/** A flush that has succeeded. `sync` flushes all files, and its `file` is the data directory. */
+export interface Flush extends Common {
+  readonly kind: 'flush';
+  readonly call: 'fsync' | 'fdatasync' | 'msync' | 'sync' | 'O_SYNC' | 'O_DSYNC';
+}
+
+/** A call that the lab made fail, shortened or blocked. A shortened write follows as a `Write`. */
+export interface Injection extends Common {
+  readonly kind: 'injection';
+  readonly call: 'write' | 'flush';
+  readonly effect: 'fail' | 'shorten' | 'shorten-then-fail' | 'block';
+}
+
+export type Change = NameChange | Truncate | Write;
+export type Operation = Change | Flush | Injection;
+
+export function isChange(operation: Operation): operation is Change {
+  return operation.kind !== 'flush' && operation.kind !== 'injection';
+}
+
+/** Whether `write` survives whenever `change` does. ext4 writes a file's last page with its new length. */
+export function carries(change: Change, write: Change): boolean {
+  return (
+    change.kind === 'truncate' &&
+    write.kind === 'write' &&
+    write.file === change.file &&
+    write.index < change.index
+  );
+}
+
+/** Returns the numbers of the pages that a write touches. */
+export function pagesOf({ offset, bytes }: Pick<Write, 'offset' | 'bytes'>): number[] {
+  const first = Math.floor(offset / pageBytes);
+  const count = Math.ceil((offset + bytes.length) / pageBytes) - first;
+  return Array.from({ length: count }, (_, page) => first + page);
+}

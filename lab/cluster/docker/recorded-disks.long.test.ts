@@ -1,0 +1,45 @@
+/** A container cluster whose nodes run under the recorder. The other tests of containers use loop disks. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll } from '@jest/globals';
+import type { NodeExit } from '../cluster.ts';
+import { describeAsRoot } from '../testdata/as-root.ts';
+import { EchoClient, type Fixture } from '../testdata/echo-client.ts';
+import { optionsOf } from '../testdata/options.ts';
+import { selectDisks } from '../testdata/select-disks.ts';
+import { testDisks } from '../testing/disks.conformance.ts';
+import { createDockerCluster } from './docker-cluster.ts';
+import { describeWithEngine } from './testing/test-engine.ts';
+
+selectDisks('recorder');
+
+(await describeWithEngine())('containers', (image) => {
+  describeAsRoot('with recorded disks', () => {
+    const resources = new AsyncDisposableStack();
+    let fixture: Fixture;
+
+    beforeAll(async () => {
+      const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-logs-'));
+      resources.defer(() => rm(logDirectory, { recursive: true }));
+      const cluster = resources.use(
+        await createDockerCluster({
+          ...optionsOf('n1', 'n2', 'n3'),
+          ...{
+            runId: `recorded-${process.pid}`,
+            source: { kind: 'image', image },
+            logDirectory,
+            powerCuts: true,
+          },
+        }),
+      );
+      const exits: NodeExit[] = [];
+      cluster.onExit((exit) => exits.push(exit));
+      fixture = { cluster, echo: new EchoClient(cluster), exits };
+      await Promise.all(cluster.nodes.map((node) => cluster.start(node)));
+    });
+    afterAll(() => resources.disposeAsync());
+
+    testDisks(() => fixture, true);
+  });
+});
