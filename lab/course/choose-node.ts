@@ -67,7 +67,8 @@ export function requireReadable({ unmapped }: Pick<ChosenNode, 'unmapped'>): voi
   if (unmapped !== undefined) throw usage(`${unmapped}\n`);
 }
 
-function rejectOtherNodeFlags({ cmd, mutant, variant, adapter }: NodeChoice): void {
+/** Throws a usage error if `--course` is combined with another flag that selects a node. */
+export function rejectOtherNodeFlags({ cmd, mutant, variant, adapter }: NodeChoice): void {
   const [other] =
     Object.entries({ cmd, mutant, variant, adapter }).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined)
@@ -98,12 +99,12 @@ async function createBuildFolder(): Promise<string> {
 /**
  * Reports progress until disposed. The first build is slow, because it also compiles Go's standard library.
  */
-function reportProgress(logLine: (line: string) => void, what: string): Disposable {
+export function reportProgress(logLine: (line: string, kind: 'progress') => void, what: string): Disposable {
   const beganMs = performance.now();
   const seconds = (): number => Math.round((performance.now() - beganMs) / 1_000);
-  logLine(`${what} …`);
+  logLine(`${what} …`, 'progress');
   const timer = setInterval(
-    () => logLine(`${what} … ${seconds()} s; later builds are faster`),
+    () => logLine(`${what} … ${seconds()} s; later builds are faster`, 'progress'),
     progressIntervalMs,
   );
   return { [Symbol.dispose]: () => clearInterval(timer) };

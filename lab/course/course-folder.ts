@@ -86,10 +86,10 @@ async function readTinyKv(
   };
 }
 
-/** Reads the Go files of a package, except tests and files that Go ignores, such as `._raft.go`. */
-export async function sourcesIn(folder: string): Promise<SourceFile[]> {
-  const names = (await readdir(folder).catch(() => [])).filter((name) =>
-    /^[^._].*(?<!_test)\.go$/.test(name),
+/** Reads the Go files of a package, except those that Go ignores, such as `._raft.go`. */
+export async function sourcesIn(folder: string, { withTests = false } = {}): Promise<SourceFile[]> {
+  const names = (await readdir(folder).catch(() => [])).filter(
+    (name) => /^[^._].*\.go$/.test(name) && (withTests || !name.endsWith('_test.go')),
   );
   return Promise.all(
     names.map(async (name) => {

@@ -51,13 +51,21 @@ const machineError =
   /no space left|quota exceeded|read-only file system|permission denied|too many open files|temporarily unavailable|cannot allocate memory|out of memory|signal: killed|does not match go tool version|C compiler .* not found|cannot find -l/i;
 
 /**
- * Explains a build failure that the environment caused. Returns undefined if the code is at fault, or if Go
+ * Matches the compiler errors of one of the lab's own packages. Go compiles these only after the student's
+ * package has compiled. An undefined name is excluded, because the student has to provide the course's API.
+ */
+const bridgeError = /^# \S+\/raft-lab(?:-node|\/raft)$(?![^]*\bundefined\b)/m;
+
+/**
+ * Explains a build failure that the environment or a limit of the lab caused. Returns undefined if the code is at fault, or if Go
  * printed nothing.
  * @param output the output of `go build`
  */
 export function whyGoFailed(output: string): string | undefined {
   if (missingModules.test(output))
     return `Modules that the code imports are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
+  if (bridgeError.test(output))
+    return `The code compiles, but the lab cannot call it, because it has changed a type of the course's skeleton. Restore that type:\n\n${output.trim()}\n`;
   // Ignore compiler errors when searching for machine errors. A compiler error quotes the student's code,
   // which could contain text such as "out of memory".
   const others = output.split('\n').filter((line) => !/\.go:\d+:\d+: (?!open |writing )/.test(line));

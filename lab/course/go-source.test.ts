@@ -5,6 +5,8 @@ import {
   hasEmptyBody,
   onlyPrintedNames,
   packageOf,
+  persisterMethodsIn,
+  takesOnlyIntegers,
   withImports,
   withoutPersister,
   withoutUnusedCode,
@@ -141,4 +143,28 @@ func (ps *Persister) SaveRaftState(state []byte) {
     comment,
   ]);
   expect(withoutPersister(file)).toBeUndefined();
+});
+
+test('a method that the student added to Persister is kept on its line, and edits a copy of the data', () => {
+  const text = `package raft
+type Persister struct{}
+func (ps *Persister) Copy() *Persister { return MakePersister() }
+func (ps *Persister) Unused() {}
+func (p *Persister) Put(value interface{}) { p.snapshot = nil }
+`;
+  expect(persisterMethodsIn(text)).toEqual(['Unused', 'Put']);
+  expect(withoutPersister(text, ['Put'])?.split('\n')).toEqual([
+    ...['package raft', '', '', ''],
+    'func (raftLab *Persister) Put(value interface{}) { p, raftLabSave := raftLab.raftLabEdit(); defer raftLabSave(); _ = p; p.snapshot = nil }',
+    '',
+  ]);
+});
+
+test.each([
+  ['rf.add(Entry{rf.term, cmd.(int)})', true],
+  ['number := cmd.(int)', true],
+  ['number, isNumber := cmd.(int)', false],
+  ['rf.add(cmd) // cmd.(int)\n', false],
+])('Start with %s takes only integers: %s', (body, expected) => {
+  expect(takesOnlyIntegers(`package raft\nfunc (rf *Raft) Start(cmd any) { ${body} }\n`)).toBe(expected);
 });

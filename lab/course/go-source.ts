@@ -9,7 +9,7 @@ export interface Import {
 }
 
 /** Matches one token: a comment, a string, a raw string, a rune, a word, or any other non-space character. */
-const token =
+export const token =
   /\/\/[^\n]*|\/\*[^]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"|`[^`]*`|'(?:[^'\\\n]|\\.)*'|[\p{L}\p{N}_]+|\S/gu;
 const isComment = (text: string): boolean => /^\/[/*]/.test(text);
 
@@ -158,14 +158,40 @@ function withoutUnusedImports(text: string): string {
   }, text);
 }
 
+/** Matches a method of `Persister` up to its body. The groups are the receiver, the signature and the name. */
+const persisterMethod = /^func\s*\(\s*(\w+)\s*\*\s*Persister\s*\)(\s*(\w+)(?:[^{]|\{\})*\{)/gm;
+
+/** Returns the names of the methods of `Persister`, except those that copy it, which only the tester calls. */
+export function persisterMethodsIn(text: string): string[] {
+  return declarationsOf(text)
+    .filter(({ code }) => !code.includes('MakePersister'))
+    .flatMap(({ code }) => [...code.matchAll(persisterMethod)].map(([, , , name = '']) => name));
+}
+
 /**
  * Removes the course's `Persister` from a file, preserving line numbers and any code that the student added.
- * Returns undefined if the file does not declare `Persister`.
+ * Returns undefined if the file declares neither `Persister` nor an added method.
+ * @param added the methods to keep. They are rewritten for the lab's `Persister`, which has other fields (see
+ * bridge/tester1/added_methods.go)
  */
-export function withoutPersister(text: string): string | undefined {
-  if (!/^type Persister struct/m.test(text)) return undefined;
-  const removed = declarationsOf(text).filter(({ names }) => /^(?:Make)?Persister$/.test(names.join()));
-  return without(text, removed);
+export function withoutPersister(text: string, added: readonly string[] = []): string | undefined {
+  if (!/^type Persister struct/m.test(text) && added.length === 0) return undefined;
+  const removed = declarationsOf(text)
+    .filter(({ names }) => /^(?:Make)?Persister$/.test(names.join()))
+    .filter(({ code }) => !persisterMethodsIn(code).some((name) => added.includes(name)));
+  return without(text, removed).replaceAll(
+    persisterMethod,
+    'func (raftLab *Persister)$2 $1, raftLabSave := raftLab.raftLabEdit(); defer raftLabSave(); _ = $1;',
+  );
+}
+
+/** Returns whether `Start` asserts that its command is an `int`, and so panics for any other command. */
+export function takesOnlyIntegers(text: string): boolean {
+  return declarationsOf(text).some(({ code }) => {
+    const command = /^func\s*\([^)]*\bRaft\s*\)\s*Start\(\s*(\w+)/.exec(code)?.[1];
+    const assertion = new RegExp(String.raw`(?<!,\s*\w+\s*:?=\s*)\b${command}\.\(int\)`);
+    return command !== undefined && assertion.test(code);
+  });
 }
 
 /** Returns whether the body of a method is empty or contains only comments. */

@@ -62,7 +62,7 @@ export function runGo(args: readonly string[], { cwd, env, signal }: GoOptions):
 
 function whyNoGo({ code, message }: NodeJS.ErrnoException): string {
   return code === 'ENOENT'
-    ? '--course builds your Raft with Go, and there is no "go" in PATH. Install it (https://go.dev/dl), or add its folder to PATH.'
+    ? 'The lab builds your Raft with Go, and there is no "go" in PATH. Install it (https://go.dev/dl), or add its folder to PATH.'
     : `"go" could not be started: ${message}`;
 }
 

@@ -5,12 +5,15 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { LabError } from '../support/lab-error.ts';
 import { importPath, sourcesIn, type CourseFolder, type SourceFile } from './course-folder.ts';
 import {
   identifiersIn,
   importsOf,
   namesDeclaredIn,
   onlyPrintedNames,
+  persisterMethodsIn,
+  takesOnlyIntegers,
   testerCode,
   withImports,
   withoutComments,
@@ -35,7 +38,7 @@ const bridge = join(import.meta.dirname, 'bridge');
 const goMod = (module: string, isNew: boolean): string =>
   `module ${module}\n\ngo ${isNew ? '1.22' : '1.21'}\n`;
 /** The course's tester files, which are in the same folder as `raft.go`. */
-const isTester = ({ path, text }: SourceFile): boolean =>
+export const isTester = ({ path, text }: SourceFile): boolean =>
   /^(?:config|server|test|proxy)\.go$/.test(basename(path)) || testerCode.test(text);
 
 /**
@@ -56,39 +59,54 @@ export async function overlayFor(
   const used = files.flatMap((file) => (isTester(file) ? [] : identifiersIn(file.text)));
   const pruned = withoutUnusedCode(textsOf(testers), ['Make', 'Raft', 'init', ...used]);
   for (const [at, { path, text }] of testers.entries()) overlay.set(path, pruned[at] ?? text);
-  if (files.some(({ text }) => importsOf(text).some(({ path }) => path === deadlockDetector)))
-    overlay.set(
-      join(folder, 'raft-lab-deadlock.go'),
-      `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
-    );
 
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints, onlyPrintedNames(textsOf(files))));
   const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
-  if (course.isGenerated)
-    overlay.set(join(course.root, 'go.mod'), goMod(course.module, imported.includes('raftapi')));
   const tester = imported.find((name) => /^tester\d*$/.test(name));
   if (tester === undefined) {
     for (const { path, text } of files) {
-      const rest = withoutPersister(overlay.get(path) ?? text);
+      const rest = withoutPersister(overlay.get(path) ?? text, await addedPersisterMethods(text, files));
       if (rest !== undefined) overlay.set(path, rest);
     }
-    const persister = await readFile(join(bridge, 'tester1/persister.go'), 'utf8');
-    overlay.set(
-      join(folder, 'raft-lab-persister.go'),
-      persister.replace('package tester', `package ${packageName}`),
-    );
+    for (const name of ['persister.go', 'added_methods.go']) {
+      const text = await readFile(join(bridge, 'tester1', name), 'utf8');
+      overlay.set(join(folder, `raft-lab-${name}`), text.replace('package tester', `package ${packageName}`));
+    }
   } else {
     await replacePackage(overlay, join(source, tester), 'tester1');
     await keepAdditions(overlay, join(source, tester), 'tester', files);
+    for (const { path, text } of await sourcesIn(join(source, tester))) {
+      const added = await addedPersisterMethods(text, files);
+      if (added.length > 0)
+        overlay.set(join(source, tester, `methods-${basename(path)}`), withoutPersister(text, added) ?? null);
+    }
   }
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
 
   const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
-  if (course.isGenerated) await rewriteGopathImports(overlay, course);
+  await makeBuildable(overlay, course);
   return { overlay, program };
+}
+
+/**
+ * Adds what every build of the student's package needs: a module if the folder has none, and a file that turns
+ * off the deadlock detector.
+ */
+export async function makeBuildable(overlay: Overlay, course: CourseFolder): Promise<void> {
+  const { folder, files, packageName } = course;
+  const imports = files.flatMap(({ text }) => importsOf(text).map(({ path }) => path));
+  if (imports.includes(deadlockDetector))
+    overlay.set(
+      join(folder, 'raft-lab-deadlock.go'),
+      `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
+    );
+  if (!course.isGenerated) return;
+  const isNew = imports.some((path) => basename(path) === 'raftapi');
+  overlay.set(join(course.root, 'go.mod'), goMod(course.module, isNew));
+  await rewriteGopathImports(overlay, course);
 }
 
 /**
@@ -98,16 +116,22 @@ export async function overlayFor(
 async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
   const { folder, root, source } = course;
   const overlay: Overlay = new Map();
-  // Add a setter for the initial voters to the student's package, because `Config.peers` is unexported.
+  // Add a setter for the initial voters to the student's package, because `Config.peers` is unexported. Some
+  // students have exported it.
+  const peers = course.files.some(({ text }) =>
+    /^type Config struct \{[^}]*^\s*Peers\s/m.test(withoutComments(text)),
+  )
+    ? 'Peers'
+    : 'peers';
   overlay.set(
     join(folder, 'raft-lab.go'),
-    'package raft\n\nfunc RaftLabPeers(config *Config, peers []uint64) { config.peers = peers }\n',
+    `package raft\n\nfunc RaftLabPeers(config *Config, peers []uint64) { config.${peers} = peers }\n`,
   );
   const packages = { labrpc: 'labrpc', raftapi: 'raftapi', tester1: 'tester1', raft: '_tinykv' };
   for (const [name, from] of Object.entries(packages))
     await replacePackage(overlay, join(source, name), from);
-  const calls = ['RequestVoteArgs', 'AppendEntriesArgs', 'InstallSnapshotArgs'];
-  const ignored = Object.fromEntries(calls.map((call) => [`${call}.Message`, 'ignored']));
+  const types = ['RequestVoteArgs', 'RequestVoteReply', 'AppendEntriesArgs', 'InstallSnapshotArgs', 'Reply'];
+  const ignored = Object.fromEntries(types.map((type) => [`${type}.Message`, 'ignored']));
   const own = { ...ignored, 'Reply.MatchIndex': 'matchIndex' };
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }, []));
   const program = await addNode(overlay, course, {
@@ -118,8 +142,7 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
 }
 
 /**
- * Adds the node's main package, and rewrites the `bridge/…` imports of the lab's files to paths in the
- * student's module.
+ * Adds the node's main package.
  * @param places the folder of each `bridge/…` package, by name
  * @returns the import path of the program
  */
@@ -128,7 +151,12 @@ async function addNode(
   course: CourseFolder,
   places: Readonly<Record<string, string>>,
 ): Promise<string> {
-  const program = join(course.source, 'raft-lab-node');
+  if (course.files.some(({ text }) => takesOnlyIntegers(text)))
+    throw new LabError(
+      'environment',
+      `The lab cannot test ${course.folder}: its Start accepts only commands of type int, as the course's Raft tests once did, but the lab's commands are strings. Store each command as an interface{}.`,
+    );
+  const program = programFolder(course);
   await replacePackage(overlay, program, 'node');
   const contract = join(program, 'contract');
   await replacePackage(overlay, contract, 'contract');
@@ -136,6 +164,19 @@ async function addNode(
   const built = { hasSnapshots: course.hasSnapshots, countsFromZero: course.skeleton === 'tinykv' };
   const constants = Object.entries(built).map(([name, value]) => `const ${name} = ${value}\n`);
   overlay.set(join(program, 'built.go'), ['package main\n', ...constants].join('\n'));
+  resolveBridgeImports(overlay, course, packages);
+  return importPath(course, program);
+}
+
+/**
+ * Rewrites the `bridge/…` imports of the lab's files to paths in the student's module.
+ * @param packages the folder of each package, by name
+ */
+export function resolveBridgeImports(
+  overlay: Overlay,
+  course: CourseFolder,
+  packages: Readonly<Record<string, string>>,
+): void {
   for (const [path, text] of overlay) {
     if (text === null) continue;
     const named = withImports(text, (name) => {
@@ -144,10 +185,13 @@ async function addNode(
     });
     overlay.set(path, named);
   }
-  return importPath(course, program);
 }
 
-async function replacePackage(overlay: Overlay, folder: string, name: string): Promise<void> {
+/** The folder of the node's main package. */
+export const programFolder = ({ source }: CourseFolder): string => join(source, 'raft-lab-node');
+
+/** Replaces the Go files in `folder` with those of the bridge's package `name`. */
+export async function replacePackage(overlay: Overlay, folder: string, name: string): Promise<void> {
   for (const { path } of await sourcesIn(folder)) overlay.set(path, null);
   for (const file of await readdir(join(bridge, name)))
     if (!file.endsWith('_test.go'))
@@ -181,6 +225,14 @@ async function keepAdditions(
     overlay.set(join(folder, `student-${basename(path)}`), additions[at] ?? null);
 }
 
+/** Returns the methods of `Persister` in a student's file that the Raft calls and the lab does not provide. */
+async function addedPersisterMethods(text: string, raft: readonly SourceFile[]): Promise<string[]> {
+  const provided = persisterMethodsIn(await readFile(join(bridge, 'tester1/persister.go'), 'utf8'));
+  const isCalled = (name: string): boolean =>
+    raft.some((file) => !isTester(file) && withoutComments(file.text).includes(`.${name}(`));
+  return persisterMethodsIn(text).filter((name) => !provided.includes(name) && isCalled(name));
+}
+
 /** Generates bridge/labrpc/hints.go. */
 function goHints(hints: Hints, onlyPrinted: readonly string[]): string {
   const names = Object.fromEntries(onlyPrinted.map((name) => [name, true]));
@@ -194,7 +246,7 @@ async function rewriteGopathImports(overlay: Overlay, course: CourseFolder): Pro
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(source, name));
   const places = new Set([...overlay.keys()].map((path) => dirname(path)));
   for (const folder of new Set([course.folder, ...folders]))
-    for (const { path, text } of await sourcesIn(folder)) {
+    for (const { path, text } of await sourcesIn(folder, { withTests: folder === course.folder })) {
       const content = overlay.has(path) ? overlay.get(path) : text;
       if (content === null || content === undefined) continue;
       const renamed = withImports(content, (name) => {

@@ -10,6 +10,8 @@ import { readCourseFolder } from './course-folder.ts';
 import { goCaches } from './go-environment.ts';
 import { needsC, goSettings, staticWithC } from './go-tool.ts';
 import { overlayFor } from './overlay.ts';
+import { editRuntimeInShell } from './runtime-edits.ts';
+import { wasmBuildFlags, wasmOverlayFor, wasmRuntimeEdits, wasmSettings } from './wasm-overlay.ts';
 
 /** The path of the built program, relative to the copy. */
 export const courseProgram = 'raft-lab-course';
@@ -21,16 +23,17 @@ export const courseProgram = 'raft-lab-course';
  * read or written
  * @param folder the folder of `raft.go`, relative to the copy
  * @param buildsHere whether the current user runs the command on this machine, rather than in a container
+ * @param target `wasm` builds the module for the simulator instead, which needs Go 1.24
  * @throws LabError `usage` if the folder has no raft.go for a supported course; `environment` if Go does not
  * work here
  */
 export async function writeBridgeInto(
   copy: string,
   folder: string,
-  { buildsHere = false } = {},
+  { buildsHere = false, target = 'linux' }: { buildsHere?: boolean; target?: 'linux' | 'wasm' } = {},
 ): Promise<string> {
   const course = await readCourseFolder(join(copy, folder), copy);
-  const { overlay, program } = await overlayFor(course, {});
+  const { overlay, program } = await (target === 'wasm' ? wasmOverlayFor : overlayFor)(course, {});
   for (const [path, text] of overlay) {
     if (text === null) {
       await rm(path, { force: true });
@@ -47,14 +50,22 @@ export async function writeBridgeInto(
   };
   const root = relative(copy, course.root);
   const out = join(relative(course.root, copy), courseProgram);
-  const build = (CGO_ENABLED: '0' | '1'): string =>
+  const go = (env: Readonly<Record<string, string>>, flags: readonly string[]): string =>
     [
-      ...['env', ...Object.entries({ ...settings, CGO_ENABLED }).map((setting) => setting.join('='))],
-      ...['go', 'build', '-buildvcs=false', '-trimpath', ...(CGO_ENABLED === '1' ? staticWithC : [])],
-      ...['-o', out, program],
+      ...['env', ...Object.entries({ ...settings, ...env }).map((setting) => setting.join('='))],
+      ...['go', 'build', '-buildvcs=false', '-trimpath', ...flags, '-o', out, program],
     ]
       .map(shellWord)
       .join(' ');
-  const withC = `output=$(${build('0')} 2>&1) || case $output in *'${needsC}'*) ${build('1')} ;; *) printf '%s\\n' "$output"; false ;; esac`;
-  return `cd ${shellWord(root === '' ? '.' : root)} && ${course.skeleton === 'tinykv' ? `{ ${withC}; }` : build('0')}`;
+  const enter = `cd ${shellWord(root === '' ? '.' : root)}`;
+  if (target === 'wasm') {
+    const { command, overlayFile } = editRuntimeInShell(wasmRuntimeEdits);
+    const edited = go(wasmSettings, [...wasmBuildFlags(true), '-overlay', overlayFile]);
+    const failedOnEdits = `case $output in *'# runtime'*|*GOMODCACHE*) ;; *) printf '%s\\n' "$output"; false ;; esac`;
+    const plain = go(wasmSettings, wasmBuildFlags(false));
+    return `${enter} && if ${command}; then output=$(${edited} 2>&1) || { ${failedOnEdits} && ${plain}; }; else ${plain}; fi`;
+  }
+  const withoutC = go({ CGO_ENABLED: '0' }, []);
+  const withC = `output=$(${withoutC} 2>&1) || case $output in *'${needsC}'*) ${go({ CGO_ENABLED: '1' }, staticWithC)} ;; *) printf '%s\\n' "$output"; false ;; esac`;
+  return `${enter} && ${course.skeleton === 'tinykv' ? `{ ${withC}; }` : withoutC}`;
 }

@@ -15,14 +15,15 @@ import (
 type disk struct {
 	persister *tester.Persister
 	state     eraftpb.HardState
-	entries   []eraftpb.Entry // entries[0] holds only the index and term of the snapshot's last entry
+	entries   []eraftpb.Entry // entries[0] holds only the index and term of the last discarded entry
 	snapshot  []byte
+	covered   uint64 // the index of the snapshot's last entry
 	voters    []uint64
 }
 
 type saved struct {
-	Term, Vote, Commit uint64
-	Entries            []Entry
+	Term, Vote, Commit, Covered uint64
+	Entries                     []Entry
 }
 
 func openDisk(persister *tester.Persister, voters int) *disk {
@@ -36,7 +37,7 @@ func openDisk(persister *tester.Persister, voters int) *disk {
 			log.Fatal("raft-lab: the disk cannot be read: ", err)
 		}
 		d.state = eraftpb.HardState{Term: last.Term, Vote: last.Vote, Commit: last.Commit}
-		d.entries = messageEntries(last.Entries)
+		d.entries, d.covered = messageEntries(last.Entries), last.Covered
 	}
 	return d
 }
@@ -53,6 +54,7 @@ func (d *disk) save(ready student.Ready) {
 	}
 	if hasSnapshot {
 		d.entries, d.snapshot = []eraftpb.Entry{{Index: metadata.Index, Term: metadata.Term}}, ready.Snapshot.Data
+		d.covered = metadata.Index
 	}
 	for i, entry := range ready.Entries {
 		at := entry.Index - d.entries[0].Index
@@ -68,18 +70,20 @@ func (d *disk) save(ready student.Ready) {
 	d.write()
 }
 
+// compact stores a snapshot, and discards the entries before its last one. TinyKV's store also keeps the last
+// applied entry, and some solutions rely on that.
 func (d *disk) compact(index uint64, data []byte) {
-	if first := d.entries[0].Index; index > first && index <= d.last() {
-		d.entries = append([]eraftpb.Entry{}, d.entries[index-first:]...)
+	if index > d.covered && index <= d.last() {
+		d.entries = append([]eraftpb.Entry{}, d.entries[index-1-d.entries[0].Index:]...)
 		d.entries[0].Data = nil
-		d.snapshot = data
+		d.snapshot, d.covered = data, index
 		d.write()
 	}
 }
 
 func (d *disk) write() {
 	var state bytes.Buffer
-	if err := gob.NewEncoder(&state).Encode(saved{d.state.Term, d.state.Vote, d.state.Commit, entriesOf(d.entries)}); err != nil {
+	if err := gob.NewEncoder(&state).Encode(saved{d.state.Term, d.state.Vote, d.state.Commit, d.covered, entriesOf(d.entries)}); err != nil {
 		log.Fatal("raft-lab: ", err)
 	}
 	d.persister.Save(state.Bytes(), d.snapshot)
@@ -119,7 +123,8 @@ func (d *disk) FirstIndex() (uint64, error) { return d.entries[0].Index + 1, nil
 func (d *disk) LastIndex() (uint64, error) { return d.last(), nil }
 
 func (d *disk) Snapshot() (eraftpb.Snapshot, error) {
-	return *d.snapshotAt(d.entries[0].Index, d.entries[0].Term, d.snapshot), nil
+	term, err := d.Term(d.covered)
+	return *d.snapshotAt(d.covered, term, d.snapshot), err
 }
 
 func (d *disk) snapshotAt(index, term uint64, data []byte) *eraftpb.Snapshot {

@@ -37,7 +37,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	rf := &Raft{me: uint64(me) + 1, peers: peers, disk: openDisk(persister, len(peers))}
 	rf.hasMore = sync.NewCond(&rf.lock)
 	config := &student.Config{
-		ID: rf.me, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: rf.disk, Applied: rf.disk.entries[0].Index,
+		ID: rf.me, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: rf.disk, Applied: rf.disk.covered,
 	}
 	student.RaftLabPeers(config, rf.disk.voters)
 	node, err := student.NewRawNode(config)
@@ -76,6 +76,10 @@ func (rf *Raft) processReady(requester uint64) (response *eraftpb.Message) {
 		})
 	}
 	for _, entry := range entriesOf(ready.CommittedEntries) {
+		// After a restart, a solution that ignores Config.Applied repeats the entry that compact has kept.
+		if entry.Index == rf.disk.covered && entry.Index > rf.disk.entries[0].Index {
+			continue
+		}
 		rf.toApply = append(rf.toApply, raftapi.ApplyMsg{CommandValid: true, CommandIndex: int(entry.Index), Command: entry.Command})
 	}
 	rf.hasMore.Signal()

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"mime"
-	"net/http"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -14,13 +13,14 @@ import (
 )
 
 const (
+	keyBytesMax   = 256
 	valueBytesMax = 64 << 10
 	// The body limit leaves room for the two values of a compare-and-set, even if JSON escapes each of their
 	// bytes as six characters.
 	bodyBytesMax = 1 << 20
 )
 
-var keyPattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,256}$`)
+var keyPattern = regexp.MustCompile(`^[A-Za-z0-9._-]+$`)
 
 // A Node executes client requests. Every error that it returns must be of type Problem.
 type Node interface {
@@ -29,7 +29,7 @@ type Node interface {
 }
 
 // An AdminHandler serves a route that requires the cluster token. It returns the HTTP status.
-type AdminHandler func(*http.Request) (int, error)
+type AdminHandler func(*Request) (int, error)
 
 // A Handler serves the client API.
 type Handler struct {
@@ -59,7 +59,7 @@ func Maybe() error { return Problem{504, "maybe", "the request may or may not ta
 
 func BadRequest(title string) error { return Problem{400, "bad-request", title, nil} }
 
-func (h Handler) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
+func (h Handler) ServeHTTP(writer ResponseWriter, request *Request) {
 	status, body, err := h.route(request)
 	kind := "application/json"
 	if err != nil {
@@ -70,7 +70,7 @@ func (h Handler) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 	writer.Write(TextOf(body))
 }
 
-func (h Handler) route(request *http.Request) (int, interface{}, error) {
+func (h Handler) route(request *Request) (int, interface{}, error) {
 	path := strings.Split(request.URL.EscapedPath(), "/")[1:]
 	method := strings.Replace(request.Method, "HEAD", "GET", 1) // net/http omits the body for HEAD
 	route := path[0]
@@ -106,9 +106,9 @@ func (h Handler) route(request *http.Request) (int, interface{}, error) {
 	return 0, nil, Problem{404, "not-found", "there is no such route", nil}
 }
 
-func commandOf(method, escapedKey string, request *http.Request) (Command, error) {
+func commandOf(method, escapedKey string, request *Request) (Command, error) {
 	key, err := url.PathUnescape(escapedKey)
-	if err != nil || !keyPattern.MatchString(key) || key == "." || key == ".." {
+	if err != nil || len(key) > keyBytesMax || !keyPattern.MatchString(key) || key == "." || key == ".." {
 		return Command{}, BadRequest("a key must be 1 to 256 characters from A-Z a-z 0-9 . _ -, and not . or ..")
 	}
 	if method == "GET" {
@@ -138,7 +138,7 @@ func commandOf(method, escapedKey string, request *http.Request) (Command, error
 }
 
 // FieldsOf parses a JSON body that must have exactly these fields, each a string or null.
-func FieldsOf(request *http.Request, names ...string) (map[string]*string, error) {
+func FieldsOf(request *Request, names ...string) (map[string]*string, error) {
 	kind, parameters, _ := mime.ParseMediaType(request.Header.Get("Content-Type"))
 	if charset := parameters["charset"]; kind != "application/json" || charset != "" && !strings.EqualFold(charset, "utf-8") {
 		return nil, Problem{415, "unsupported-media-type", "the body must be application/json", nil}

@@ -42,6 +42,7 @@ var meanings = []struct {
 const (
 	anyRequest = "RequestVote AppendEntries InstallSnapshot"
 	sender     = `^(leader|candidate|server|peer|node|from|sender|src|my)(id|idx|index|no|num)?$|^(id|me)$`
+	eitherPeer = `^(server|peer|node|id$)` // names that fit the receiver as well as the sender
 	entryIndex = `^(log|entry|command|cmd)?(index|idx)$`
 )
 
@@ -84,6 +85,9 @@ func (m *method) knownExtra(f field, call string) extra {
 	// Learn sees no snapshots, but a snapshot's sender and receiver are named like those of an append.
 	if meaning := traits.PeerFields[f.words]; call == "InstallSnapshot" && contains(possible, meaning) {
 		return extra{Meaning: meaning}
+	}
+	if call == "InstallSnapshot" && f.matches(eitherPeer) {
+		return extra{}
 	}
 	for _, meaning := range meanings {
 		if contains(possible, meaning.name) && f.matches(meaning.names) {
@@ -149,9 +153,13 @@ type sample struct {
 
 // explain returns the meaning that gives a field's value in every sample, if there is one.
 func explain(f field, call string, samples []sample) extra {
+	if call == "entry" && isNumber(f.kind) && f.matches(entryIndex) {
+		return explainIndex(f, samples)
+	}
 	var tried []extra
 	for _, name := range meaningsFor(f, call) {
-		if name != "ignored" && !f.isFlag() {
+		// In the first election, every number that describes the log equals the commit index.
+		if name != "ignored" && !f.isFlag() && (name != "leaderCommit" || f.matches(`comm?it`)) {
 			tried = append(tried, extra{Meaning: name})
 		}
 	}
@@ -165,6 +173,27 @@ func explain(f field, call string, samples []sample) extra {
 		}
 	}
 	return flagIn(f, call, samples)
+}
+
+// explainIndex decides whether a field that is named like an entry's index can be filled in with that index. It
+// can if the leader does so, or leaves the field unset. A Raft that hides its no-op entries from applyCh may count
+// only commands in the field, and the lab does not know how many of those precede an entry.
+func explainIndex(f field, samples []sample) extra {
+	isUnset, isIndex := true, true
+	for _, s := range samples {
+		if s.index <= traits.Append.Index {
+			continue // a dummy entry before the first real one
+		}
+		value := number(f.of(s.message))
+		if s.count == 0 && value == 0 {
+			return extra{}
+		}
+		isUnset, isIndex = isUnset && value == 0, isIndex && value == s.index
+	}
+	if isUnset || isIndex {
+		return extra{Meaning: "index"}
+	}
+	return extra{}
 }
 
 // flagIn returns the values of a flag that depends only on whether there are entries.
@@ -183,6 +212,8 @@ func flagIn(f field, call string, samples []sample) extra {
 	// Any other number that is constant in the samples could be a term or an index that changes later.
 	case !f.isFlag() && !isUnused || f.matches(preVote) || len(loaded) > 1:
 	case call == "AppendEntries" && len(loaded) == 0:
+	// A list in a vote request may be empty only because the log was.
+	case call == "RequestVote" && f.isList():
 	case len(empty) <= 1:
 		return extra{"flag", [3]string{all[0], all[len(all)-1]}}
 	case len(empty) == 2 && len(loaded) == 1 && contains(empty, loaded[0]):

@@ -108,6 +108,8 @@ func (f field) isFlag() bool {
 	return isBool(f.kind) || isScalar && (isNamedType || f.matches(`(type|kind|flag|mode|state|status|result|err|code)$`))
 }
 
+func (f field) isList() bool { return f.kind.Kind() == reflect.Slice || f.kind.Kind() == reflect.Map }
+
 func isNumber(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
 func isBool(t reflect.Type) bool     { return t.Kind() == reflect.Bool }
 func isAnything(t reflect.Type) bool { return t.Kind() == reflect.Interface && t.NumMethod() == 0 }

@@ -44,7 +44,7 @@ var figure2 = map[string][]fieldSpec{
 	"InstallSnapshot": {
 		{"data", ``, isBytes, false},
 		{"lastIncludedTerm", `(last|incl|snap).*t(er|re)m`, isNumber, false},
-		{"lastIncludedIndex", `(last|incl|snap).*(ind|idx)`, isNumber, false},
+		{"lastIncludedIndex", `(last|incl|snap).*(ind|idx)|included$`, isNumber, false},
 		{"term", `t(er|re)m`, isNumber, false},
 		{"offset", `offset`, isNumber, true},
 		{"done", `done`, isBool, true},

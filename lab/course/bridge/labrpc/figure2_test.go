@@ -124,6 +124,16 @@ func TestRejectedIsNotMappedToSuccess(t *testing.T) {
 	}
 }
 
+func TestTheIndexOfASnapshotNeedNotBeCalledIndex(t *testing.T) {
+	type Args struct {
+		Term, LastIncluded, LastIncludedTerm int
+		Data                                 []byte
+	}
+	if shape := readShape(reflect.TypeOf(Args{}), "InstallSnapshot"); shape.fields["lastIncludedIndex"].name != "Args.LastIncluded" {
+		t.Errorf("got %v", shape)
+	}
+}
+
 func TestAConflictTermIsNotTheTermOfAReply(t *testing.T) {
 	type Reply struct {
 		ConflictTermId, TermId int
@@ -263,5 +273,26 @@ func TestSnapshotChunksAreAssembled(t *testing.T) {
 	whole, _ := chunks.add(chunk(2, textOf([]byte{255}), true))
 	if got := bytesOf(textIn(whole["data"])); !reflect.DeepEqual(got, []byte{1, 200, 255}) {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestASnapshotFromAPeerOrTheLabIsAnnounced(t *testing.T) {
+	s, announced := serverFor(nesting{}), 0
+	s.OnSnapshot = func(data []byte) { announced += strings.Count(string(data), "state") }
+	args := s.methods["InstallSnapshot"].read(fieldsOfLine([]byte(`{"data":"state"}`)), 1, 0)
+	s.respond(textOfLine(line{"from": "n2", "gobFrom": "n2", "method": "InstallSnapshot", "gob": packed(args.Interface())}))
+	s.respond(textOfLine(line{"type": "InstallSnapshot", "from": "n2", "data": "state", "done": true}))
+	if announced != 2 {
+		t.Errorf("got %d", announced)
+	}
+}
+
+type erring struct{ student }
+
+func (erring) AppendEntries(*AppendEntriesArgs, *AppendEntriesReply) error { return nil }
+
+func TestAHandlerMayReturnAnError(t *testing.T) {
+	if fatal, _ := readMethods(reflect.TypeOf(erring{})).problems(); len(fatal) > 0 {
+		t.Errorf("got %v", fatal)
 	}
 }

@@ -23,15 +23,18 @@ func Learn(data string, makeModel MakeModel) error {
 	l.methods = readMethods(l.leader.Type())
 	close(l.ready)
 	isComplete := l.learnVotes() && l.learnAppends()
-	if isComplete {
-		l.learnMore()
-	}
+	isSettled := isComplete && l.learnMore()
 	l.update(func() { traits.Fatal, traits.Partial = l.methods.problems() })
-	// Save the traits now, because the last step sends requests that can crash a faulty Raft.
+	// Save the traits now, because the last steps send requests that can crash a faulty Raft.
 	if err := saveTraits(data); err != nil || !isComplete || len(traits.Fatal) > 0 {
 		return err
 	}
+	l.checkTranslation()
+	l.update(func() { traits.Fatal = traits.Doubts })
 	l.learnAcknowledgement()
+	if isSettled {
+		shareTraits()
+	}
 	return saveTraits(data)
 }
 
@@ -67,7 +70,11 @@ func (l *learner) learnAppends() bool {
 	l.update(func() { traits.Append = traits.Vote }) // the best estimate until the Raft has sent entries
 	var appends []request
 	hasSentEntries := func() bool {
-		appends = l.sent(func(r request) bool { return r.call == "" || r.hasEntries() || len(r.inArgs.gaps) > 0 })
+		l.learnPlaceholder()
+		appends = l.sent(func(r request) bool {
+			_, hasOwnEntry := r.origin()
+			return r.call == "" || hasOwnEntry || len(r.inArgs.gaps) > 0 || r.hasEntries() && len(r.inEntry.gaps) > 0
+		})
 		if len(appends) == 0 {
 			l.start(1)
 		}
@@ -87,7 +94,8 @@ func (l *learner) learnAppends() bool {
 		return false
 	}
 	l.update(func() {
-		traits.Append = appends[0].position("prevLog")
+		traits.Append, _ = appends[0].origin()
+		traits.CommitOffset = appends[0].commitOffset(traits.Append)
 		l.learnOutcome(appends[0].method)
 		if heartbeat := l.methods.handlerFor("heartbeat"); heartbeat != appends[0].method {
 			l.learnOutcome(heartbeat)
@@ -97,8 +105,9 @@ func (l *learner) learnAppends() bool {
 }
 
 // learnMore collects more kinds of appends if the first ones leave a doubt: heartbeats, and appends of
-// different lengths further on in the log. Most solutions need none, and their nodes start sooner.
-func (l *learner) learnMore() {
+// different lengths further on in the log. Most solutions need none, and their nodes start sooner. It returns
+// false if a step timed out.
+func (l *learner) learnMore() bool {
 	m, hasDoubt := l.methods.handlerFor("AppendEntries"), false
 	for _, p := range m.parts() {
 		for _, f := range p.others {
@@ -108,12 +117,14 @@ func (l *learner) learnMore() {
 	for _, other := range l.methods {
 		hasDoubt = hasDoubt || other != m && other.call == "AppendEntries" || other.call == ""
 	}
+	isSettled := !hasDoubt
 	if hasDoubt && l.replicate(1) && l.replicate(3) {
 		isIdle := func(r request) bool { return r.call == "AppendEntries" && !r.hasEntries() }
 		before := len(l.sent(isIdle))
-		l.waitUntil(stepTimeout, func() bool { return len(l.sent(isIdle)) > before+modelPeers })
+		isSettled = l.waitUntil(stepTimeout, func() bool { return len(l.sent(isIdle)) > before+modelPeers })
 	}
 	l.learnFromRequests(true)
+	return isSettled
 }
 
 // learnFromRequests updates the handlers and, if the requests are reliable samples, the meanings of the extra
@@ -148,10 +159,6 @@ func (l *learner) learnFromRequests(areSamples bool) {
 }
 
 func (m *method) noteExtra(f field, call string, e extra) {
-	// Some leaders leave the index field of their entries unset. Filling it in does no harm.
-	if e.Meaning == "" && call == "entry" && isNumber(f.kind) && f.matches(entryIndex) {
-		return
-	}
 	traits.Extras[m.name+" "+f.name] = e
 	if call == "AppendEntries" && (e.Meaning == "from" || e.Meaning == "to") {
 		traits.PeerFields[f.words] = e.Meaning
@@ -171,46 +178,4 @@ func (l *learner) noteHandler(r request) {
 	case !contains(traits.OtherRPCs, r.name):
 		traits.OtherRPCs = append(traits.OtherRPCs, r.name)
 	}
-}
-
-// learnOutcome looks for the field that tells acceptance from rejection in a reply without a boolean for
-// that, such as a status code. A field qualifies if a model gives it different values in the two cases.
-func (l *learner) learnOutcome(m *method) {
-	if len(m.inArgs.gaps) > 0 || len(m.inReply.gaps) != 1 || !m.inReply.has("term") {
-		return
-	}
-	d := l.newModel()
-	defer d.stop()
-	var accepted, rejected []exchange
-	if m.call == "RequestVote" {
-		accepted = []exchange{d.requestVote(modelSender, laterTerm)}
-		rejected = []exchange{d.requestVote(modelID-2, sameTerm), d.requestVote(modelSender, earlierTerm)}
-	} else {
-		const beyond = 2 * modelLast
-		accepted = []exchange{d.fill(), d.append(modelLast, modelSecondTerm, modelLast, laterTerm)}
-		rejected = []exchange{
-			d.append(modelMiddle, modelFirstTerm, modelLast, earlierTerm), d.append(modelLast, modelSecondTerm, modelLast, earlierTerm),
-			d.append(beyond, modelSecondTerm, beyond+1, laterTerm), d.append(modelLast, modelSecondTerm+1, modelLast+1, laterTerm),
-		}
-	}
-	for _, f := range m.inReply.others {
-		found := outcomeField{f.name, m.valuesOf(f, accepted), m.valuesOf(f, rejected)}
-		isDistinct := (f.isFlag() || f.matches(yes+`|grant`)) && len(found.Accepted) > 0 && len(found.Rejected) > 0
-		for _, value := range found.Accepted {
-			isDistinct = isDistinct && !contains(found.Rejected, value)
-		}
-		if isDistinct {
-			traits.Outcomes[m.name] = found
-			return
-		}
-	}
-}
-
-func (m *method) valuesOf(f field, exchanges []exchange) (values []string) {
-	for _, e := range exchanges {
-		if e.method == m && e.response.IsValid() {
-			values = append(values, jsonOf(f.of(e.response)))
-		}
-	}
-	return values
 }

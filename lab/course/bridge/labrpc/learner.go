@@ -29,10 +29,6 @@ type request struct {
 
 func (r request) hasEntries() bool { return r.entriesIn(r.args).Len() > 0 }
 
-func (r request) position(of string) position {
-	return position{r.inArgs.get(r.args, of+"Index"), r.inArgs.get(r.args, of+"Term")}
-}
-
 func (l *learner) handle(to int, name string, args, reply reflect.Value) bool {
 	<-l.ready
 	m := l.method(name)
@@ -50,7 +46,8 @@ func (l *learner) handle(to int, name string, args, reply reflect.Value) bool {
 	} else if m.call == "AppendEntries" && respond != nil {
 		built = respond(m, args, to)
 	}
-	return built.IsValid() && unpack(packed(built.Interface()), reply.Addr().Interface())
+	// A leader that ignores the replies to its heartbeats may pass nil for them.
+	return built.IsValid() && (!reply.IsValid() || unpack(packed(built.Interface()), reply.Addr().Interface()))
 }
 
 // grant returns the reply that grants a vote. The first request shows which method handles votes and how it
@@ -58,7 +55,13 @@ func (l *learner) handle(to int, name string, args, reply reflect.Value) bool {
 func (l *learner) grant(m *method, args reflect.Value, to int) reflect.Value {
 	l.update(func() {
 		if traits.Handlers["RequestVote"] == "" && !m.isForPreVotes {
-			traits.Handlers["RequestVote"], traits.Vote = m.name, request{m, args, to}.position("lastLog")
+			traits.Handlers["RequestVote"], traits.Vote = m.name, m.positionIn(args, "lastLog")
+			// A model can tell candidates apart only if the field with the sender is filled in.
+			for _, f := range m.inArgs.others {
+				if e := explain(f, m.call, []sample{{args, situation{from: modelID, to: to}}}); e.Meaning == "from" {
+					m.noteExtra(f, m.call, e)
+				}
+			}
 			l.learnOutcome(m)
 		}
 		if m.isPreVote(args) && traits.PreVote == nil {
@@ -78,7 +81,9 @@ func (l *learner) accept(m *method, args reflect.Value, to int) reflect.Value {
 	if m.isPreVote(args) && traits.PreVote != nil {
 		term -= traits.PreVote.Request
 	}
-	return l.replyFor(m, args, to, response{Term: term, Success: true, VoteGranted: true})
+	// An incomplete reply is good enough here, because the learner reports no failures.
+	reply, _ := l.replyFor(m, args, to, response{Term: term, Success: true, VoteGranted: true})
+	return reply
 }
 
 // update changes the traits while no reply is being built.
@@ -132,7 +137,7 @@ func (l *learner) lastIndex() int64 {
 }
 
 func (l *learner) commitIndex() int64 {
-	return l.highest(func(r request) int64 { return r.inArgs.get(r.args, "leaderCommit") })
+	return l.highest(func(r request) int64 { return r.inArgs.get(r.args, "leaderCommit") - traits.CommitOffset })
 }
 
 // hasNoOp reports whether the leader has sent an entry that it was not given.

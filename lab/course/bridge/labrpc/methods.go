@@ -25,7 +25,9 @@ func readMethods(raft reflect.Type) methods {
 	all := methods{}
 	for i := 0; i < raft.NumMethod(); i++ {
 		handler := raft.Method(i).Type
-		if handler.NumIn() != 3 || handler.NumOut() != 0 || handler.In(2).Kind() != reflect.Ptr || pointedAt(handler.In(1)).Kind() != reflect.Struct {
+		// Some students have changed their labrpc to take handlers that return an error, as net/rpc does.
+		hasResult := handler.NumOut() > 1 || handler.NumOut() == 1 && handler.Out(0).String() != "error"
+		if handler.NumIn() != 3 || hasResult || handler.In(2).Kind() != reflect.Ptr || pointedAt(handler.In(1)).Kind() != reflect.Struct {
 			continue
 		}
 		m := &method{name: raft.Method(i).Name, args: pointedAt(handler.In(1)), reply: handler.In(2).Elem()}
@@ -94,6 +96,10 @@ func (m *method) whyNotRead() []problem {
 	if _, isLearned := traits.Outcomes[m.name]; !isLearned {
 		problems = append(problems, m.inReply.gaps...)
 	}
+	// Learn sees no snapshots. Their last index may be numbered like the appends, or from 1 like applyCh.
+	if m.call == "InstallSnapshot" && traits.Append.Index != 0 {
+		problems = append(problems, problem{Text: "the lab cannot tell how " + m.name + " numbers the log, whose first entry does not have index 1"})
+	}
 	for _, f := range m.inArgs.others {
 		// A flag can turn a vote request into a pre-vote, and a list can add log entries to a snapshot.
 		changesMeaning := m.call == "RequestVote" && f.isFlag() || m.call == "InstallSnapshot" && isEntries(f.kind)
@@ -135,6 +141,7 @@ func unknownField(f field, call string) problem {
 // problems returns the reasons why no test case can run, and those that prevent only some test cases. Every
 // test case needs to read the node's vote requests and appends.
 func (all methods) problems() (fatal, partial []problem) {
+	fatal = append(fatal, traits.Doubts...)
 	for _, name := range traits.OtherRPCs {
 		fatal = append(fatal, problem{Text: fmt.Sprintf("the method %s matches no RPC of Figure 2", name)})
 	}

@@ -10,11 +10,14 @@ import (
 type model struct {
 	raft    reflect.Value
 	methods methods
+	// The model's own peer number, and that of the sender of its requests.
+	id, sender int
 }
 
 // The cluster of a model. Its numbers are unlikely to occur in a message for another reason.
 const (
 	modelPeers  = 7
+	modelRival  = 4 // a candidate other than the sender
 	modelID     = 5
 	modelSender = 6
 	// A handler that has not returned after this long is taken to hang.
@@ -24,7 +27,25 @@ const (
 // A MakeModel creates an instance of the student's Raft. The RPCs that it sends go to handler.
 type MakeModel func(peers, me int, handler FakeHandler) reflect.Value
 
-func (s *Server) newModel() model { return model{s.Model(modelPeers, modelID, nil), s.methods} }
+func (s *Server) newModel() model {
+	return model{s.Model(modelPeers, modelID, nil), s.methods, modelID, modelSender}
+}
+
+// standIn creates a model with the number of a real peer, which can be sent this node's requests unchanged.
+// Its cluster has at least one peer besides those two.
+func (s *Server) standIn(peer int) model {
+	return model{s.Model(len(s.peers)+int(oneIf(len(s.peers) < 3)), peer, nil), s.methods, peer, s.numberOf(s.Me)}
+}
+
+// supportRival moves the model to a later term, in which it has voted for a third peer and knows no leader.
+func (d model) supportRival() {
+	rival := modelRival
+	if d.id != modelID || d.sender != modelSender {
+		for rival = 0; rival == d.id || rival == d.sender; rival++ {
+		}
+	}
+	d.requestVote(rival, laterTerm)
+}
 
 // An exchange is a request to a model and its reply. The reply is the zero reflect.Value if the handler
 // panicked, hung or exited its goroutine.
@@ -46,7 +67,7 @@ const (
 func (d model) send(m *method, args reflect.Value, termOffset int64) exchange {
 	done := make(chan exchange, 1)
 	go func() {
-		e := exchange{method: m, from: modelSender, to: modelID}
+		e := exchange{method: m, from: d.sender, to: d.id}
 		defer func() { recover(); done <- e }()
 		e.request, e.term = copyOf(args), number(d.raft.MethodByName("GetState").Call(nil)[0])
 		setNumber(m.inArgs.fields["term"].in(e.request), e.term+termOffset)
@@ -95,7 +116,21 @@ func (d model) append(previous, previousTerm, last, termOffset int64) exchange {
 		commit = modelCommit
 	}
 	request := line{"prevLogIndex": previous, "prevLogTerm": previousTerm, "entries": entries, "leaderCommit": commit}
-	return d.sendLine(kindOf("AppendEntries", len(entries)), request, modelSender, termOffset)
+	return d.sendLine(kindOf("AppendEntries", len(entries)), request, d.sender, termOffset)
+}
+
+// load gives a new model the log that response.Log describes. The entries of the snapshot are committed, and
+// all get the term of its last entry.
+func (d model) load(log []position) {
+	var entries []line
+	for _, last := range log {
+		for int64(len(entries)) < last.Index {
+			entries = append(entries, line{"term": last.Term, "command": "model"})
+		}
+	}
+	if len(entries) > 0 {
+		d.sendLine("AppendEntries", line{"entries": entries, "leaderCommit": log[0].Index}, d.sender, laterTerm)
+	}
 }
 
 // requestVote asks for the vote of a model with an empty log, for a candidate whose log is empty too.
@@ -105,7 +140,7 @@ func (d model) requestVote(from int, termOffset int64) exchange {
 
 func (d model) sendLine(kind string, request line, from int, termOffset int64) exchange {
 	m := d.methods.handlerFor(kind)
-	e := d.send(m, m.read(fieldsOfLine(textOfLine(request)), from, modelID), termOffset)
+	e := d.send(m, m.read(fieldsOfLine(textOfLine(request)), from, d.id), termOffset)
 	e.from = from
 	return e
 }

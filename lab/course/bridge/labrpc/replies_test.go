@@ -73,7 +73,7 @@ func TestRepliesAreThoseOfTheStudentsFollower(t *testing.T) {
 		{response{Term: 3}, EchoReply{Term: 3, Status: refused, Ticket: 99}},
 		{response{Term: 8}, EchoReply{Term: 8, Status: stale, Ticket: 99}},
 	} {
-		if got := s.replyFor(m, args, 2, test.response).Interface(); got != test.expected {
+		if got, unknown := s.replyFor(m, args, 2, test.response); got.Interface() != test.expected || len(unknown) > 0 {
 			t.Errorf("got %+v, expected %+v", got, test.expected)
 		}
 	}

@@ -3,16 +3,11 @@ package labrpc
 import (
 	"encoding/json"
 	"log"
-	"net"
 	"reflect"
 	"strings"
 	"sync"
 	"time"
 )
-
-// inOrderFor is how long a connection waits for a handler before it starts the next request concurrently.
-// Requests are thus handled in order, unless a handler is slow.
-const inOrderFor = 50 * time.Millisecond
 
 // Server lets peers call the methods of the student's Raft.
 type Server struct {
@@ -20,11 +15,16 @@ type Server struct {
 	peers []string // indexed by the student's peer numbers
 	// OnLeader is called for each request which shows that its sender leads a term.
 	OnLeader func(leader string, term int)
+	// OnSnapshot is called with bytes that contain a leader's snapshot, before the student's Raft receives it.
+	OnSnapshot func(data []byte)
 	// Term returns the node's current term.
 	Term func() int
 	// LedTerm returns the latest term in which the node was seen to lead, without calling the student's code.
 	LedTerm func() int
-	Model   MakeModel
+	// OnRequest is called before the student's Raft handles a request from another student node. The function
+	// that it returns is called when the handler has returned.
+	OnRequest func() (onResponse func())
+	Model     MakeModel
 
 	ready     chan bool // closed once Use has set raft
 	raft      reflect.Value
@@ -37,7 +37,10 @@ type Server struct {
 // NewServer creates a server without a Raft, because the ClientEnds must exist before the student's Make is
 // called.
 func NewServer(me string, peers []string) *Server {
-	return &Server{Me: me, peers: peers, ready: make(chan bool), templates: templates{byKind: map[string]exchange{}}}
+	return &Server{
+		Me: me, peers: peers, OnSnapshot: func([]byte) {}, OnRequest: func() func() { return func() {} },
+		ready: make(chan bool), templates: newTemplates(),
+	}
 }
 
 // Use sets the student's Raft that handles requests, and unblocks the RPCs that were waiting for it. If the
@@ -69,45 +72,6 @@ func (s *Server) method(name string) *method {
 	return &method{name: name}
 }
 
-// Serve accepts connections from peers. It returns only if it cannot listen.
-func (s *Server) Serve(address string) error {
-	listener, err := net.Listen("tcp", address)
-	if err != nil {
-		return err
-	}
-	for {
-		if connection, err := listener.Accept(); err == nil {
-			go s.serve(connection)
-		}
-	}
-}
-
-func (s *Server) serve(connection net.Conn) {
-	defer connection.Close()
-	var writing sync.Mutex
-	for lines := scannerOf(connection); lines.Scan(); {
-		text := append([]byte{}, lines.Bytes()...)
-		done := make(chan bool)
-		go func() {
-			defer close(done)
-			response := s.respond(text)
-			if response == nil {
-				return
-			}
-			writing.Lock()
-			defer writing.Unlock()
-			connection.SetWriteDeadline(time.Now().Add(responseTimeout))
-			if _, err := connection.Write(textOfLine(response)); err != nil {
-				connection.Close()
-			}
-		}()
-		select {
-		case <-done:
-		case <-time.After(inOrderFor):
-		}
-	}
-}
-
 // An envelope holds the fields of a request line that the server needs, whatever the RPC.
 type envelope struct {
 	Type, From, Method, GobFrom string
@@ -130,10 +94,15 @@ func (s *Server) respond(text []byte) line {
 	// Use the gob payload only if it names the same sender as the JSON fields. The two differ if the lab has
 	// resent a captured message under another sender's name, because the lab edits only the JSON.
 	if request.Method != "" && request.GobFrom == request.From {
+		if s.method(request.Method).call == "InstallSnapshot" {
+			s.OnSnapshot(request.Gob)
+		}
+		onResponse := s.OnRequest()
 		reply := s.handle(request.Method, request.Gob)
 		if !reply.IsValid() {
 			return nil
 		}
+		onResponse()
 		response = s.method(request.Method).encodeResponse(reply, request, int64(s.Term()))
 		response["gob"] = packed(reply.Interface())
 	} else if response = s.respondToLab(request, fieldsOfLine(text)); response == nil {
@@ -150,7 +119,7 @@ func (s *Server) respond(text []byte) line {
 
 // handle calls the student's method with gob-encoded arguments from another student node.
 func (s *Server) handle(name string, packed []byte) reflect.Value {
-	method := s.raft.MethodByName(name)
+	method := MethodOf(s.raft, name)
 	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Ptr {
 		return reflect.Value{}
 	}
@@ -159,6 +128,28 @@ func (s *Server) handle(name string, packed []byte) reflect.Value {
 		log.Panicf("labrpc: the arguments of %s cannot be read", name)
 	}
 	return call(method, args.Elem())
+}
+
+type methodKey struct {
+	receiver reflect.Type
+	name     string
+}
+
+var methodNumbers sync.Map // by methodKey
+
+// MethodOf does what receiver.MethodByName does, which is too slow for every message.
+func MethodOf(receiver reflect.Value, name string) reflect.Value {
+	key := methodKey{receiver.Type(), name}
+	number, isKnown := methodNumbers.Load(key)
+	if !isKnown {
+		method, exists := key.receiver.MethodByName(name)
+		if !exists {
+			return reflect.Value{}
+		}
+		number = method.Index
+		methodNumbers.Store(key, number)
+	}
+	return receiver.Method(number.(int))
 }
 
 func call(method, args reflect.Value) reflect.Value {
@@ -173,10 +164,15 @@ func (s *Server) respondToLab(request envelope, fields map[string]json.RawMessag
 	}
 	whole, nextOffset := s.chunks.add(fields)
 	if whole != nil {
+		s.OnSnapshot(bytesOf(textIn(whole["data"])))
 		return s.dispatch(request, whole)
 	}
 	// The student's Raft accepts only whole snapshots. For each chunk before the last, give that Raft a
-	// heartbeat instead, so that it does not start an election.
+	// heartbeat instead, so that it does not start an election. The transcript does not show that heartbeat,
+	// and a bug that it triggers would be blamed on the snapshot. So it is sent only if it is needed.
+	if s.chunks.followsHeartbeat(request.Term) && int64(s.Term()) == request.Term {
+		return line{"term": request.Term, "nextOffset": nextOffset}
+	}
 	request.Type = "AppendEntries"
 	response := s.dispatch(request, map[string]json.RawMessage{
 		"term": fields["term"], "prevLogIndex": fields["lastIncludedIndex"], "prevLogTerm": fields["lastIncludedTerm"],
@@ -197,12 +193,18 @@ func (s *Server) dispatch(request envelope, fields map[string]json.RawMessage) l
 	if request.PreVote {
 		return s.refuse("the lab does not send pre-votes to course code")
 	}
+	if !contains(s.peers, request.From) {
+		return s.refuse("course code has no peer number for " + request.From + ", which is not a voter")
+	}
 	m := s.methods.handlerFor(kindOf(request.Type, len(request.Entries)))
 	if m == nil {
 		return s.refuse(noHandler(request.Type).Text)
 	}
 	if problems := m.whyNotSent(); len(problems) > 0 {
 		return s.refuse(describe(problems))
+	}
+	if request.Type == "AppendEntries" {
+		s.chunks.noteHeartbeat(request.Term)
 	}
 	args := m.read(fields, s.numberOf(request.From), s.numberOf(s.Me))
 	reply := call(s.raft.MethodByName(m.name), m.pass(args.Addr()))
@@ -226,6 +228,24 @@ type chunks struct {
 	sync.Mutex
 	of   string
 	data strings.Builder
+	// The term and the time of the latest append that the student's Raft was given.
+	appendTerm int64
+	appendAt   time.Time
+}
+
+// heartbeatLasts is far below any election timeout.
+const heartbeatLasts = 30 * time.Millisecond
+
+func (p *chunks) noteHeartbeat(term int64) {
+	p.Lock()
+	defer p.Unlock()
+	p.appendTerm, p.appendAt = term, time.Now()
+}
+
+func (p *chunks) followsHeartbeat(term int64) bool {
+	p.Lock()
+	defer p.Unlock()
+	return term == p.appendTerm && time.Since(p.appendAt) < heartbeatLasts
 }
 
 // add stores a chunk. After the last chunk, it returns a request that contains the whole snapshot. Until

@@ -28,7 +28,20 @@ func (m *method) entriesIn(args reflect.Value) reflect.Value {
 	if !m.inArgs.has("entries") {
 		return reflect.ValueOf([]struct{}{})
 	}
-	return m.inArgs.fields["entries"].of(args)
+	entries := m.inArgs.fields["entries"].of(args)
+	if p := traits.Placeholder; p != nil && entries.Len() == 1 && m.inEntry.get(entries.Index(0), "term") == p.Term {
+		return entries.Slice(0, 0)
+	}
+	return entries
+}
+
+// clearEntries gives the list of an append the value that it has in the student's own heartbeats. That is
+// usually nil, as gob delivers it, and some solutions detect heartbeats that way.
+func clearEntries(entries reflect.Value) {
+	entries.Set(reflect.Zero(entries.Type()))
+	if traits.Placeholder != nil {
+		unpack(traits.Placeholder.Entries, entries.Addr().Interface())
+	}
 }
 
 // lastIndexIn returns the index of the last entry of an append, in the student's numbering.
@@ -51,6 +64,7 @@ func (m *method) request(args reflect.Value) line {
 	}
 	request := line{"type": m.call}
 	m.inArgs.write(args, request)
+	m.writeOrigin(args, request)
 	if m.isPreVote(args) {
 		request["preVote"], request["term"] = true, atLeastZero(m.inArgs.get(args, "term")-traits.PreVote.Request)
 	}
@@ -66,9 +80,31 @@ func (m *method) request(args reflect.Value) line {
 			m.inEntry.write(own.Index(i), entry)
 			entries = append(entries, entry)
 		}
-		request["entries"] = entries
+		request["entries"], request["describeLog"] = entries, true // see response.Log
 	}
 	return request
+}
+
+// writeOrigin sets the index and the term of a request to 0 if they stand for the position before the first
+// log entry. Students give that position other terms too, such as 1.
+func (m *method) writeOrigin(args reflect.Value, request line) {
+	switch m.call {
+	case "RequestVote":
+		if m.positionIn(args, "lastLog") == traits.Vote {
+			request["lastLogTerm"] = int64(0)
+		}
+	case "AppendEntries":
+		// Some leaders leave the position unset in their heartbeats, even if their first entry has index 0.
+		previous := m.positionIn(args, "prevLog")
+		if previous.Index <= traits.Append.Index || previous == (position{}) && m.entriesIn(args).Len() == 0 {
+			request["prevLogIndex"], request["prevLogTerm"] = int64(0), int64(0)
+		}
+	}
+}
+
+// positionIn returns a pair of fields, such as prevLogIndex and prevLogTerm, in the student's numbering.
+func (m *method) positionIn(args reflect.Value, prefix string) position {
+	return position{m.inArgs.get(args, prefix+"Index"), m.inArgs.get(args, prefix+"Term")}
 }
 
 // write copies the Figure 2 fields of a student's request or entry into a message.
@@ -125,7 +161,8 @@ func (m *method) readEntries(request map[string]json.RawMessage, to reflect.Valu
 	}
 	json.Unmarshal(request["entries"], &entries)
 	if len(entries) == 0 {
-		return // leave the slice nil, as gob does: some solutions detect heartbeats that way
+		clearEntries(to)
+		return
 	}
 	to.Set(reflect.MakeSlice(to.Type(), len(entries), len(entries)))
 	for i, entry := range entries {

@@ -6,10 +6,12 @@ import (
 )
 
 // applyOrder checks the order in which applyCh delivers entries. Any order that passes the tests of MIT's
-// course also passes this check.
+// course also passes this check, except that a restarted Raft must deliver the entries after its snapshot again
+// (see resumesAfterRestart).
 type applyOrder struct {
-	previous   int // the index of the last entry or snapshot that was delivered
-	covered    int // the highest index of any snapshot that was delivered, or restored at the start
+	previous   int  // the index of the last entry or snapshot that was delivered
+	covered    int  // the highest index of any snapshot that was delivered, or restored at the start
+	hasEntry   bool // whether an entry was delivered since the start
 	hasWarned  bool
 	warn, fail func(problem string)
 }
@@ -28,7 +30,7 @@ func (o *applyOrder) snapshot(index int) {
 // snapshot covers the entry: then it is a fatal error.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
-	o.previous = index
+	o.previous, o.hasEntry = index, true
 	if index == previous+1 {
 		return index == applied+1
 	}
@@ -40,6 +42,23 @@ func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 		o.warn(problem)
 	}
 	return index == applied+1
+}
+
+// resumesAfterRestart reports whether a gap before this entry shows a Raft that persists lastApplied, and so
+// does not deliver its log again after a restart. The course's tests accepted that until 2021, because they
+// kept the applied entries across a restart. The service has lost them, and cannot go on. A gap that a lost
+// snapshot explains is a bug in every year. The caller holds the lock.
+func (s *service) resumesAfterRestart(index int) bool {
+	return !s.order.hasEntry && index > s.registers.Applied+1 && s.isRestart && isTesterLenient() &&
+		s.latestSnapshotIndex() <= s.registers.Applied
+}
+
+// exitUnsupported exits with a message in the format that lab/cluster/unsupported-design.ts looks for.
+func exitUnsupported(index int) {
+	fmt.Fprintf(os.Stderr, "\nraft-lab: unsupported design: after a restart, applyCh went on with entry %d without "+
+		"delivering the earlier entries again. The course's tests allowed that until 2021, but the lab cannot rebuild "+
+		"its state machine without them; remedy: To test restarts, do not persist lastApplied (Figure 2 lists it as volatile).\n", index)
+	os.Exit(1)
 }
 
 // printWarning prints a warning in the format that lab/check/notes/apply-order.ts looks for in node output.

@@ -1,12 +1,8 @@
 package main
 
 import (
-	"bytes"
-	"encoding/gob"
 	"encoding/json"
 	"fmt"
-	"log"
-	"net/http"
 	"reflect"
 	"strconv"
 	"sync"
@@ -24,6 +20,9 @@ type service struct {
 	features      []string
 	idPrefix      string
 	lastID        int64
+	copyPath      string // the file in which keepCopy stores a snapshot
+	copyLock      sync.Mutex
+	isRestart     bool // whether the student's Raft had persisted any state before this start
 
 	made    chan bool // closed when the student's Make has returned
 	student student
@@ -38,6 +37,9 @@ type service struct {
 	leads      bool
 	leader     string // the leader of leaderTerm
 	leaderTerm int
+	// The highest term that the student's Raft must have persisted. GetState may return a later one, because
+	// Raft needs a term on disk only before the node responds or leads in it.
+	persistedTerm int
 }
 
 type waiter struct {
@@ -114,6 +116,21 @@ func (s *service) onLeader(leader string, term int) {
 	}
 }
 
+// onRequest returns a function to call when the student's Raft responds to the request that has just arrived.
+// By then, that Raft must have persisted the term that it has now (Figure 2).
+func (s *service) onRequest() func() {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	term := s.term
+	return func() {
+		s.lock.Lock()
+		defer s.lock.Unlock()
+		if term > s.persistedTerm {
+			s.persistedTerm = term
+		}
+	}
+}
+
 // ledTerm returns the term in which this node was leader at the last poll, or 0.
 func (s *service) ledTerm() int {
 	s.lock.Lock()
@@ -125,7 +142,7 @@ func (s *service) ledTerm() int {
 }
 
 // requestSnapshot serves POST /snapshot.
-func (s *service) requestSnapshot(*http.Request) (int, error) {
+func (s *service) requestSnapshot(*contract.Request) (int, error) {
 	select {
 	case s.snapshotNow <- true:
 	default: // a snapshot is already pending
@@ -142,6 +159,9 @@ func (s *service) pollState() (int, bool) {
 	defer s.lock.Unlock()
 	if term >= s.term {
 		s.term, s.leads = term, leads
+		if leads {
+			s.persistedTerm = term
+		}
 	}
 	for id, waiter := range s.waiters {
 		if waiter.term != 0 && (waiter.term < term || waiter.term == term && !leads) {
@@ -164,6 +184,7 @@ func (s *service) apply(applyCh reflect.Value) {
 			continue
 		}
 		message := message{received}
+		noteDelivery(message)
 		if len(message.snapshot()) > 0 {
 			s.install(message)
 		} else if index, text := message.command(); index > 0 && s.applyCommand(index, text) {
@@ -176,6 +197,9 @@ func (s *service) apply(applyCh reflect.Value) {
 func (s *service) applyCommand(index int, text string) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
+	if s.resumesAfterRestart(index) {
+		exitUnsupported(index)
+	}
 	isStrict := s.snapshotAt > 0 && s.isMade() && s.student.hasStrictTester
 	if !s.order.admits(index, s.registers.Applied, isStrict) {
 		return false
@@ -190,10 +214,12 @@ func (s *service) applyCommand(index int, text string) bool {
 
 func (s *service) install(message message) {
 	<-s.made
+	s.keepCopy(message.snapshot())
 	if !s.student.takesSnapshot(message) {
 		return
 	}
 	index := int(message.field("SnapshotIndex").Int())
+	s.noteSnapshotIndex(index)
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	if last := s.registers.Applied; index != 0 && index < last {
@@ -214,55 +240,46 @@ func (s *service) compact() {
 	if !isNew || !s.student.canSnapshot() {
 		return
 	}
+	s.keepCopy(data)
 	s.student.snapshot(index, data)
+	s.noteSnapshotIndex(index)
 	s.lock.Lock()
 	s.snapshotAt = index
 	s.lock.Unlock()
 }
 
-// pack encodes a snapshot in the same format as the course's tests (the last index, then a list), because
-// some student solutions decode the snapshot.
-func pack(registers *contract.Registers) []byte {
-	var data bytes.Buffer
-	encoder := gob.NewEncoder(&data)
-	encoder.Encode(registers.Applied)
-	encoder.Encode([]interface{}{string(contract.TextOf(registers))})
-	return data.Bytes()
-}
-
-// restore loads a snapshot. The caller holds the lock, or no other goroutine has started yet.
-func (s *service) restore(data []byte) {
-	if len(data) == 0 {
-		return
-	}
-	var index int
-	var list []interface{}
-	next := contract.NewRegisters()
-	decoder := gob.NewDecoder(bytes.NewReader(data))
-	if decoder.Decode(&index) != nil || decoder.Decode(&list) != nil || len(list) != 1 || json.Unmarshal([]byte(list[0].(string)), next) != nil {
-		log.Fatal("raft-lab: the snapshot cannot be decoded; Raft must return the bytes passed to Snapshot unchanged")
-	}
-	s.registers, s.snapshotAt = next, next.Applied
-	s.order.snapshot(next.Applied)
-}
-
 // Status serves GET /status. The field commitIndex holds the applied index, because the course's Raft API
 // does not expose the commit index.
 func (s *service) Status() interface{} {
-	snapshotIndex := 0 // read from disk, because some solutions persist a snapshot only with their next save
+	var saved []byte // read from disk, because some solutions persist a snapshot only with their next save
 	if s.isMade() {
 		s.pollState()
-		gob.NewDecoder(bytes.NewReader(savedSnapshot(s.student.persister))).Decode(&snapshotIndex)
+		saved = savedSnapshot(s.student.persister)
 	}
 	s.lock.Lock()
 	defer s.lock.Unlock()
+	snapshotIndex := indexIn(saved)
+	if snapshotIndex == 0 && len(saved) > 0 {
+		snapshotIndex = s.snapshotAt
+	}
 	role, leader := "follower", s.knownLeader()
 	if s.leads {
 		role, leader = "leader", &s.me
 	}
-	return map[string]interface{}{
-		"id": s.me, "role": role, "term": s.term, "leader": leader, "features": s.features,
-		"commitIndex": s.registers.Applied, "appliedIndex": s.registers.Applied, "appliedHash": s.registers.Hash,
-		"snapshotIndex": snapshotIndex, "snapshotsInstalled": s.installed,
-	}
+	applied := s.registers.Applied
+	return &status{s.me, role, s.term, s.persistedTerm, leader, s.features, applied, applied, s.registers.Hash, snapshotIndex, s.installed}
+}
+
+type status struct {
+	ID                 string   `json:"id"`
+	Role               string   `json:"role"`
+	Term               int      `json:"term"`
+	PersistedTerm      int      `json:"persistedTerm"`
+	Leader             *string  `json:"leader"`
+	Features           []string `json:"features"`
+	CommitIndex        int      `json:"commitIndex"`
+	AppliedIndex       int      `json:"appliedIndex"`
+	AppliedHash        string   `json:"appliedHash"`
+	SnapshotIndex      int      `json:"snapshotIndex"`
+	SnapshotsInstalled int      `json:"snapshotsInstalled"`
 }

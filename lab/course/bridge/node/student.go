@@ -28,12 +28,18 @@ func makeStudent(peers []*labrpc.ClientEnd, me int, persister, messages reflect.
 	if made.Kind() == reflect.Interface {
 		made = made.Elem()
 	}
-	// Since 2022, the course's tests reject an entry that is applied twice. Be equally strict only if the API
-	// shows that the code is from 2022 or later. Code with CondInstallSnapshot could be from 2021, and code
-	// without SnapshotValid is older. TinyKV (countsFromZero) is never checked strictly.
-	isStrict := hasField(messages.Type().Elem(), "SnapshotValid") && !made.MethodByName("CondInstallSnapshot").IsValid() && !countsFromZero
+	isStrict := !countsFromZero && !isTesterLenient() // TinyKV is never checked strictly
 	empty := message{reflect.New(pointedAt(messages.Type().Elem()))}
 	return student{made, persister, isStrict, empty.snapshotField().Type() == reflect.TypeOf([]byte{})}
+}
+
+// isTesterLenient reports whether the API shows that the code may be for MIT's course of 2021 or earlier, whose
+// tests check the order of applyCh less strictly. Code with CondInstallSnapshot could be from 2021, and code
+// without SnapshotValid is older. It needs no instance, because some solutions deliver entries within Make.
+func isTesterLenient() bool {
+	makeRaft := reflect.TypeOf(raft.Make)
+	_, hasCondInstall := makeRaft.Out(0).MethodByName("CondInstallSnapshot")
+	return !countsFromZero && (hasCondInstall || !hasField(makeRaft.In(3).Elem(), "SnapshotValid"))
 }
 
 func pointedAt(t reflect.Type) reflect.Type {
@@ -64,29 +70,36 @@ func modelOf(peers, me int, handler labrpc.FakeHandler) reflect.Value {
 	}
 	persister, messages := newPersister(), newApplyCh(0)
 	persister.MethodByName("Forget").Call(nil)
-	go func() {
-		for {
-			messages.Recv()
-		}
-	}()
+	go drain(messages)
 	return makeStudent(ends, me, persister, messages).raft
 }
 
+// drain discards a model's messages until the channel is closed, which many solutions do when they are killed.
+func drain(messages reflect.Value) {
+	for isOpen := true; isOpen; {
+		_, isOpen = messages.Recv()
+	}
+}
+
 func (s student) state() (term int, leads bool) {
-	results := s.raft.MethodByName("GetState").Call(nil)
+	// This method is called most often, so reflection is kept for solutions that have changed its types.
+	if usual, isUsual := s.raft.Interface().(interface{ GetState() (int, bool) }); isUsual {
+		return usual.GetState()
+	}
+	results := labrpc.MethodOf(s.raft, "GetState").Call(nil)
 	return int(results[0].Int()), results[1].Bool()
 }
 
 // start calls Start, and returns the term and whether this node accepted the command as leader.
 func (s student) start(command string) (term int, leads bool) {
-	results := s.raft.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(command)})
+	results := labrpc.MethodOf(s.raft, "Start").Call([]reflect.Value{reflect.ValueOf(command)})
 	return int(results[1].Int()), results[2].Bool()
 }
 
 // canSnapshot reports whether the Raft has the snapshot API that the course has prescribed since 2021. Earlier
 // solutions may have a method named Snapshot that works differently.
 func (s student) canSnapshot() bool {
-	method := s.raft.MethodByName("Snapshot")
+	method := labrpc.MethodOf(s.raft, "Snapshot")
 	if !hasSnapshots || !method.IsValid() {
 		return false
 	}
@@ -95,18 +108,18 @@ func (s student) canSnapshot() bool {
 }
 
 func (s student) snapshot(index int, data []byte) {
-	s.raft.MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
+	labrpc.MethodOf(s.raft, "Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
 }
 
 // takesSnapshot reports whether a snapshot from applyCh should be installed. The course's API of 2021 and
 // 2022 leaves that decision to the student's CondInstallSnapshot. In other years it is always installed.
 func (s student) takesSnapshot(m message) bool {
-	condInstall := s.raft.MethodByName("CondInstallSnapshot")
+	condInstall := labrpc.MethodOf(s.raft, "CondInstallSnapshot")
 	return !condInstall.IsValid() || condInstall.Call([]reflect.Value{m.field("SnapshotTerm"), m.field("SnapshotIndex"), m.field("Snapshot")})[0].Bool()
 }
 
 func savedSnapshot(persister reflect.Value) []byte {
-	return persister.MethodByName("ReadSnapshot").Call(nil)[0].Bytes()
+	return labrpc.MethodOf(persister, "ReadSnapshot").Call(nil)[0].Bytes()
 }
 
 // A message wraps a value received from applyCh. The value's type differs between years of the course.

@@ -32,3 +32,12 @@ func TestTheDefaultSeedOfOlderGoIsReplaced(t *testing.T) {
 		t.Error("the generator still has the seed 1")
 	}
 }
+
+func TestDrainingEndsWhenAModelClosesItsChannel(t *testing.T) {
+	messages := make(chan int, 1)
+	messages <- 1
+	close(messages)
+	if drain(reflect.ValueOf(messages)); len(messages) > 0 {
+		t.Error("a message is left")
+	}
+}

@@ -21,6 +21,7 @@ type Persister struct {
 	state    []byte
 	snapshot []byte
 	files    [2]*os.File
+	await    func() // if set, called before each write
 }
 
 const (
@@ -32,6 +33,9 @@ func MakePersister() *Persister { return &Persister{} }
 
 // Forget switches the Persister to keeping its data in memory only, like the course's own Persister.
 func (p *Persister) Forget() { p.isOpen, p.forgets = true, true }
+
+// WaitBeforeWrites lets the simulator stall the disk.
+func (p *Persister) WaitBeforeWrites(await func()) { p.await = await }
 
 // Save persists the state and the snapshot. The course has used this name since 2023; the other Save methods
 // below exist for older course skeletons.
@@ -84,6 +88,7 @@ func (p *Persister) open() {
 	}
 	p.isOpen = true
 	folder := os.Getenv("RAFT_DATA")
+	var latest []byte
 	for i, name := range []string{"raft-0", "raft-1"} {
 		file, err := os.OpenFile(filepath.Join(folder, name), os.O_RDWR|os.O_CREATE, 0o644)
 		orDie(err)
@@ -96,11 +101,17 @@ func (p *Persister) open() {
 		if number := binary.LittleEndian.Uint64(data[checksumBytes:]); number > p.number {
 			length := binary.LittleEndian.Uint64(data[checksumBytes+8:])
 			p.number, p.state, p.snapshot = number, data[headBytes:headBytes+length], data[headBytes+length:]
+			latest = data
 		}
+	}
+	if latest != nil {
+		// If the last process was killed before its flush, or that flush failed, the latest save can be read
+		// but is not on disk. It must be, before the node acts on it or overwrites the other file.
+		p.writeAndFlush(latest)
 	}
 	directory, err := os.Open(folder) // flush the directory, so that the new files survive a power cut
 	orDie(err)
-	directory.Sync()
+	orDie(directory.Sync())
 	directory.Close()
 }
 
@@ -118,6 +129,14 @@ func (p *Persister) save(state, snapshot []byte) {
 	if p.forgets {
 		return
 	}
+	if p.await != nil {
+		p.await()
+	}
+	p.writeAndFlush(data)
+}
+
+// writeAndFlush replaces the contents of the file that holds the latest save.
+func (p *Persister) writeAndFlush(data []byte) {
 	file := p.files[p.number%2]
 	_, err := file.WriteAt(data, 0)
 	orDie(err)

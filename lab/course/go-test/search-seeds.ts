@@ -1,0 +1,86 @@
+/** Runs tests with many seeds in parallel, and counts how they end. */
+import { runTest, type RunOptions } from './run-test.ts';
+
+/** The runs of one test that ended in the same way. */
+export interface Problem {
+  readonly test: string;
+  readonly outcome: 'failed' | 'inconclusive';
+  /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
+  reason: string;
+  /** In ascending order. */
+  readonly seeds: number[];
+}
+
+export interface Tally {
+  /** The numbers of runs. A run is one test with one seed. */
+  readonly runs: Record<'passed' | 'failed' | 'inconclusive' | 'skipped', number>;
+  /** The virtual time of the passed runs. */
+  virtualSeconds: number;
+  readonly problems: Problem[];
+}
+
+export const emptyTally = (): Tally => ({
+  runs: { passed: 0, failed: 0, inconclusive: 0, skipped: 0 },
+  virtualSeconds: 0,
+  problems: [],
+});
+
+interface Search extends RunOptions {
+  readonly tests: readonly string[];
+  readonly firstSeed: number;
+  readonly seeds: number;
+  readonly workers: number;
+  /** Called for the first run of each new kind of problem. */
+  readonly onProblem?: (problem: Problem) => void;
+}
+
+/** A test is left out after this many runs that reached a limit, because each of them takes long. */
+const inconclusiveRunsMax = 3;
+
+/**
+ * Runs each test in a process of its own, so that its result depends on its seed alone and not on the other
+ * tests. Updates `tally` after every run. Resolves early if the search's signal aborts.
+ */
+export async function searchSeeds(program: string, search: Search, tally: Tally): Promise<void> {
+  const { tests, firstSeed, seeds, workers } = search;
+  const inconclusiveRuns = (test: string): number =>
+    tally.problems
+      .filter((problem) => problem.test === test && problem.outcome === 'inconclusive')
+      .reduce((sum, problem) => sum + problem.seeds.length, 0);
+  function* allRuns(): Generator<readonly [test: string, seed: number]> {
+    for (let seed = firstSeed; seed < firstSeed + seeds; seed++)
+      for (const test of tests) if (inconclusiveRuns(test) < inconclusiveRunsMax) yield [test, seed];
+  }
+  const runs = allRuns();
+  const work = async (): Promise<void> => {
+    for (const [test, seed] of runs) {
+      const end = await runTest(program, test, seed, search);
+      if (end === undefined) return;
+      tally.runs[end.outcome] += 1;
+      if (end.outcome === 'passed') tally.virtualSeconds += end.virtualSeconds;
+      if (!('reason' in end)) continue;
+      const kind = withoutNumbers(end.reason);
+      const known = tally.problems.find(
+        (other) => other.test === test && withoutNumbers(other.reason) === kind,
+      );
+      if (known === undefined) {
+        const problem = { test, ...end, seeds: [seed] };
+        tally.problems.push(problem);
+        search.onProblem?.(problem);
+        continue;
+      }
+      const position = known.seeds.findLastIndex((other) => other < seed) + 1;
+      known.seeds.splice(position, 0, seed);
+      if (position === 0) known.reason = end.reason;
+    }
+  };
+  // A worker that throws closes the shared generator, so the others stop after their current run.
+  const ends = await Promise.allSettled(Array.from({ length: workers }, work));
+  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  const order = ({ test }: Problem): number => tests.indexOf(test);
+  tally.problems.sort((a, b) => order(a) - order(b) || (a.seeds[0] ?? 0) - (b.seeds[0] ?? 0));
+}
+
+/** Removes the numbers that vary between seeds, such as indexes and commands, but keeps line numbers. */
+const withoutNumbers = (reason: string): string =>
+  reason.replaceAll(/(\.go:\d+)|[{[].*[}\]]|-?\d\w*/g, (_, place?: string) => place ?? '');

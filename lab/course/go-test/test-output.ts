@@ -1,0 +1,88 @@
+/** Reads the output of one Go test, and decides how the test ended. */
+import type { TestLimits } from './test-limits.ts';
+
+export type TestEnd =
+  | { readonly outcome: 'passed'; readonly virtualSeconds: number }
+  /** The test called `t.Skip`. */
+  | { readonly outcome: 'skipped' }
+  | { readonly outcome: 'failed'; readonly reason: string }
+  /** The test reached a limit of the lab, so it has no result. */
+  | { readonly outcome: 'inconclusive'; readonly reason: string };
+
+/** With `-test.v=test2json`, Go starts its own lines with this character, and prints cannot imitate them. */
+const marker = '\u0016';
+const lineMax = 300;
+const stackLinesMax = 60;
+const crash = /^(?:panic: |fatal error: |SIGXCPU: )/;
+/** Matches a message of `t.Fatalf`, and one of the `Fatalf` that the tester has had since 2025. */
+const testerMessage = /(?<= {4})[\w.-]+\.go:\d+: .*|^Fatal: .*/;
+const outOfMemory = /^fatal error: .*(?:out of memory|cannot allocate memory)/;
+
+export class TestOutput {
+  readonly #test: string;
+  #unfinished = '';
+  #result: { readonly word: string; readonly seconds: number } | undefined;
+  #lastLine = '';
+  #message: string | undefined;
+  /** The first lines of a crash report. */
+  readonly #crash: string[] = [];
+
+  constructor(test: string) {
+    this.#test = test;
+  }
+
+  /** Reads more output, and returns it as plain `go test -v` would print it. */
+  add(text: string): string {
+    const lines = (this.#unfinished + text).split('\n');
+    this.#unfinished = (lines.pop() ?? '').slice(-lineMax);
+    for (const line of lines) this.#read(line);
+    return text.replaceAll(marker, '');
+  }
+
+  #read(line: string): void {
+    const [printed = '', own] = line.split(marker);
+    const [, word, test, seconds] = /^--- (\w+): (\S+) \(([\d.]+)s\)/.exec(own ?? '') ?? [];
+    if (word !== undefined && test === this.#test) this.#result = { word, seconds: Number(seconds) };
+    if (printed.trim() === '') return;
+    const short = printed.slice(0, lineMax);
+    if (this.#crash.length > 0 ? this.#crash.length < stackLinesMax : crash.test(short))
+      this.#crash.push(short);
+    if (this.#result !== undefined) return;
+    this.#lastLine = short;
+    if (this.#message?.startsWith('Fatal: ') !== true)
+      this.#message = testerMessage.exec(short)?.[0] ?? this.#message;
+  }
+
+  end(exit: { readonly code: number | null; readonly signal: string | null }, limits: TestLimits): TestEnd {
+    this.#read(this.#unfinished);
+    if (exit.code === 0 && this.#result?.word === 'PASS')
+      return { outcome: 'passed', virtualSeconds: this.#result.seconds };
+    if (exit.code === 0 && this.#result?.word === 'SKIP') return { outcome: 'skipped' };
+    const [first = ''] = this.#crash;
+    const place = this.#crashedAt();
+    if (first.startsWith('SIGXCPU'))
+      return inconclusive(
+        `out of CPU time${place}: a busy loop, or RPCs without a pause? The limits are ${limits.tickCpuSeconds} s for 0.1 s of virtual time, and ${limits.cpuSeconds} s in all`,
+      );
+    if (outOfMemory.test(first))
+      return inconclusive(`out of memory${place}: the limit is ${limits.memoryBytes / 2 ** 20} MiB`);
+    if (exit.signal !== null) return inconclusive(`the test was killed by ${exit.signal}`);
+    if (exit.code === 0) return inconclusive('the test exited without a result');
+    if (first.startsWith('panic: test timed out'))
+      return failed(`the test did not end in ${limits.virtualMinutes} minutes of virtual time: a deadlock?`);
+    if (first !== '') return failed(`${first}${place}`);
+    // A test that has no result was ended by `log.Fatalf`, whose message is the last line.
+    const message = this.#result === undefined ? undefined : this.#message;
+    return failed((message ?? this.#lastLine).trim().replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''));
+  }
+
+  /** Names the innermost line of the crashed goroutine that is in a package of the course. */
+  #crashedAt(): string {
+    const places = this.#crash.map((line) => /^\t.*\/raft\d*\/([\w.-]+\.go:\d+)/.exec(line)?.[1]);
+    const place = places.find((found) => found !== undefined);
+    return place === undefined ? '' : ` at ${place}`;
+  }
+}
+
+const inconclusive = (reason: string): TestEnd => ({ outcome: 'inconclusive', reason });
+const failed = (reason: string): TestEnd => ({ outcome: 'failed', reason });

@@ -1,0 +1,15 @@
+/** Maps the numbers in instrumented code back to the student's source. A built module contains its map. */
+import * as z from 'zod';
+
+const sourceLine = { file: z.string(), line: z.int() };
+
+export const sourceMapSchema = z.object({
+  /** The import path of the student's package. The file names in its stack traces begin with it. */
+  packagePath: z.string(),
+  files: z.array(z.string()),
+  /** The places that call the package `bridge/schedule`. Site number n is at index n - 1. */
+  sites: z.array(z.object({ ...sourceLine, kind: z.enum(['lock', 'unlock', 'call', 'send', 'go', 'loop']) })),
+  blocks: z.array(z.object({ ...sourceLine, endLine: z.int() })),
+});
+
+export type SourceMap = z.infer<typeof sourceMapSchema>;

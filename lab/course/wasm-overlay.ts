@@ -1,0 +1,75 @@
+/** Computes the overlay and the flags that build a student's Raft as a WebAssembly module for the simulator. */
+import { basename, join } from 'node:path';
+import { importPath, type CourseFolder } from './course-folder.ts';
+import { instrument } from './instrument.ts';
+import {
+  overlayFor,
+  programFolder,
+  replacePackage,
+  resolveBridgeImports,
+  type Hints,
+  type Overlay,
+} from './overlay.ts';
+import type { RuntimeEdit } from './runtime-edits.ts';
+import type { SourceMap } from './source-map.ts';
+
+export const wasmSettings = { GOOS: 'wasip1', GOARCH: 'wasm' };
+
+/** Growing a stack is slow in WebAssembly, and most goroutines that handle a message would do it twice. */
+export const wasmRuntimeEdits: readonly RuntimeEdit[] = [
+  {
+    file: 'stack.go',
+    from: 'var startingStackSize uint32 = fixedStack',
+    to: 'var startingStackSize uint32 = 16 << 10',
+  },
+];
+
+export function wasmBuildFlags(hasRuntimeEdits: boolean): string[] {
+  return ['-buildmode=c-shared', `-ldflags=-w${hasRuntimeEdits ? ' -X main.hasRuntimeEdits=1' : ''}`];
+}
+
+export async function wasmOverlayFor(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
+  const { overlay, program } = await overlayFor(course, hints);
+  const folder = programFolder(course);
+  const map = await addInstrumentation(overlay, course, folder);
+  await replacePackage(overlay, join(folder, 'host'), 'host');
+  const places = ['host', 'schedule', 'sync'].map((name) => [name, join(folder, name)] as const);
+  resolveBridgeImports(overlay, course, Object.fromEntries(places));
+  // A JSON string is also a Go string.
+  overlay.set(
+    join(folder, 'source_map.go'),
+    `package main\n\nconst sourceMap = ${JSON.stringify(JSON.stringify(map))}\n`,
+  );
+  return { overlay, program };
+}
+
+/** Instruments the student's files in the overlay, and adds the packages `schedule` and `sync` to `folder`. */
+export async function addInstrumentation(
+  overlay: Overlay,
+  course: CourseFolder,
+  folder: string,
+): Promise<SourceMap> {
+  const [schedule, sync] = [join(folder, 'schedule'), join(folder, 'sync')];
+  const sources = course.files.flatMap(({ path, text }) => {
+    const current = overlay.get(path);
+    return current === null ? [] : [{ path, text: current ?? text }];
+  });
+  const { files, sites, blocks } = instrument(sources, {
+    schedule: importPath(course, schedule),
+    sync: importPath(course, sync),
+  });
+  for (const { path, text } of files) overlay.set(path, text);
+  await replacePackage(overlay, schedule, 'schedule');
+  await replacePackage(overlay, sync, 'sync');
+  overlay.set(
+    join(schedule, 'sizes.go'),
+    `package schedule\n\nconst sites, blocks = ${sites.length}, ${blocks.length}\n`,
+  );
+  resolveBridgeImports(overlay, course, { schedule });
+  return {
+    packagePath: importPath(course, course.folder),
+    files: files.map(({ path }) => basename(path)),
+    sites,
+    blocks,
+  };
+}
