@@ -108,7 +108,7 @@ function flowEvidence({ write, sources, read }: ValueFlow, although: string): Ev
  */
 function withoutBytes(facts: Facts, flows: readonly ValueFlow[]): Evidence | undefined {
   const sent = peerBytesSent(facts);
-  if (sent === undefined) return undefined;
+  if (sent === undefined || ![...sent.bytes.values()].includes(0)) return undefined;
   const isSilent = (node: NodeId): boolean => sent.bytes.get(node) === 0;
   // Consider only traffic that the proxies' byte counters have certainly counted. The counters were last read
   // at an unknown time, but after both the previous `usage` event and the start of the stop phase.

@@ -20,6 +20,7 @@ import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariants } from './properties/status/status-invariants.ts';
+import { withoutUnfairTiming } from './unfair-timing.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
@@ -100,7 +101,10 @@ export function describeProperty(name: string): string {
 export function judge(run: Run): Judgement {
   const facts = factsOf(run);
   const { brokenLaw, history } = run;
-  const checked = Object.values(properties).map(([property]) => property(facts));
+  const checked = withoutUnfairTiming(
+    facts,
+    Object.values(properties).map(([property]) => property(facts)),
+  );
   const bypass = findBypass(facts);
   const linked = bypass === undefined ? checked : withBypass(bypass, checked);
   const results = brokenLaw === undefined ? linked : withSimViolation(brokenLaw, linked, history);

@@ -91,3 +91,16 @@ test('the first violation in the captured messages is the cause', () => {
     deed: { node: 'n1', atNs: 0 },
   });
 });
+
+test('a lower term after a restart is no lost term if a running node lowers its term too', () => {
+  const run = () =>
+    new RunBuilder()
+      .allUp(1)
+      .phase(2, 'faults')
+      .status(100, 'n1', { term: 5 })
+      .life(200, 'n1', 'down', 1)
+      .life(300, 'n1', 'up', 2)
+      .status(400, 'n1', { term: 4 });
+  expect(ruleNamed(run())).toBe('term-remembered');
+  expect(ruleNamed(run().status(500, 'n2', { term: 5 }).status(600, 'n2', { term: 4 }))).toBe('terms-grow');
+});

@@ -31,10 +31,13 @@ export function causeOf(
 
 /** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */
 export function hintFrom(properties: readonly PropertyResult[]): ReturnType<typeof formatCause> | undefined {
-  const hints = properties
+  const all = properties
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
+  // A node that lowers its term while it runs also persists the lower term, which looks like a loss in a restart.
+  const lowersTerm = all.some(({ rule }) => rule === 'terms-grow');
+  const hints = all.filter(({ rule }) => !lowersTerm || rule !== 'term-remembered');
   // A hint with a `deed` is a violation found in captured messages. These hints are sorted by time. Keep only
   // the earliest, because the later ones may be its consequences.
   const firstCaptured = hints.find((hint) => hint.deed !== undefined);

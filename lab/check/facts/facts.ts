@@ -117,7 +117,7 @@ export function factsOf(run: Run): Facts {
     lives,
     polls,
     pollsByNode: Map.groupBy(polls, ({ node }) => node),
-    features: new Set(polls.flatMap(({ status }) => status.features)),
+    features: featuresOf(polls),
     steps: stepsOf(history, endNs, setup.skippedDiskFaults === undefined),
     goals,
     tries: goals.flatMap(({ tries }) => tries),
@@ -129,6 +129,12 @@ export function factsOf(run: Run): Facts {
     finalConfigurations,
     finalVoters: certainVoters(finalConfigurations),
   };
+}
+
+function featuresOf(polls: readonly Poll[]): Set<string> {
+  const features = new Set<string>();
+  for (const { status } of polls) for (const feature of status.features) features.add(feature);
+  return features;
 }
 
 export function phasesOf(history: readonly HistoryEvent[]): Map<Phase, PhaseSpan> {

@@ -38,23 +38,27 @@ export function pollsOf(
   history: readonly HistoryEvent[],
   lives: ReadonlyMap<NodeId, readonly Uptime[]>,
 ): Poll[] {
-  return history.flatMap((event) => {
-    if (event.f !== 'status') return [];
-    const { index, node, time: answeredNs } = event;
-    const { asked: askedNs, life, status } = event.value;
-    const isCertain = lives
-      .get(node)
-      ?.some((span) => span.life === life && span.fromNs <= askedNs && answeredNs <= span.toNs);
-    return { index, node, askedNs, answeredNs, status, life: isCertain === true ? life : undefined };
-  });
+  return history
+    .filter((event) => event.f === 'status')
+    .map((event) => {
+      const { index, node, time: answeredNs } = event;
+      const { asked: askedNs, life, status } = event.value;
+      const isCertain = lives
+        .get(node)
+        ?.some((span) => span.life === life && span.fromNs <= askedNs && answeredNs <= span.toNs);
+      return { index, node, askedNs, answeredNs, status, life: isCertain === true ? life : undefined };
+    });
 }
 
 /** Returns the pairs of consecutive responses of one node that definitely come from the same incarnation. */
 export function successivePolls(polls: readonly Poll[]): (readonly [Poll, Poll])[] {
-  return polls.flatMap((poll, at) => {
-    const next = polls[at + 1];
-    return poll.life !== undefined && next?.life === poll.life ? [[poll, next] as const] : [];
-  });
+  const pairs: (readonly [Poll, Poll])[] = [];
+  let previous: Poll | undefined;
+  for (const poll of polls) {
+    if (previous?.life !== undefined && previous.life === poll.life) pairs.push([previous, poll]);
+    previous = poll;
+  }
+  return pairs;
 }
 
 /**

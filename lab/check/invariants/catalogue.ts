@@ -33,6 +33,10 @@ export const raftRules = {
     'Raft, figure 2',
     'A node updates its persistent state on disk before it sends a message that depends on that state.',
   ),
+  'crash-consistency': rule(
+    'Raft, figure 2',
+    'A node restarts with everything that it has acknowledged, whichever write or flush a crash or a disk error interrupts.',
+  ),
   // Elections.
   'terms-grow': rule('Raft §5.1', 'A node’s current term never decreases.'),
   'earlier-terms-ignored': rule(

@@ -24,10 +24,14 @@ export function quorumsIntersect(one: VoterConfig, other: VoterConfig): boolean 
 
 /** Returns whether the nodes for which `isIn` is true form a quorum. */
 export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => boolean): boolean {
-  const { voters: next, outgoing } = configuration;
-  return [next, ...(outgoing.length > 0 ? [outgoing] : [])].every(
-    (voters) => voters.filter(isIn).length * 2 > voters.length,
-  );
+  const { voters, outgoing } = configuration;
+  return isMajority(voters, isIn) && (outgoing.length === 0 || isMajority(outgoing, isIn));
+}
+
+function isMajority(voters: readonly NodeId[], isIn: (voter: NodeId) => boolean): boolean {
+  let count = 0;
+  for (const voter of voters) if (isIn(voter)) count += 1;
+  return count * 2 > voters.length;
 }
 
 export function hasSameVoters(one: VoterConfig, other: VoterConfig): boolean {

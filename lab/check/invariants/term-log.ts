@@ -41,7 +41,8 @@ export class TermLog {
     if (index === this.#base.index) return this.#base.term > 0 || index === 0 ? this.#base.term : undefined;
     if (index < this.#base.index || index > this.#last) return undefined;
     // Binary search for the number of elements of `#runs` that start at or before the index.
-    let [low, high] = [0, this.#runs.length];
+    let low = 0;
+    let high = this.#runs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#runs[middle]?.index ?? Infinity) <= index) low = middle + 1;

@@ -115,6 +115,7 @@ function couldMeet(fault: Fault, need: string): boolean {
 
 /** Returns the required and the observed count for each requirement of the plan. */
 export function coverageCounts(facts: Facts): CoverageCount[] {
+  if (facts.plan.coverage.length === 0) return [];
   const counts = seenCounts(facts);
   return facts.plan.coverage.map(({ name, atLeast }) => {
     const count = { name, needed: atLeast, seen: counts.get(name) ?? 0 };

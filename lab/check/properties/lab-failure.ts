@@ -18,6 +18,12 @@ function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
       ];
       if (event.f === 'lab-failure')
         return failed(`The lab failed at ${seconds(event.time)}: ${event.value.message}`);
+      if (event.f === 'limit') {
+        const { message, remedy } = event.value;
+        const summary =
+          `The lab stopped the run at ${seconds(event.time)}: ${message} ${remedy ?? ''}`.trimEnd();
+        return [inconclusive('lab', summary, [event.index])];
+      }
       if (event.process !== 'nemesis' || event.value.stage !== 'failed') return [];
       const { step, reason = 'no reason given' } = event.value;
       return failed(

@@ -28,10 +28,12 @@ export const messages = property('messages', 'safety', (facts) => {
   if (!features.has('rpc')) return notApplicable({ ...withoutFeature('rpc'), remedy: useRpc });
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   const first = { voters: plan.voters.toSorted(), outgoing: [] };
-  const events = [...shutdownsOf(facts), ...reportedConfigurations(facts)].toSorted(
+  // Events and responses are only compared with messages, so a run without messages does not need them.
+  const hasMessages = captured.length > 0;
+  const events = (hasMessages ? [...shutdownsOf(facts), ...reportedConfigurations(facts)] : []).toSorted(
     (a, b) => a.timeNs - b.timeNs,
   );
-  const responses = [...writeResponses(facts), ...operatorResponses(facts)].filter(
+  const responses = (hasMessages ? [...writeResponses(facts), ...operatorResponses(facts)] : []).filter(
     ({ node }) => !fakePeers.includes(node),
   );
   // If the history records which proxy was used, then messages and history events were timed by the same

@@ -6,6 +6,7 @@ import {
   type FailureId,
 } from '../../check/expected/expected-failures.ts';
 import { escaped } from '../../support/escape.ts';
+import type { Row as ScreenRow } from './failure-screen.ts';
 import type { JunitCase } from './junit-xml.ts';
 import { markdownText } from './markdown.ts';
 
@@ -70,6 +71,15 @@ export function comparisonLines(
       ...wrap(`  ${''.padEnd(labelWidth)}`, text),
     ]),
   ];
+}
+
+/** Returns the comparison as rows of a failure screen. */
+export function comparisonRows(comparison: Comparison | undefined): ScreenRow[] {
+  const labels = { new: 'new', expected: 'xfail', passed: 'xpass' };
+  return (comparison === undefined ? [] : rowsOf(comparison)).map(({ label, names, text }) => [
+    labels[label],
+    `${names}. ${text}`,
+  ]);
 }
 
 export function comparisonMarkdown(comparison: Comparison | undefined): string[] {

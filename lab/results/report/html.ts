@@ -13,6 +13,8 @@ import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
 import type { Results } from './results.ts';
 import { describeProxy } from './skips.ts';
+import { describeUnreached } from './search-info.ts';
+import { sourceSection } from './source-section.ts';
 import { storySection } from './story-section.ts';
 import { coverageTable, faultTable, latencyTable, planDetails } from './tables.ts';
 import { timelineData } from './timeline-data.ts';
@@ -36,7 +38,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     '<main>',
     ...(story === undefined
       ? [`<div class="column">${compared}${cards.first}</div>`]
-      : [storySection(story, facts, info)]),
+      : [...sourceSection(info.source), storySection(story, facts, info)]),
     timelineSection,
     '<div class="column">',
     ...(story === undefined ? [] : [cards.first, compared]),
@@ -72,7 +74,9 @@ function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story
           runFacts(results, info),
           ...(note === undefined ? [] : [bilingual('p', note, 'class="notes soft"')]),
         ]
-      : [`<div class="row">${bilingual('h1', story.headline)}${theme}</div>`];
+      : [
+          `<div class="row">${bilingual('h1', { ...story.headline, en: info.source?.headline ?? story.headline.en })}${theme}</div>`,
+        ];
   return [`<header class="${judgement.verdict}"><div>`, ...top, '</div></header>'].join('\n');
 }
 
@@ -92,9 +96,11 @@ function runFacts(
     ['throughput', `${okPerSecond} ok/s`],
     ['duration', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
   ];
+  const unreached = describeUnreached(info.search);
+  const notes = [...(info.notes ?? []), ...(unreached === '' ? [] : [`Unreached: ${unreached}`])];
   return [
     `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
-    ...(info.notes ?? []).map((note) => `<p class="notes soft">${escaped(note)}</p>`),
+    ...notes.map((note) => `<p class="notes soft">${escaped(note)}</p>`),
   ].join('\n');
 }
 

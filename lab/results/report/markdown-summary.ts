@@ -23,7 +23,7 @@ export function renderMarkdown(whole: Judgement, info: RunInfo): string {
     ...notes,
   ];
   return markdownDocument([
-    `## ${verdict.toUpperCase()}: ${markdownText((story?.headline ?? headline(judgement)).en)}`,
+    `## ${verdict.toUpperCase()}: ${markdownText(info.source?.headline ?? (story?.headline ?? headline(judgement)).en)}`,
     markdownText(`${facts.plan.voters.length} × ${info.node}, seed ${facts.plan.seed}, in ${info.directory}`),
     ...(story === undefined
       ? []

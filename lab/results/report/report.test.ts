@@ -15,6 +15,9 @@ import { judge, type Judgement } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
 import { renderJunit } from './junit.ts';
 import { renderResults } from './results.ts';
+import { renderFailure } from './render-failure.ts';
+import { runFailure } from './run-failure.ts';
+import type { RunInfo } from './run-info.ts';
 import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
 import { writeReports } from './write-reports.ts';
@@ -41,6 +44,17 @@ function withProperties(...properties: PropertyResult[]): Judgement {
     skipped: [],
     coverage: [],
   };
+}
+
+/** Returns what the command line prints at the end of a run. */
+function summaryOf(
+  of: Judgement,
+  options: Parameters<typeof renderSummary>[3] = {},
+  run: RunInfo = info,
+): string {
+  const failure = runFailure(of, run, options.language);
+  if (failure !== undefined) return `\n${renderFailure(failure, options)}\n`;
+  return renderSummary(of, renderResults(of, run), run, options);
 }
 
 describe('results.json', () => {
@@ -142,46 +156,41 @@ describe('junit.xml', () => {
 });
 
 describe('the terminal summary', () => {
-  test('shows the verdict, the story, the evidence, the report path and the replay command', () => {
-    const text = renderSummary(judgement, results, info, { colour: false });
+  test('of a failure shows the verdict, the steps, the report path and the replay command', () => {
+    const text = summaryOf(judgement);
     expect(text).toMatch(/^\nFAIL .*\bx\b/);
-    expect(text).toMatch(/\n {2}6 {2}0\.812 s {2}.*n2.*v200/);
-    expect(text).toMatch(/next +raft-lab test --seed 1903\n/);
-    expect(text).toMatch(/✗ linearizable\n +process 0 at n2/);
+    expect(text).toMatch(/\n {2}0\.812 s {2}.*n2.*v200/);
+    expect(text).toMatch(/replay +raft-lab test --seed 1903\n/);
     expect(text).toContain(`${info.directory}/report.html\n`);
-    expect(text).toContain(`raft-lab check ${info.directory}\n`);
     expect(text).not.toContain('\u001b');
   });
 
-  test('shows the reproducer before the story', () => {
-    const text = renderSummary(judgement, renderResults(judgement, reproduced), reproduced, {
-      colour: false,
-    });
-    const { steps, seen, again } = reproduced.smallTest;
-    const offsets = [...steps, seen, again, '0.812 s'].map((part) => text.indexOf(part));
-    expect(offsets).not.toContain(-1);
-    expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
+  test('offers the reproducer as the replay, and leaves its steps to the report', () => {
+    const { steps, again } = reproduced.smallTest;
+    expect(runFailure(judgement, reproduced)?.links.slice(0, 2)).toEqual([
+      ['replay', again],
+      ['rerun', info.replay],
+    ]);
     const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
     expect(html).toContain(`<li>${steps[1]}</li>`);
   });
 
-  test('explains inconclusive properties, but only lists their names if another property failed', () => {
-    const text = renderSummary(judgement, results, info, { colour: false });
-    expect(text).toContain('  ? every-voter-counts, budget');
-    const good = smallRun({ stale: false });
-    const inconclusive = judge(good);
-    const alone = renderSummary(inconclusive, renderResults(inconclusive, info), info, { colour: false });
+  test('explains inconclusive properties, but only counts them if another property failed', () => {
+    expect(runFailure(judgement, info)?.counts).toContainEqual([
+      'inconclusive',
+      expect.stringMatching(/^2:/),
+    ]);
+    const alone = summaryOf(judge(smallRun({ stale: false })));
     expect(alone).toMatch(/^\nUNDECIDED /);
     expect(alone).toMatch(/\? every-voter-counts\n +.*\bn1\b/);
   });
 
   test.each([40, 60, 80, 120])('wraps everything except commands to %i columns', (columns) => {
-    const text = renderSummary(judgement, results, info, { colour: false, columns });
-    const long = text.split('\n').filter((line) => line.length > columns && !line.includes(info.directory));
-    expect(long).toEqual([]);
+    const lines = summaryOf(judgement, { columns }).split('\n');
+    expect(lines.filter((line) => line.length > columns && !/^ {2}(replay|report) /.test(line))).toEqual([]);
   });
 
-  describe('the details of a failure', () => {
+  describe('the details of a run without a verdict', () => {
     const shown = (details: readonly string[], columns: number) =>
       renderSummary(
         withProperties({
@@ -216,7 +225,7 @@ describe('the terminal summary', () => {
   });
 
   test('shows the story in Chinese on request, and wraps it by display width', () => {
-    const text = renderSummary(judgement, results, info, { colour: false, language: 'zh', columns: 60 });
+    const text = summaryOf(judgement, { language: 'zh', columns: 60 });
     expect(text).toMatch(/^\nFAIL \p{Script=Han}/u);
     const chinese = text.split('\n').map((line) => line.match(/\p{Script=Han}/gu)?.length ?? 0);
     expect(chinese.filter((count) => count > 0).length).toBeGreaterThan(6);
@@ -227,15 +236,15 @@ describe('the terminal summary', () => {
   test('matches the golden file', () => {
     const inconclusive = judge(smallRun({ stale: false }));
     const screens = [
-      renderSummary(judgement, results, reproduced, { colour: false }),
-      renderSummary(judgement, results, info, { colour: false, language: 'zh', columns: 60 }),
-      renderSummary(inconclusive, renderResults(inconclusive, info), info, { colour: false }),
+      summaryOf(judgement, {}, reproduced),
+      summaryOf(judgement, { language: 'zh', columns: 60 }),
+      summaryOf(inconclusive),
     ];
     expectGolden(screens.join('\n'), new URL('testdata/summary.txt', import.meta.url));
   });
 
   test('uses colours on request', () => {
-    expect(renderSummary(judgement, results, info, { colour: true })).toContain('\u001b[41m');
+    expect(summaryOf(judgement, { colour: true })).toContain('\u001b[41m');
   });
 });
 
@@ -243,7 +252,6 @@ test('reports name the violated rule: in the headline of a failed run, and in a 
   const action = { node: 'n1', atNs: 5e8, says: 'n1 voted twice.' };
   const cause = { rule: 'one-vote-a-term', says: 'n1 voted twice.', proof: [], deed: action } as const;
   const failed = { ...judgement, cause };
-  const summaryOf = (of: Judgement) => renderSummary(of, renderResults(of, info), info, { colour: false });
   const story = buildStory(failed);
   expect(story).toMatchObject({ rule: cause.rule, node: 'n1' });
   const [headline, correct] = [story?.headline.en, story?.correctBehaviour?.en];

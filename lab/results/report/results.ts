@@ -66,6 +66,8 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     smallTest: info.smallTest ?? null,
     /** How the failures compare with the user's file of expected failures, or null without such a file. */
     expectedFailures: judgement.comparison ?? null,
+    ...(info.source && { source: info.source }),
+    ...(info.search && { search: info.search }),
   };
 }
 

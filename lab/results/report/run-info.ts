@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { flag } from '../../support/lab-command.ts';
+import type { SourceStory } from '../story/source-story.ts';
+import type { SearchInfo } from './search-info.ts';
 
 /** Information about a run that the reports need, but that is in neither the plan nor the history. */
 export interface RunInfo {
@@ -25,6 +27,10 @@ export interface RunInfo {
   readonly smallTest?: ReproducerInfo;
   /** Public reports of the same bug in other projects. */
   readonly known?: string;
+  /** For a student's code that failed in the simulator, the source lines that led to the failure. */
+  readonly source?: SourceStory | undefined;
+  /** The search of seeds that this run was part of. */
+  readonly search?: SearchInfo | undefined;
 }
 
 export const reproducerInfo = z.object({
@@ -38,8 +44,8 @@ export const reproducerInfo = z.object({
 export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
 /**
- * Returns the command that the report suggests running after the bug is fixed. A simulated run has no user
- * code to fix, so the suggested command opens that run in the playground instead.
+ * Returns the command that the report suggests running after the bug is fixed. The reference node has no user
+ * code to fix, so the suggested command opens its simulated run in the playground instead.
  */
 export function nextCommand(info: RunInfo): string {
   const { replay, playground } = info;

@@ -48,8 +48,8 @@ const texts = {
     zh: '数据来自各节点的状态响应，日志条目未知。',
   },
   messages: {
-    en: 'The last messages before this step. Brown arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
-    zh: '这一步之前的最后几条消息。棕色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
+    en: 'The last messages before this step. Gold arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
+    zh: '这一步之前的最后几条消息。金色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
   },
 } as const;
 

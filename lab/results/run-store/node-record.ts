@@ -47,6 +47,11 @@ export const nodeRecordSchema = z.strictObject({
    * of an adapter file. Absent if the node implements the lab's HTTP API directly.
    */
   speaks: z.string().optional(),
+  /**
+   * Set if a student's code ran in the simulator. `cluster` then applies only to commands that start real
+   * nodes, such as `shrink`.
+   */
+  simulated: z.strictObject({ stalls: z.boolean(), reliable: z.boolean().exactOptional() }).optional(),
   env: z.record(z.string(), z.string()),
   /** The names of the environment variables whose values are not stored, because they look like secrets. */
   withheld: z.array(z.string()),

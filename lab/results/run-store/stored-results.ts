@@ -7,6 +7,8 @@ import * as z from 'zod';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { reproducerInfo } from '../report/run-info.ts';
+import { searchInfo } from '../report/search-info.ts';
+import { sourceStory } from '../story/source-story.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 
@@ -18,6 +20,8 @@ const storedResults = z.looseObject({
   replay: z.string().nullable().default(null),
   notes: z.array(z.string()).default([]),
   smallTest: reproducerInfo.nullable().default(null),
+  source: sourceStory.optional(),
+  search: searchInfo.optional(),
   expectedFailures: z
     .object({
       file: z.string(),

@@ -50,15 +50,13 @@ test('evidence without history lines still produces a step', () => {
   expect(story?.steps.at(-1)).toMatchObject({ mark: 'symptom', sentence: headline('membership', undefined) });
 });
 
-test('a step includes the output of its node', () => {
+test('a step includes the output of its node, which only the report shows', () => {
   const { invoke } = passed.facts.operations.at(-1) ?? {};
   const failed = failedWith('linearizable', { summary: 'The last one.', events: [invoke?.index ?? 0] });
   const logs = new Map([['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n']]);
   const story = buildStory({ ...failed, facts: { ...failed.facts, logs } });
   expect(story?.steps.at(-1)?.printed).toEqual({ node: 'n1', lines: ['[0] takes v980'] });
-  expect(story === undefined ? [] : storyText(story)).toContainEqual(
-    expect.stringMatching(/^ +n1 printed: \[0\] takes v980$/),
-  );
+  expect(story && storyText(story).join('\n')).not.toContain('takes v980');
 });
 
 test('a stalled node gets a step with the source lines at which it is blocked', () => {
@@ -76,7 +74,7 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
   expect(step).toMatchObject({
     atNs: 5e8,
     sentence: stall('n2').sentence,
-    printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'] },
+    printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'], isEvidence: true },
   });
 });
 
@@ -88,4 +86,14 @@ test('a failed compare-and-set shows a value only if the node reported one', () 
   const [withoutValue, withValue] = operations.map((operation) => JSON.stringify(response(operation)));
   expect(withoutValue).not.toContain('∅');
   expect(withValue).toContain('other');
+});
+
+test.each([
+  ['liveness', 'recovers'],
+  ['safety', 'status-promises'],
+] as const)('a %s failure of the statuses and no recovery are explained as %s', (concern, expected) => {
+  const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
+  const statuses = failed.properties.map((property) => ({ ...property, name: 'status-promises', concern }));
+  const story = buildStory({ ...failed, properties: [...statuses, ...failed.properties] });
+  expect(story?.headline).toEqual(headline(expected, undefined));
 });

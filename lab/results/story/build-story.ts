@@ -38,9 +38,17 @@ const stallsMax = 2;
  */
 const sameMomentNs = 5e7;
 
+/** Returns the first failed property. But nodes that lag behind are only a symptom if the cluster did not recover. */
+export function failureToExplain(properties: readonly PropertyResult[]): PropertyResult | undefined {
+  const failures = properties.filter(({ verdict }) => verdict === 'fail');
+  const [first] = failures;
+  const isLag = first?.name === 'status-promises' && first.concern === 'liveness';
+  return failures.find(({ name }) => isLag && name === 'recovers') ?? first;
+}
+
 /** Returns the step-by-step explanation of a failed run, or undefined if the run did not fail. */
 export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
-  const failed = properties.find((property) => property.verdict === 'fail');
+  const failed = failureToExplain(properties);
   if (verdict !== 'fail' || failed === undefined) return undefined;
   const evidence = failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
   const traces = tracesIn(facts);
@@ -115,7 +123,11 @@ function requiredEvents(
         .slice(0, stallsMax)
         .map(({ node, fromNs, waits }): StoryEvent => {
           const sentence = wording.stall(node);
-          return { atNs: fromNs, describe: () => sentence, printed: { node, lines: waits } };
+          return {
+            atNs: fromNs,
+            describe: () => sentence,
+            printed: { node, lines: waits, isEvidence: true },
+          };
         }),
       {
         atNs: endNs,

@@ -1,4 +1,4 @@
-/** Formats the step-by-step explanation of a failure as plain text, for the terminal and for logs. */
+/** Formats the step-by-step explanation of a failure as plain text, for the messages of failed tests. */
 import type { Story } from './story.ts';
 import { timeOf, type Language, type Text } from './text.ts';
 
@@ -39,7 +39,7 @@ export function storyLines(story: Story, language: Language) {
     headline: headline[language],
     steps: steps.flatMap(({ sentence, printed }, at) => [
       `${at + 1}  ${(times[at] ?? '').padStart(width)}  ${sentence[language]}`,
-      ...(printed?.lines ?? []).map((line) => `${' '.repeat(width + 5)}${printed?.node} printed: ${line}`),
+      ...(printed?.isEvidence === true ? printed.lines : []).map((line) => ' '.repeat(width + 5) + line),
     ]),
     explanations: sidesOf(story).map(
       ([heading, sentence]) => [heading[language], sentence[language]] as const,

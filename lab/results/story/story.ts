@@ -21,6 +21,8 @@ export const markSigns: Readonly<Record<StepMark, string>> = { violation: '✗',
 export interface Printout {
   readonly node: NodeId;
   readonly lines: readonly string[];
+  /** Set if the lines show where the node is blocked. Ordinary debug output appears only in the report. */
+  readonly isEvidence?: true;
 }
 
 export interface StoryStep extends StepText {

@@ -98,7 +98,8 @@ export function checkCommitAdvances(
   { term, commitIndex, voterConfig, log, matchIndexOf }: LeaderProgress,
 ): Violation | undefined {
   let quorumIndex = commitIndex;
-  for (const voter of [...voterConfig.voters, ...voterConfig.outgoing]) {
+  const { voters, outgoing } = voterConfig;
+  for (const voter of outgoing.length === 0 ? voters : [...voters, ...outgoing]) {
     const index = matchIndexOf(voter);
     if (index > quorumIndex && isQuorum(voterConfig, (other) => matchIndexOf(other) >= index))
       quorumIndex = index;

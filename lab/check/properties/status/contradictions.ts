@@ -40,9 +40,9 @@ export function contradictions(
  */
 export function comparedIndexes(
   polls: readonly Poll[],
-  statementIn: (status: Status) => StatusClaim | undefined,
+  indexIn: (status: Status) => number | undefined,
 ): number {
-  return [...Map.groupBy(polls, ({ status }) => statementIn(status)?.index ?? 0)].filter(
+  return [...Map.groupBy(polls, ({ status }) => indexIn(status) ?? 0)].filter(
     ([index, same]) => index > 0 && same.some(({ node }) => node !== same[0]?.node),
   ).length;
 }

@@ -14,7 +14,7 @@ import { comparedIndexes, contradictions, type StatusClaim } from './contradicti
 
 export function differentConfigurations(facts: Facts): Check {
   const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
-  const configurations = comparedIndexes(facts.polls, committed);
+  const configurations = comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index);
   return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
 }
 

@@ -19,7 +19,7 @@ export function differentHashes(facts: Facts): Check {
     : withoutStatusFields('appliedHash with appliedIndex');
   return {
     findings: mismatches(facts),
-    ...conclude({ hashes: comparedIndexes(facts.polls, applied) }, uncompared),
+    ...conclude({ hashes: comparedIndexes(facts.polls, (status) => applied(status)?.index) }, uncompared),
   };
 }
 

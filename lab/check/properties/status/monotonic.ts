@@ -1,7 +1,8 @@
 /**
  * Checks that status fields never decrease: `term`, `commitIndex`, `appliedIndex` and `snapshotIndex` within
  * one incarnation, and `term` and `snapshotIndex` across restarts too. Within one incarnation, `lastLogIndex`
- * must also never fall below the commit index.
+ * must also never fall below the commit index. If a status has `persistedTerm`, a restart must keep only that
+ * term.
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -53,7 +54,7 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
   // the statuses that had arrived before its own request was sent.
   for (const poll of nodePolls.toSorted((a, b) => a.askedNs - b.askedNs)) {
     while (earlier.done !== true && earlier.value.answeredNs <= poll.askedNs) {
-      raise(ever, monotonicAcrossRestarts, earlier.value);
+      raise(ever, monotonicAcrossRestarts, persistedPart(earlier.value));
       if (earlier.value.life !== undefined)
         raise(peaksOf(peaksByIncarnation, earlier.value.life), monotonicPerIncarnation, earlier.value);
       earlier = before.next();
@@ -66,7 +67,7 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
       // A decrease in a running node and a loss in a restart are different bugs, so report one of each.
       if (decrease.rule !== evidence.get(`${field} ever`)?.rule) report(`${field} again`, decrease);
       // Continue from the lower value, so that the same decrease is not seen again after a restart.
-      ever.set(field, { value: poll.status[field] ?? 0, poll });
+      ever.set(field, { value: persistedPart(poll).status[field] ?? 0, poll });
     }
     if (poll.life === undefined) continue;
     const peaks = peaksOf(peaksByIncarnation, poll.life);
@@ -79,6 +80,11 @@ function decreasesIn(nodePolls: readonly Poll[]): Evidence[] {
     if (short !== undefined) report('lastLogIndex', short);
   }
   return [...evidence.values()];
+}
+
+function persistedPart(poll: Poll): Poll {
+  const { persistedTerm } = poll.status;
+  return persistedTerm === undefined ? poll : { ...poll, status: { ...poll.status, term: persistedTerm } };
 }
 
 function peaksOf(peaksByIncarnation: Map<number, Peaks>, life: number): Peaks {

@@ -21,9 +21,10 @@ interface Claim {
 function claims({ pollsByNode }: Facts): Claim[] {
   const found = new Map<string, Claim>();
   for (const [first, second] of [...pollsByNode.values()].flatMap(successivePolls)) {
+    if (first.status.role !== 'leader') continue;
     const { node } = first;
     const { term } = first.status;
-    const isClaim = [first, second].every(({ status }) => status.role === 'leader' && status.term === term);
+    const isClaim = second.status.role === 'leader' && second.status.term === term;
     if (isClaim && !found.has(`${node} ${term}`)) found.set(`${node} ${term}`, { node, term, first, second });
   }
   return [...found.values()];

@@ -102,6 +102,23 @@ describe('monotonic fields', () => {
     expect(reasons(run)).toEqual([expect.stringMatching(mentioning(field, 'n1', 9, 8, 'restart'))]);
   });
 
+  test.each([
+    { term: 8, life: 2, rules: [] },
+    { term: 7, life: 2, rules: ['term-remembered'] },
+    { term: 8, life: 1, rules: ['terms-grow'] },
+  ])(
+    'after term 9 with persistedTerm 8, term $term in life $life violates $rules',
+    ({ term, life, rules }) => {
+      const run = base().status(10, 'n1', { term: 9, persistedTerm: 8 });
+      if (life === 2) run.life(12, 'n1', 'down', 1).life(15, 'n1', 'up', 2);
+      expect(
+        statusInvariants(run.status(20, 'n1', { term, persistedTerm: 0 }, { life }).build()),
+      ).toMatchObject({
+        evidence: rules.map((rule) => ({ rule })),
+      });
+    },
+  );
+
   test.each(['commitIndex', 'appliedIndex'] as const)('%s may decrease across a restart', (field) => {
     const run = base()
       .status(10, 'n1', { [field]: 9 })

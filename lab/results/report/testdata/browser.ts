@@ -1,34 +1,15 @@
-/** Launches Chromium for the browser tests. If it is not installed, the tests are skipped with a message. */
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+/** Helpers for the browser tests. If Chromium is not installed, the tests are skipped with a message. */
+import { join } from 'node:path';
 import { describe, expect } from '@jest/globals';
 import axe from 'axe-core';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
+import { hasChromium } from './chromium.ts';
 
-const executablePath = (process.env.PATH ?? '')
-  .split(delimiter)
-  .map((folder) => join(folder, 'chromium'))
-  .find((file) => existsSync(file));
-const flags = [
-  '--headless',
-  '--no-sandbox',
-  '--disable-gpu',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-];
+export { launchBrowser } from './chromium.ts';
 
-if (executablePath === undefined)
-  process.stderr.write(
-    'SKIPPED: the browser tests need Chromium (apt-get install chromium).\n',
-  );
+if (!hasChromium) process.stderr.write('SKIPPED: the browser tests need Chromium (apt-get install chromium).\n');
 
-export const describeInBrowser = executablePath === undefined ? describe.skip : describe;
-
-export function launchBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: executablePath ?? '', args: flags });
-}
+export const describeInBrowser = hasChromium ? describe : describe.skip;
 
 /** If set, screenshots of the tested pages are saved in this folder for manual review. */
 const pictures = process.env.RAFT_LAB_PICTURES;

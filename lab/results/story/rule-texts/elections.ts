@@ -34,6 +34,12 @@ export const electionTexts = {
     '{} 发送的消息依赖于尚未写入磁盘的状态。',
     '节点先写磁盘，再响应。',
   ],
+  'crash-consistency': [
+    '{} did not recover from a crash between two file operations.',
+    'A node orders its writes and flushes so that it can restart after a crash at any point.',
+    '{} 未能从两次文件操作之间的崩溃中恢复。',
+    '节点安排好写入和刷盘的顺序，使得在任何时刻崩溃后都能重启。',
+  ],
   // Elections.
   'terms-grow': [
     '{} went back to an earlier term.',

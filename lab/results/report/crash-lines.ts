@@ -1,0 +1,26 @@
+/** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
+import { parseExitOutput } from '../../check/properties/exit-output.ts';
+import type { Evidence } from '../../check/property.ts';
+import { quotedLine } from '../../formats/history/free-form-lines.ts';
+import type { HistoryEvent } from '../../formats/history/history.ts';
+
+const stackLinesMax = 8;
+const lastLinesMax = 3;
+
+/** Returns the top of the stack trace of a node that has exited, or else its last lines. */
+export function crashLines(output: string): readonly string[] {
+  const { crash, lines } = parseExitOutput(output);
+  if (crash === undefined) return lines.flatMap(quotedLine).slice(-lastLinesMax);
+  // Python prints the message and the failing frame last. Other languages print them first.
+  return crash.startsWith(lines[0] ?? '') ? lines.slice(0, stackLinesMax) : lines.slice(-stackLinesMax);
+}
+
+/** Returns the details of the evidence. If they are the output of a node, only `crashLines` are kept. */
+export function shortDetails(
+  { events, details = [] }: Evidence,
+  history: readonly HistoryEvent[],
+): readonly string[] {
+  const event = history[events[0] ?? -1];
+  const isOutput = details.length > 0 && (event?.f === 'exit' || event?.f === 'start-failed');
+  return isOutput ? crashLines(event.value.output) : details;
+}

@@ -1,0 +1,70 @@
+/**
+ * What a command prints when it has found a failure. Every command describes its failure with this model, and
+ * `render-failure.ts` fits the model on one screen.
+ */
+
+/** A label of at most 12 columns, and its text. A row with an empty text is not shown. */
+export type Row = readonly [label: string, text: string];
+
+export interface ScreenStep {
+  /** The number or the time of the step. */
+  readonly label: string;
+  readonly text: string;
+  /**
+   * Returns the lines that are quoted below the step, such as source code. `radius` is the number of source
+   * lines for which there is room above and below the step's own line.
+   */
+  readonly quote?: (radius: number) => readonly string[];
+  /** Marks a step that shows the failure itself. Other steps are left out first if room is short. */
+  readonly isKey?: boolean;
+}
+
+export interface FailureScreen {
+  /** Default: `fail`. */
+  readonly verdict?: 'fail' | 'undecided' | 'error';
+  /** What went wrong, in one sentence. */
+  readonly headline: string;
+  readonly steps?: readonly ScreenStep[];
+  /** Lines of evidence that are quoted as they are, such as a panic or a build error. */
+  readonly output?: readonly string[];
+  /** The explanation: what was expected, what was seen, and the violated rule. */
+  readonly facts?: readonly Row[];
+  /** Further failures. Each gets one line, or is only counted. */
+  readonly others?: readonly string[];
+  /** What passed, and what was skipped or inconclusive. Each text starts with its number. */
+  readonly counts?: readonly Row[];
+  /** Remarks, which get the room that is left. */
+  readonly notes?: readonly Row[];
+  /** Commands and paths, such as `replay` and `report`. They are never wrapped or cut, so they can be copied. */
+  readonly links: readonly Row[];
+}
+
+export function numberedSteps(sentences: readonly string[]): ScreenStep[] {
+  return sentences.map((text, at) => ({ label: `${at + 1}.`, text }));
+}
+
+const reasonsShown = 2;
+
+/** Counts the checks that proved nothing, and gives the first reasons: "3: no rpc (messages); no root (2)". */
+export function untestedRow(
+  label: 'skipped' | 'inconclusive',
+  checks: readonly { readonly name: string; readonly reason: string }[],
+): Row {
+  const groups = [...Map.groupBy(checks, ({ reason }) => reason.replace(/\.$/, ''))];
+  const reasons = groups.slice(0, reasonsShown).map(([reason, group]) => {
+    if (group.length === 1) return `${reason} (${group[0]?.name})`;
+    return groups.length === 1 ? reason : `${reason} (${group.length})`;
+  });
+  if (groups.length > reasonsShown) reasons.push('and other reasons');
+  return [label, checks.length === 0 ? '' : `${checks.length}: ${reasons.join('; ')}`];
+}
+
+/** Counts the passed checks among those that ran: "31 of 33 that ran: terms 14/14, elections 17/19". Empty if none passed. */
+export function countBySection(
+  sections: readonly { readonly name: string; readonly passed: number; readonly total: number }[],
+): string {
+  const sum = (field: 'passed' | 'total'): number =>
+    sections.reduce((all, section) => all + section[field], 0);
+  const parts = sections.map(({ name, passed, total }) => `${name} ${passed}/${total}`);
+  return sum('passed') === 0 ? '' : `${sum('passed')} of ${sum('total')} that ran: ${parts.join(', ')}`;
+}

@@ -1,0 +1,185 @@
+/**
+ * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
+ * number of lines, and `claims` decides how the budget is shared among the parts.
+ */
+import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
+import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
+import { rowsOf, truncated, wrapped } from './wrapped.ts';
+
+/** A screen has 40 lines. The user's command and the next prompt take one each. */
+export const screenLines = 38;
+
+export interface FailureOptions extends TerminalOptions {
+  /** The most terminal rows that the text may take. Only links that are longer than this can exceed it. */
+  readonly lines?: number;
+}
+
+type Part = Exclude<keyof FailureScreen, 'verdict' | 'links'>;
+
+/** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
+const paragraphs: readonly (readonly Part[])[] = [
+  ['headline'],
+  ['steps', 'output'],
+  ['facts'],
+  ['others', 'counts', 'notes'],
+];
+
+/** In this order, each part grows to at most this many lines, as long as lines are left. */
+const claims: readonly Partial<Record<Part, number>>[] = [
+  { headline: 1, counts: 3, others: 1, facts: 3, steps: 3 },
+  { headline: 3, facts: 6, steps: 10, output: 4, notes: 1, others: 3, counts: 5 },
+  { headline: 5, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
+  { steps: 20, facts: 14, others: 6, notes: 8, counts: 10 },
+];
+
+const labelWidth = 12;
+const rowIndent = labelWidth + 4;
+const stepLinesMax = 3;
+
+interface Layout extends TerminalStyle {
+  /** Describes what was left out, such as "… 5 more steps in the report". */
+  readonly omitted: (count: number, noun: string) => string;
+}
+
+export function renderFailure(
+  screen: FailureScreen,
+  { lines = screenLines, ...options }: FailureOptions = {},
+): string {
+  const where = screen.links.some(([label]) => label === 'report') ? ' in the report' : '';
+  const layout: Layout = {
+    ...terminalStyle(options),
+    omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
+  };
+  const fit = fitters(screen, layout);
+  const links = screen.links.map(([label, text]) => rowHead(label, layout) + text);
+  const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
+  let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
+  const shown = new Map<Part, readonly string[]>();
+  for (const [part, most] of claims.flatMap((claim) => Object.entries(claim) as [Part, number][])) {
+    const before = shown.get(part)?.length ?? 0;
+    if (left <= 0) break;
+    const grown = fit[part](Math.min(most, before + left));
+    shown.set(part, grown);
+    left -= grown.length - before;
+  }
+  const body = used.map((parts) => parts.flatMap((part) => shown.get(part) ?? []));
+  return [...body, links]
+    .filter(({ length }) => length > 0)
+    .map((paragraph) => paragraph.join('\n'))
+    .join('\n\n');
+}
+
+/** Returns, for each part, a function that renders it in at most `room` lines. `room` is at least 1. */
+function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: number) => string[]> {
+  const { verdict = 'fail', headline, steps = [], output = [], others = [] } = screen;
+  const { text, width } = layout.badge(verdict);
+  return {
+    headline: (room) =>
+      wrapped(`${text} `, headline, layout.columns, width + 1, room).map((line) =>
+        layout.paint('bold', line),
+      ),
+    steps: (room) => fitSteps(steps, room, layout),
+    output: (room) => fitOutput(output, room, layout),
+    facts: (room) => fitRows(screen.facts ?? [], room, layout),
+    others: (room) => fitOthers(others, room, layout),
+    counts: (room) => fitRows(screen.counts ?? [], room, layout),
+    notes: (room) => fitRows(screen.notes ?? [], room, layout),
+  };
+}
+
+const labelStyles: Readonly<Partial<Record<string, 'green' | 'yellow' | 'red'>>> = {
+  passed: 'green',
+  skipped: 'yellow',
+  inconclusive: 'yellow',
+  failed: 'red',
+  'also failed': 'red',
+};
+
+function rowHead(label: string, { paint }: Layout): string {
+  // A Chinese character is two columns wide.
+  const width = label.replaceAll(/\p{Script=Han}/gu, '..').length;
+  return `  ${paint(labelStyles[label] ?? 'dim', label)}${' '.repeat(Math.max(0, labelWidth - width))}  `;
+}
+
+/** Gives every row one line, and then shares the remaining lines evenly among the rows that need more. */
+function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
+  const rows = all.filter(([, text]) => text !== '').slice(0, room);
+  const render = ([label, text]: Row, linesMax: number): string[] =>
+    wrapped(rowHead(label, layout), text, layout.columns, rowIndent, linesMax);
+  const granted = rows
+    .flatMap((row) => render(row, room).map((_, depth) => ({ row, depth })))
+    .toSorted((a, b) => a.depth - b.depth)
+    .slice(0, room);
+  return rows.flatMap((row) => render(row, granted.filter((line) => line.row === row).length));
+}
+
+function fitOthers(others: readonly string[], room: number, layout: Layout): string[] {
+  const listed = others.length <= room ? others : others.slice(0, room - 1);
+  const rest = others.length - listed.length;
+  return [...listed, ...(rest === 0 ? [] : [layout.omitted(rest, 'failure')])].map(
+    (text, at) =>
+      rowHead(at === 0 ? 'also failed' : '', layout) + truncated(text, layout.columns - rowIndent),
+  );
+}
+
+/** Keeps the first lines and the last one, because stack traces have their message at either end. */
+function fitOutput(output: readonly string[], room: number, { columns, paint, omitted }: Layout): string[] {
+  const kept = Math.max(0, room - 2);
+  const lines =
+    output.length <= room || room < 3
+      ? output.slice(0, room)
+      : [...output.slice(0, kept), omitted(output.length - kept - 1, 'line'), ...output.slice(-1)];
+  return lines.map((line) => `  ${paint('dim', '│')} ${truncated(line, columns - 4)}`);
+}
+
+/**
+ * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
+ * middle: the key steps, the last step and the first step stay longest.
+ */
+function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
+  const keys = steps.filter(({ isKey }) => isKey === true);
+  const ends = [...steps.slice(-1), ...steps.slice(0, 1)];
+  const byImportance = [...new Set([...keys.toReversed(), ...ends, ...steps.toReversed()])].slice(0, room);
+  const downTo = (fewest: number, radius: number) =>
+    byImportance
+      .map((_, at) => ({ radius, count: at + 1 }))
+      .slice(fewest - 1)
+      .toReversed();
+  const attempts = [...downTo(steps.length, 2), ...downTo(keys.length + 1, 1), ...downTo(1, 0)];
+  let lines: string[] = [];
+  for (const { radius, count } of attempts) {
+    lines = stepLines(steps, new Set(byImportance.slice(0, count)), radius, layout);
+    if (lines.length <= room) break;
+  }
+  return lines.slice(0, room);
+}
+
+function stepLines(
+  steps: readonly ScreenStep[],
+  kept: ReadonlySet<ScreenStep>,
+  radius: number,
+  { columns, paint, omitted }: Layout,
+): string[] {
+  const width = Math.max(...[...kept].map(({ label }) => label.length));
+  const indent = ' '.repeat(width + 4);
+  const lines: string[] = [];
+  let gap = 0;
+  for (const [at, step] of steps.entries()) {
+    if (!kept.has(step)) gap += 1;
+    if (gap > 0 && (kept.has(step) || at === steps.length - 1)) {
+      lines.push(paint('dim', truncated(indent + omitted(gap, 'step'), columns)));
+      gap = 0;
+    }
+    if (!kept.has(step)) continue;
+    const head = `  ${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
+    lines.push(
+      ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
+      ...(step.quote?.(radius) ?? []).map((line) => {
+        const shown = truncated(indent + line, columns);
+        // `excerptLines` marks the step's own line of source code with ">".
+        return line.startsWith('>') ? paint('bold', shown) : shown;
+      }),
+    );
+  }
+  return lines;
+}
