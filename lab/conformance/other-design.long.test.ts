@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../cluster/choose-cluster.ts';
+import { casesWithoutCrashPoints } from './cases/all-cases.ts';
 import type { TestResult } from './runner/test-result.ts';
 import { failedCases } from './runner/suite-result.ts';
 import { testNode } from './runner/test-node.ts';
@@ -14,7 +15,7 @@ import { renderSuiteResult } from './report/render-results.ts';
 
 const limitMs = 600_000;
 /**
- * More than this many test cases must pass. Not all of them can: some need root, or a feature that this node
+ * More than this many test cases must pass. Not all of them can: some need a feature that this node
  * does not have.
  */
 const passedMin = 95;
@@ -24,7 +25,7 @@ if (!canRun)
     '\nSKIPPED: the node with a different design was not tested, because it needs Linux and python3.\n\n',
   );
 
-(canRun ? test : test.skip).each(['', 'takes-one-entry', 'votes-in-the-old-term', 'commits-to-its-end'])(
+(canRun ? test : test.skip).each(['', 'takes-one-entry votes-in-the-old-term commits-to-its-end'])(
   'a correct node with a different design passes %s',
   async (variant) => {
     const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${variant}`;
@@ -34,7 +35,8 @@ if (!canRun)
       for await (const result of testNode({ ...node, env: {} }, { cases })) results.push(result);
       return results;
     };
-    const results = await run();
+    // The variants share their storage, so its crash points are tried only once.
+    const results = await run(variant === '' ? undefined : casesWithoutCrashPoints);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(passedMin);
     const failed = failedCases(results).map(({ testCase }) => testCase);
     if (failed.length === 0) return;

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
+import { selectDisks } from '../cluster/testdata/select-disks.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
 import { runPlan, runWorkload, startCluster } from './index.ts';
 
@@ -28,14 +28,18 @@ const singleNode = (bug?: string) => ({
 const usageError = (data: RegExp) => ({ code: 'usage', message: expect.stringMatching(data) });
 
 describe('a manually controlled cluster', () => {
-  test('cuts the power, or rejects with the remedy if the machine cannot inject power cuts', async () => {
+  test('cuts the power', async () => {
     await using cluster = await startCluster(singleNode());
-    const outcome = await cluster.cutPower('all').catch((error: unknown) => error);
-    expect(outcome).toMatchObject(
-      hasLoopDevices()
-        ? { nodes: ['n1'] }
-        : { code: 'environment', message: expect.stringContaining('sudo') },
-    );
+    expect(await cluster.cutPower('all')).toMatchObject({ nodes: ['n1'] });
+  });
+
+  test('rejects a power cut with the reason if it has no disks', async () => {
+    using _disks = selectDisks('none');
+    await using cluster = await startCluster(singleNode());
+    await expect(cluster.cutPower('all')).rejects.toMatchObject({
+      code: 'environment',
+      message: expect.stringContaining('RAFT_LAB_DISKS'),
+    });
   });
 
   test('records its faults in the history, and stores them as a plan', async () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer } from './index.ts';
 
 test('a correct node passes, and a faulty node fails with the steps', async () => {
@@ -16,11 +17,18 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),
   );
-  expect(await replayReproducer(file)).toPassReproducer();
-  const faulty = await replayReproducer(file, { mutant: 'forgets-log' });
+  // On a machine that stalls all the time, the right outcome is inconclusive.
+  const replay = (options = {}) =>
+    retryTest(3, async () => {
+      const result = await replayReproducer(file, options);
+      expect(result.outcome).not.toBe('inconclusive');
+      return result;
+    });
+  expect(await replay()).toPassReproducer();
+  const faulty = await replay({ mutant: 'forgets-log' });
   expect(faulty).not.toPassReproducer();
   // `verdict` is the deprecated spelling of `outcome`.
   expect([faulty.outcome, Reflect.get(faulty, 'verdict')]).toEqual(['failed', 'broken']);
-  expect(() => expect(faulty).toPassReproducer()).toThrow(/2\. .*n1.*FAIL/s);
+  expect(() => expect(faulty).toPassReproducer()).toThrow(/^FAIL [^]*^ +2\. .*n1/m);
   await rm(folder, { recursive: true });
 }, 600_000);

@@ -1,5 +1,6 @@
 /** Runs conformance tests against a real node from within a Jest test. */
 import { expect, jest, test } from '@jest/globals';
+import { selectDisks } from '../cluster/testdata/select-disks.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { LabError } from '../support/lab-error.ts';
 import { runConformanceTests } from './index.ts';
@@ -26,7 +27,7 @@ test(
       only: 'newer-last-term-wins',
     });
     expect(results).not.toPassConformanceTests();
-    expect(() => expect(results).toPassConformanceTests()).toThrow(/Raft §5\.4\.1.*RequestVote/s);
+    expect(() => expect(results).toPassConformanceTests()).toThrow(/RequestVote.*§5\.4\.1/s);
   },
   limitMs,
 );
@@ -43,14 +44,13 @@ test(
 test(
   'a node that never flushes does not pass, and the skip is printed if power cuts are unavailable',
   async () => {
+    using _disks = selectDisks('none');
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     const results = await runConformanceTests({ mutant: 'never-flushes', only: 'log-survives-restart' });
     const text = printed.mock.calls.map(([chunk]) => String(chunk)).join('');
     printed.mockRestore();
     expect(() => expect(results).toPassConformanceTests()).toThrow();
-    // As root, the power cut is injected and the node fails. Otherwise the test case is skipped.
-    const skipped = results.outcome === 'failed' ? [] : ['log-survives-restart'];
-    expect(results.skipped.map(({ name }) => name)).toEqual(skipped);
+    expect(results.skipped.map(({ name }) => name)).toEqual(['log-survives-restart']);
     for (const { remedy } of results.skipped) expect(text).toContain(remedy);
   },
   limitMs,

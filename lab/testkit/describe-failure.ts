@@ -3,6 +3,7 @@
  * reader has.
  */
 import { describeFault } from '../formats/plan/describe-fault.ts';
+import { shortDetails } from '../results/report/crash-lines.ts';
 import { storyText } from '../results/story/story-lines.ts';
 import { buildStory } from '../results/story/build-story.ts';
 import type { PropertyResult } from '../check/property.ts';
@@ -27,7 +28,10 @@ export function describeFailure(run: RunHistory, properties: readonly PropertyRe
   const story = hasFailed ? buildStory(run.judgement) : undefined;
   return [
     ...(story === undefined ? [] : storyText(story)),
-    ...(showsCrash ? [...culprits, alive] : culprits).flatMap((property) => [...evidenceLines(property), '']),
+    ...(showsCrash ? [...culprits, alive] : culprits).flatMap((property) => [
+      ...evidenceLines(property, run),
+      '',
+    ]),
     ...(cause === undefined || story !== undefined
       ? []
       : [`Probable cause: ${cause.says}`, ...cause.proof.map((line) => `    ${line}`), '']),
@@ -36,18 +40,22 @@ export function describeFailure(run: RunHistory, properties: readonly PropertyRe
   ].join('\n');
 }
 
-function evidenceLines({ evidence }: PropertyResult): string[] {
+function evidenceLines({ evidence }: PropertyResult, { judgement }: RunHistory): string[] {
   const firstEvidence = evidence.slice(0, evidenceMax);
   const hidden = evidence.length - firstEvidence.length;
   return [
-    ...firstEvidence.flatMap(({ summary, details = [], events }) => [
-      summary,
-      ...(details.length > linesMax ? [`    … ${details.length - linesMax} earlier lines`] : []),
-      ...details.slice(-linesMax).map((line) => `    ${line}`),
-      ...(events.length === 0
-        ? []
-        : [`    history.jsonl, lines ${events.map((index) => index + 1).join(', ')}`]),
-    ]),
+    ...firstEvidence.flatMap((each) => {
+      const { summary, events } = each;
+      const details = shortDetails(each, judgement.facts.history);
+      return [
+        summary,
+        ...(details.length > linesMax ? [`    … ${details.length - linesMax} earlier lines`] : []),
+        ...details.slice(-linesMax).map((line) => `    ${line}`),
+        ...(events.length === 0
+          ? []
+          : [`    history.jsonl, lines ${events.map((index) => index + 1).join(', ')}`]),
+      ];
+    }),
     ...(hidden > 0 ? [`… and ${hidden} more of this kind, in the report.`] : []),
   ];
 }

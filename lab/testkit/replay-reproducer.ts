@@ -1,13 +1,14 @@
 /** Replays a reproducer from a user's test, as a regression test for a bug that was found earlier. */
 import type { Skip } from '../support/check-outcome.ts';
 import { replayReproducer as replayAgainst } from '../conformance/reproducer/replay.ts';
-import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
+import { renderReplay, renderSteps, replayFailure } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import type { CheckName } from '../conformance/harness/outcome.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { withNode, type ConformanceSettings } from './run-conformance-tests.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
+import { renderFailure } from '../results/report/render-failure.ts';
 import { printComparison } from './print-comparison.ts';
 
 /** The result of `replayReproducer`, for `toPassReproducer`. */
@@ -42,6 +43,8 @@ export class ReproducerResult {
   }
 
   toString(): string {
+    const failure = this.#isExpected ? undefined : replayFailure(this.#test, this.#result);
+    if (failure !== undefined) return renderFailure(failure);
     return `${renderSteps(this.#test)}\n${renderReplay(this.#result, this.#result.ms, this.#isExpected)}`;
   }
 }

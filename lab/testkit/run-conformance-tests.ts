@@ -32,6 +32,8 @@ export interface ConformanceSettings extends Pick<
 > {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
+  /** Tries every crash point (docs/crash-points.md), instead of the few that are most likely to fail. */
+  readonly thorough?: boolean;
 }
 
 /** The results of `runConformanceTests`, for `toPassConformanceTests`. */
@@ -73,17 +75,19 @@ export class ConformanceResults {
 
 /**
  * Runs the conformance tests against the node, which must list the feature `rpc` (docs/rpc.md). The whole
- * suite takes about half a minute.
+ * suite takes about a minute.
  */
 export async function runConformanceTests({
   only,
+  thorough: isThorough,
   ...settings
 }: ConformanceSettings = {}): Promise<ConformanceResults> {
   const cases = selectCases(only);
   const expected = await readExpectedFailures(settings.expectedFailures);
   const results: TestResult[] = [];
   await withNode(settings, async (node, signal) => {
-    for await (const caseResult of testNode(node, { cases, signal, expected })) results.push(caseResult);
+    for await (const caseResult of testNode(node, { cases, signal, expected, isThorough }))
+      results.push(caseResult);
   });
   // Print the skipped test cases, because a test runner shows no message for a passing test.
   for (const paragraph of renderSkipped(results)) process.stderr.write(`runConformanceTests: ${paragraph}\n`);

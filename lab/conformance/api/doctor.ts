@@ -1,4 +1,5 @@
 /** The entry point of `raft-lab doctor`, the node contract checker, for the CLI and for grading. */
+export { apiFailure } from './api-failure.ts';
 export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
 export { features } from '../../formats/history/features.ts';
 export { defaultLimits } from './limits.ts';
@@ -7,9 +8,9 @@ export { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
 export { exitCodeOf, type CheckFinding } from './finding.ts';
 export {
+  countFindings,
   findingsToJson,
-  groupFindings,
+  renderCheckLine,
   renderFinding,
   renderSummary,
-  renderTogether,
 } from './render-findings.ts';

@@ -200,7 +200,7 @@ export class ExaminedNodes {
           if (start === 'up') return;
           throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
             output: start.output,
-            hint: 'A node must be able to start from its files in RAFT_DATA, even if SIGKILL interrupted its last write. Its output is below.',
+            hint: 'A node must be able to start from its files in RAFT_DATA, even if SIGKILL interrupted its last write.',
           });
         }),
     );

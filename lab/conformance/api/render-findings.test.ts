@@ -1,16 +1,11 @@
-import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
+import { renderFailure } from '../../results/report/render-failure.ts';
 import { examinedOf } from '../testdata/examined.ts';
+import { apiFailure } from './api-failure.ts';
 import type { Exchange } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
-import {
-  findingsToJson,
-  groupFindings,
-  renderFinding,
-  renderSummary,
-  renderTogether,
-} from './render-findings.ts';
+import { findingsToJson, renderFinding, renderSummary } from './render-findings.ts';
 
 const checkInfo = { says: 'A requirement of the contract.', link: 'docs/contract.md#values' };
 const exchange: Exchange = {
@@ -49,10 +44,11 @@ const failed: CheckFinding = {
 describe('findings as text', () => {
   test('match the golden file', () => {
     const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
-    const summaries = [skipped, failed, blocked, labFailed].map((finding) =>
-      renderSummary([passed, finding]),
-    );
-    const lines = [...[passed, skipped, failed].map(renderFinding), ...summaries, ''];
+    const manySkipped = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((check) => ({ ...skipped, check }));
+    const summaries = [manySkipped, [blocked], [labFailed]].map((rest) => renderSummary([passed, ...rest]));
+    const failure = apiFailure([passed, skipped, failed, { ...failed, check: 'four' }], 'raft-lab doctor');
+    const screen = failure && renderFailure(failure);
+    const lines = [...[passed, skipped, failed].map(renderFinding), ...summaries, screen, ''];
     expectGolden(lines.join('\n'), new URL('testdata/findings.txt', import.meta.url));
   });
 
@@ -74,35 +70,4 @@ test('the exit code is 3 if the node prevented checks from running, or all were 
   const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
   expect(JSON.parse(findingsToJson([passed, blocked]))).toMatchObject({ exitCode: 3 });
   expect(JSON.parse(findingsToJson([skipped]))).toMatchObject({ exitCode: 3 });
-});
-
-const passOf = (check: string): CheckFinding => ({ ...checkInfo, check, outcome: 'pass', examined });
-const skippedFor = (check: string, reason: string): CheckFinding => ({
-  ...checkInfo,
-  check,
-  outcome: 'not-tried',
-  cause: 'feature',
-  reason,
-  remedy: 'Do so.',
-});
-
-test('consecutive checks that were skipped for the same reason share one line', async () => {
-  const findings = [
-    passOf('a'),
-    passOf('b'),
-    ...['c', 'd', 'e', 'f', 'g', 'h', 'i'].map((check) => skippedFor(check, 'not up')),
-    skippedFor('j', 'not listed'),
-    passOf('k'),
-    skippedFor('l', 'not listed'),
-    skippedFor('m', 'not listed'),
-  ];
-  const lines: string[] = [];
-  const all: CheckFinding[] = [];
-  for await (const group of groupFindings(Readable.from(findings))) {
-    lines.push(renderTogether(group));
-    all.push(...group);
-  }
-  expectGolden(`${lines.join('\n')}\n`, new URL('testdata/grouped-findings.txt', import.meta.url));
-  expect(lines).toHaveLength(6);
-  expect(all).toEqual(findings);
 });

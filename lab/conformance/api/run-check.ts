@@ -119,7 +119,7 @@ function nodeFailure(
   event: string,
   output: string,
 ): FailedCheck {
-  const hint = 'A node must not crash or hang, whatever a client or a peer sends. Its last output is below.';
+  const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
   if (finding.outcome === 'fail') return { ...finding, seen: `${seen}; also, ${finding.seen}`, hint, output };
   const expected = 'every node to keep running and responding';

@@ -1,7 +1,9 @@
 /** All handwritten test cases, in the order of the Raft paper. */
 import { formerRulesOfCases } from '../../support/former-names.ts';
 import { usage } from '../../support/lab-error.ts';
+import { similarNames } from '../../support/similar-names.ts';
 import { raftRules } from '../../check/invariants/catalogue.ts';
+import { crashPoints } from '../crash/cases.ts';
 import { learnCommands } from '../harness/learn.ts';
 import type { TestCase, CaseDefinitions } from '../harness/test-case.ts';
 import { appends } from './appends.ts';
@@ -58,11 +60,15 @@ const groups = [
   nonVoters,
   transfers,
   recovery,
+  crashPoints,
 ];
 
 export const allCases: readonly TestCase[] = groups
   .flatMap((group) => Object.entries(group))
   .map(([name, testCase]) => ({ name, source: raftRules[testCase.rule].source, ...testCase }));
+
+/** The test cases that need no record of file operations, and therefore also run in the simulator. */
+export const casesWithoutCrashPoints = allCases.filter(({ crashPlan }) => crashPlan === undefined);
 
 /**
  * Returns the test cases that match `only`, or all of them if it is undefined.
@@ -85,7 +91,7 @@ export function selectCases(only: string | undefined): readonly TestCase[] {
   const chosen = allCases.filter((testCase) => isNamed(testCase) || isSection(testCase));
   if (chosen.length > 0) return chosen;
   throw usage(
-    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Test cases: ${allCases.map(({ name }) => name).join(', ')}`,
+    `no test case, rule or section is named "${only}". Sections: ${sections().join(', ')}. Similar test cases: ${similarNames(only, allCases).join(', ')}. "raft-lab rules --list" lists all test cases.`,
   );
 }
 

@@ -9,6 +9,7 @@ import {
   getVote,
   prematureResponse,
   restartWithoutLeader,
+  waitForRepair,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
@@ -294,10 +295,11 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
   const laggingLog = clearLog(harness, 'n5');
   const since = harness.peers.received.length;
   await harness.electNode();
-  await harness.time.until(
+  await waitForRepair(
+    harness,
     'n1 replicates its log to n5, whose log is empty',
     () => laggingLog.last.index >= leader.lastIndex,
-    { requiredBy: () => 'goes-back-to-agreement' },
+    'goes-back-to-agreement',
   );
   for (const sent of harness.peers.rpcsSince(since).filter(isAppend))
     for (const { index, term } of positionsIn(sent).slice(1)) {

@@ -9,6 +9,7 @@ import {
   followLeader,
   prematureResponse,
   waitForHeartbeats,
+  waitForRepair,
   prematureWaitMs,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
@@ -109,12 +110,11 @@ export const commits: CaseDefinitions = {
         return 'lost';
       };
       const term = await harness.electNode();
-      await harness.time.until(
+      await waitForRepair(
+        harness,
         'n1 replicates its log to a majority',
         () => majorityHasOldEntries() || sendsOldWithOwn,
-        {
-          requiredBy: () => 'goes-back-to-agreement',
-        },
+        'goes-back-to-agreement',
       );
       if (!majorityHasOldEntries())
         throw notApplicable(

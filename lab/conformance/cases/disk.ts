@@ -15,7 +15,7 @@ import {
   restartWithoutLeader,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { violation } from '../harness/outcome.ts';
+import { notApplicable, violation } from '../harness/outcome.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
@@ -119,7 +119,11 @@ export const disk: CaseDefinitions = {
       // The node's vote for itself does not count until it is persisted. The votes of n2 and n3 alone are not
       // a majority.
       harness.judge.messages.hasOwnVote = false;
-      await harness.time.wait(4 * harness.settings.electionMs[1]);
+      const [, timeoutMs] = harness.settings.electionMs;
+      const { stallLeftMs } = harness.disk;
+      if (stallLeftMs < timeoutMs)
+        throw notApplicable('the election timeout of n1 is longer than the lab can stall its disk');
+      await harness.time.wait(Math.min(4 * timeoutMs, stallLeftMs));
       harness.judge.throwIfViolated();
       harness.judge.messages.hasOwnVote = true;
       await harness.disk.resume();

@@ -29,7 +29,8 @@ export const leaders: CaseDefinitions = {
     says: 'When a follower rejects AppendEntries, the leader decrements nextIndex and retries until the logs match.',
     reports: ['etcd-io/etcd#1366, 2014'],
     async run(harness) {
-      const leader = await followLeader(harness, 'one', 'two', 'three');
+      // The entries are committed, because a leader may hold back others until it has an entry of its own term.
+      const leader = await harness.lead('n2').write('x', 'one', 'two', 'three').commit();
       clearLog(harness, 'n5');
       await harness.electNode();
       await must.bringUpToDate(harness, 'n5', leader.lastIndex, (end) => [

@@ -3,7 +3,7 @@ import type { Call } from '../../formats/history/rpc.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
 import { fiveVoters } from '../harness/members.ts';
-import { clearLog, restartWithoutLeader } from '../harness/actions.ts';
+import { clearLog, restartWithoutLeader, waitForRepair } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { violation, notApplicable } from '../harness/outcome.ts';
 import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
@@ -34,9 +34,8 @@ async function captureSnapshot(
   const snapshot = (): Call | undefined =>
     harness.peers.received.slice(since).find(({ to, call }) => to === 'n5' && call.type === 'InstallSnapshot')
       ?.call;
-  await harness.time.until('n1 sends a snapshot to n5', () => snapshot() ?? hasLog(), {
-    requiredBy: () => 'snapshot-sent',
-  });
+  const isSent = (): boolean => snapshot() !== undefined || hasLog();
+  await waitForRepair(harness, 'n1 sends a snapshot to n5', isSent, 'snapshot-sent');
   const call = snapshot();
   if (call === undefined) throw sendsNoSnapshot();
   return { leader, call };

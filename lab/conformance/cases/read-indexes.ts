@@ -73,8 +73,9 @@ export const readIndexes: CaseDefinitions = {
       harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'delivered' : 'held');
       const first = readIndex(harness, term);
       await harness.time.wait(harness.heartbeatMs / 2);
+      // Take the index before the write. Afterwards, the log may end with an entry that is not committed.
+      const index = harness.peers.latestLog.last.index + 1;
       await harness.commit('x', 'two');
-      const { index } = harness.peers.latestLog.last;
       const second = readIndex(harness, term, 'n2');
       await harness.time.wait(harness.heartbeatMs / 2);
       harness.peers.deliveryFilter = allDelivered;
@@ -85,7 +86,7 @@ export const readIndexes: CaseDefinitions = {
       if (returned.index < index)
         throw violation(
           returned,
-          `a read index of at least ${index}, at which x = two was committed`,
+          `a read index of at least ${index}, because x = two was committed`,
           `n1 returned index ${returned.index}`,
         );
     },

@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { chooseCluster } from '../../cluster/choose-cluster.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
-import { renderFuzzResult } from '../report/render-results.ts';
+import { suiteFailure } from '../report/suite-failure.ts';
 import { fuzz, type FuzzResult } from './fuzz.ts';
 
 const limitMs = 600_000;
@@ -46,10 +46,9 @@ test(
     const { summary, reproducer } = await search(limitMs / 2, 'stale-reads');
     expect(reproducer).toMatchObject({ mistake: 'answers' });
     expect(reproducer?.steps.map((step) => step.do)).toContain('elect');
-    const command = 'raft-lab replay small-test.json';
-    const output = renderFuzzResult(summary, command);
-    expect(output).toMatch(/^FAIL /);
-    for (const part of [reproducer?.seen, summary.failure?.steps[0], command]) expect(output).toContain(part);
+    const screen = suiteFailure({ results: [], command: 'raft-lab rules', fuzz: summary });
+    expect(screen?.headline).toContain(reproducer?.seen);
+    expect(screen?.steps?.map(({ text }) => text)).toEqual(summary.failure?.steps);
   },
   limitMs,
 );

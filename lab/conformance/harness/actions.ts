@@ -1,12 +1,13 @@
 /** Actions that several test cases share. */
 import { checkElectionRestriction } from '../../check/invariants/rules/elections.ts';
+import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Call, RpcResponse, RequestVote } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Position } from '../../check/invariants/term-log.ts';
-import { lastIndexIn, isAppend, isVoteRequest, logEndIn } from './calls.ts';
+import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
+import { lastIndexIn, isAppend, isCampaign, isVoteRequest, logEndIn } from './calls.ts';
 import { onlyVotesOf } from './delivery.ts';
 import { probeLogEnd } from './log-end.ts';
-import { ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
+import { completes, ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
@@ -42,19 +43,21 @@ export const prematureWaitMs = 150;
 /**
  * Waits for a response that a correct node must not send yet, and resolves with undefined if none comes. On
  * an overloaded machine the node may get no CPU time during `ms`. So after `ms`, the wait continues until the
- * node has responded to a /status request, which shows that the node has run.
+ * node has responded to a /status request, which shows that the node has run. A response is not premature if a
+ * disk stall may have ended by itself before it.
  */
 export async function prematureResponse<T>(
   harness: Harness,
   response: Promise<T>,
   ms = prematureWaitMs,
 ): Promise<T | undefined> {
-  const inTime = await harness.time.within(response, ms);
+  const premature = response.then((value) => (harness.disk.stallLeftMs > 0 ? value : undefined));
+  const inTime = await harness.time.within(premature, ms);
   if (inTime !== undefined) return inTime;
   const [, timeoutMs] = harness.settings.electionMs;
   // The timeout is needed because a node that is blocked on its disk may serve nothing.
   const other = harness.client.operate('GET', '/status', { timeoutMs }).catch(ignoreNoResponse);
-  return Promise.race([response, other.then(() => undefined)]);
+  return Promise.race([premature, other.then(() => undefined)]);
 }
 
 /**
@@ -77,6 +80,22 @@ export async function waitForHeartbeats(harness: Harness, term: number): Promise
 }
 
 const heartbeatsAwaited = 4;
+
+/**
+ * Waits until the node, as leader, has repaired its followers' logs. Some leaders do that only when they have a
+ * new entry to send. That is a bug of its own, so the node is sent a write if it does not act by itself.
+ * @param rule the rule that the node violates if the write does not help either
+ */
+export async function waitForRepair(
+  { time, client, settings }: Harness,
+  precondition: string,
+  isRepaired: () => boolean,
+  rule: RaftRuleName,
+): Promise<void> {
+  if (await completes(time.until(precondition, isRepaired, { withinMs: 2 * settings.electionMs[1] }))) return;
+  void client.write('z', 'one');
+  await time.until(precondition, isRepaired, { requiredBy: () => rule });
+}
 
 /**
  * Makes the fake peer n2 the leader. For each of `values`, n2 replicates a write of that value to key x,
@@ -155,6 +174,7 @@ export async function getVote(
   // Isolate the node so that it cannot be elected in the meantime. As leader, it could ignore the vote
   // requests.
   return harness.peers.whileIsolated(async () => {
+    const since = harness.peers.received.length;
     let term = 0;
     const campaign = async (): Promise<RpcResponse | undefined> => {
       term = harness.peers.newTerm();
@@ -165,9 +185,10 @@ export async function getVote(
     const { result, timeout } = await harness.time.retry(campaign, isGrant);
     if (timeout === undefined) return term;
     const precondition = `n1 votes for ${candidate}, whose log is as up to date as its own`;
-    if (result === undefined)
+    // The node is right to refuse, also in silence, if it has entries that the candidate lacks.
+    const ownRequest = harness.peers.rpcsSince(since).findLast(isCampaign);
+    if (result === undefined && (ownRequest === undefined || isUpToDate(last, logEndIn(ownRequest))))
       throw new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs');
-    // The node is right to refuse if it has entries that the harness has not seen.
     const voterLast = logEndIn(await probeLogEnd(harness));
     const refusal = { term, candidate, candidateLast: last, voterLast, isGranted: false };
     throwIfFound(checkElectionRestriction(realNode, refusal), {

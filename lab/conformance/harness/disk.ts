@@ -4,20 +4,27 @@
  */
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { stallMsMax } from '../../formats/plan/plan.ts';
 import { Skipped } from './outcome.ts';
 import type { HarnessEvidence } from './evidence.ts';
 import type { HarnessJudge } from './judge.ts';
 import { realNode } from './settings.ts';
+import type { HarnessTime } from './time.ts';
 
 interface DiskContext {
   readonly cluster: Cluster;
+  readonly time: HarnessTime;
   readonly judge: HarnessJudge;
   readonly evidence: HarnessEvidence;
   readonly labSyncsWrites: boolean;
 }
 
+/** A stall ends by itself after `stallMsMax`. The harness relies on less, because its timers can fire late. */
+const reliableStallMs = 0.75 * stallMsMax;
+
 export class HarnessDisk {
   readonly #harness: DiskContext;
+  #stalledAtMs: number | undefined;
 
   constructor(harness: DiskContext) {
     this.#harness = harness;
@@ -27,10 +34,19 @@ export class HarnessDisk {
     return this.#harness.cluster.steadyPower === undefined;
   }
 
+  /**
+   * How much longer the current stall is sure to last. What the node sends later does not show that it has skipped
+   * a write. Infinite if the disk is not stalled.
+   */
+  get stallLeftMs(): number {
+    return (this.#stalledAtMs ?? Infinity) + reliableStallMs - this.#harness.time.nowMs;
+  }
+
   /** Kills the node. Unflushed data survives. */
   async kill(): Promise<void> {
     this.#harness.judge.event('n1 is killed and restarted');
     this.#harness.evidence.injected('kills');
+    this.#stalledAtMs = undefined;
     await this.#harness.cluster.kill(realNode);
   }
 
@@ -44,6 +60,7 @@ export class HarnessDisk {
     if (!this.canFail) return this.kill();
     judge.event('n1 loses power and is restarted');
     evidence.injected('powerCuts');
+    this.#stalledAtMs = undefined;
     await cluster.cutPower(realNode);
   }
 
@@ -52,6 +69,7 @@ export class HarnessDisk {
     if (this.#noteIfMissed() !== undefined) return false;
     this.#harness.judge.event('the disk of n1 stalls: writes block from now on');
     this.#harness.evidence.injected('diskFaults');
+    this.#stalledAtMs ??= this.#harness.time.nowMs;
     await this.#harness.cluster.stallDisk(realNode);
     return true;
   }
@@ -67,6 +85,7 @@ export class HarnessDisk {
 
   async resume(): Promise<void> {
     this.#harness.judge.event('the disk of n1 resumes');
+    this.#stalledAtMs = undefined;
     await this.#harness.cluster.resumeDisk(realNode);
   }
 

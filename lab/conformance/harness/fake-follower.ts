@@ -40,7 +40,11 @@ export class FakeFollower {
       case 'AppendEntries': {
         const success = call.term === term && this.log.matches(call);
         if (success) this.log.put(call.prevLogIndex, call.entries);
-        return { term, success };
+        // The bridge to course code derives the student's own fields, such as a conflict index, from this log. It
+        // needs the log if the request says nothing about it: after a rejection, or a heartbeat without a position.
+        const hasNoPosition = call.prevLogIndex === 0 && call.entries.length === 0 && this.log.last.index > 0;
+        const isWanted = (!success || hasNoPosition) && call.describeLog === true;
+        return { term, success, ...(isWanted && { log: this.log.outline }) };
       }
       case 'InstallSnapshot':
         if (call.term < term) return { term };

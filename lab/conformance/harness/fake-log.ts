@@ -27,6 +27,12 @@ export class FakeLog {
     return { index: this.#base.index + this.#entries.length, term };
   }
 
+  /** The last entry of the snapshot, followed by the last entry of each term after the snapshot. */
+  get outline(): Position[] {
+    const positions = this.#entries.map(({ term }, at) => ({ index: this.#base.index + at + 1, term }));
+    return [this.#base, ...positions.filter(({ term }, at) => positions[at + 1]?.term !== term)];
+  }
+
   /** Returns undefined if the index is beyond the end of the log or before `base`. */
   termAt(index: number): number | undefined {
     return index === this.#base.index ? this.#base.term : this.#entries[index - this.#base.index - 1]?.term;

@@ -5,7 +5,9 @@
 import type { ViolationError } from '../../check/invariants/violation.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
-import type { Cluster, NodeExit } from '../../cluster/cluster.ts';
+import { parseExitOutput } from '../../check/properties/exit-output.ts';
+import { NodeStartError, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
+import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
@@ -98,7 +100,13 @@ export class Harness implements AsyncDisposable {
     this.judge = new HarnessJudge(this.time, cluster.nodes.slice(0, settings.voters), commands.first.length);
     this.peers = new FakePeers(this);
     this.client = new HarnessClient(this);
-    this.disk = new HarnessDisk({ cluster, judge: this.judge, evidence: this.evidence, labSyncsWrites });
+    this.disk = new HarnessDisk({
+      cluster,
+      time: this.time,
+      judge: this.judge,
+      evidence: this.evidence,
+      labSyncsWrites,
+    });
     const stop = (): void => this.time.end();
     if (signal?.aborted === true) stop();
     signal?.addEventListener('abort', stop);
@@ -110,15 +118,18 @@ export class Harness implements AsyncDisposable {
     return [realNode, ...this.peers.voters];
   }
 
-  /** Starts the fake peers and the node. */
-  async start(): Promise<void> {
+  /**
+   * Starts the fake peers and the node.
+   * @param isRestart true if the node's disk has the state of an earlier test case
+   */
+  async start({ isRestart = false } = {}): Promise<void> {
     this.cluster.onExit((exit) => this.#onExit(exit));
     await this.peers.listen();
     await this.#startNode();
     // If the node appends entries at startup, let it commit them now. Skip this for a test case that installs
     // a snapshot: the snapshot would contradict the startup entries, so the log must stay empty.
     const { hasOwnEntries, snapshot } = this.commands;
-    if (hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
+    if (!isRestart && hasOwnEntries && snapshot === undefined && this.peers.voters.length > 0)
       await this.#commitOwnEntries();
   }
 
@@ -293,20 +304,27 @@ export class Harness implements AsyncDisposable {
    * the node could win an election before the test case continues. It would then commit entries that the next
    * fake leader does not have.
    */
-  #startNode(): Promise<void> {
-    return this.peers.whileIsolated(() => this.cluster.start(realNode));
+  async #startNode(): Promise<void> {
+    try {
+      await this.peers.whileIsolated(() => this.time.duringStart(() => this.cluster.start(realNode)));
+    } catch (error) {
+      if (error instanceof NodeStartError) this.judge.unmapped ??= unsupportedDesignIn(error.output);
+      throw error;
+    }
   }
 
   #onExit({ node, code, signal, output }: NodeExit): void {
-    if (node !== realNode || this.mayExit || this.time.isOver) return;
+    if (node !== realNode || this.time.isOver) return;
+    this.judge.unmapped ??= unsupportedDesignIn(output);
+    if (this.mayExit) return;
     const cause = signal === null ? `exited with code ${code}` : `was terminated by ${signal}`;
     this.judge.violation ??= crashViolation(`n1 ${cause}`, output);
   }
 }
 
-/** Returns the violation for a node that exited, with the end of its output. */
+/** Returns the violation for a node that exited, with its panic or exception, or else the end of its output. */
 export function crashViolation(description: string, output: string): ViolationError {
-  const tail = output.trimEnd().split('\n').slice(-outputLines).join(' ');
+  const tail = parseExitOutput(output).crash ?? output.trimEnd().split('\n').slice(-outputLines).join(' ');
   return provenViolation(
     { exited: tail },
     'n1 to keep running',

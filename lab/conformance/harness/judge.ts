@@ -68,6 +68,8 @@ export class HarnessJudge {
   hasRestored = false;
   /** How many AppendEntries of the fake peers have carried a command that was replayed from a recording. */
   replayedCommands = 0;
+  /** Called after a message from the node, or a request to it, has been recorded. */
+  onMessage: ((message: IndexedMessage) => void) | undefined;
   readonly transcript = new Transcript();
   readonly index: MessageIndex;
   readonly responses: HarnessResponses;
@@ -132,13 +134,14 @@ export class HarnessJudge {
   /** Records a request from a fake peer, and returns a function that records the node's response. */
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
     this.#add(transcriptEntryOf(from, realNode, request));
-    const { exchange } = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
+    const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
+    this.onMessage?.(message);
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
     if (this.#carriesReplayedCommand(request)) this.replayedCommands += 1;
     this.#addConfigurations();
     return (response) => {
       this.#add(transcriptEntryOf(realNode, from, request, response));
-      this.#check(this.index.addResponse(exchange, { response, timeNs: this.#time.nowNs }));
+      this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
   }
 
@@ -198,6 +201,7 @@ export class HarnessJudge {
   }
 
   #check(message: IndexedMessage): void {
+    this.onMessage?.(message);
     if (this.isLearning) return;
     for (const found of checkSender(this.index, message)) {
       if (lostEntryRules.includes(found.rule)) this.#lostEntry ??= toError(found);

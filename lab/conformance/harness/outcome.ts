@@ -2,6 +2,7 @@
 import { EndpointError } from '../../cluster/adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { isUnmapped, Undecodable } from '../../cluster/protocols/peer-protocol.ts';
+import { UnsupportedDesign } from '../../cluster/unsupported-design.ts';
 import { raftRuleNames, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -114,7 +115,8 @@ export function describeInconclusive({
  * - `node`: the test case does not apply, because the node is missing a feature or has a different design.
  * - `disk-faults`: this machine cannot inject the required power cut or disk fault.
  * - `no-evidence`: the test case ran, but the situation that it checks never arose.
- * - `unmapped`: the test case needs a message that cannot be mapped to or from the node's own types.
+ * - `unmapped`: the test case needs a message that cannot be mapped to or from the node's own types, or
+ *   another part of course code whose design the lab does not support.
  */
 export type SkipCause = 'node' | 'disk-faults' | 'no-evidence' | 'unmapped';
 
@@ -147,6 +149,8 @@ export function notApplicable(
 }
 
 export function unmappedMessage(error: Error): Skipped {
+  if (error instanceof UnsupportedDesign)
+    return new Skipped('unmapped', { reason: error.message, remedy: error.remedy });
   const remedy =
     error instanceof Undecodable
       ? 'Compare the message with docs/rpc.md, or check the "wire" field of the adapter.'

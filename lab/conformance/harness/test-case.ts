@@ -1,6 +1,7 @@
 /** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Feature } from '../../formats/history/features.ts';
+import type { CrashPlan } from './crash-plan.ts';
 import type { Harness } from './harness.ts';
 import type { CheckName } from './outcome.ts';
 import type { ProfileRequest } from './profile.ts';
@@ -49,6 +50,11 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    * default ones (`standardWrites`) are not enough.
    */
   readonly profile?: ProfileRequest;
+  /**
+   * Set for a crash-point test case, which the runner runs in several parts (`runner/run-crash-case.ts`). Its
+   * `run` starts the node itself.
+   */
+  readonly crashPlan?: CrashPlan;
   /** True if `run` ends with its own final checks, which replace those of the runner. */
   readonly hasOwnFinalChecks?: true;
   /**

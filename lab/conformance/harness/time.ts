@@ -43,6 +43,7 @@ export class HarnessTime {
   readonly load: () => Load;
   readonly #startNs: number;
   readonly #over = new AbortController();
+  #stalledAtStartsMs = 0;
 
   /** @param afterWait throws if the test case must not continue */
   constructor(cluster: Cluster, longestElectionMs: number, afterWait: () => void, stalls?: StallCounter) {
@@ -69,6 +70,23 @@ export class HarnessTime {
    */
   get wasOverloaded(): boolean {
     return wasOverloaded(this.load());
+  }
+
+  /**
+   * The load, without the stalls during starts of the node. Those stalls cannot reorder messages, because the
+   * fake peers drop every RPC until the node is ready. They are also the most frequent ones: on a busy machine,
+   * spawning a process can block the event loop in every attempt.
+   */
+  get loadWhileConnected(): Load {
+    const load = this.load();
+    return { ...load, stalledMs: load.stalledMs - this.#stalledAtStartsMs };
+  }
+
+  /** Runs `start`, which starts the node, and leaves the stalls during it out of `loadWhileConnected`. */
+  async duringStart(start: () => Promise<void>): Promise<void> {
+    const before = this.load().stalledMs;
+    await start();
+    this.#stalledAtStartsMs += this.load().stalledMs - before;
   }
 
   async wait(ms: number): Promise<void> {

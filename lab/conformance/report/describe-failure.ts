@@ -1,5 +1,5 @@
-/** The text of a failure, shared by the terminal output and the HTML page. */
-import { describeRule } from '../../check/invariants/catalogue.ts';
+/** The text of a failure, shared by the terminal output and the reports. */
+import { describeRule, type RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { FuzzFailure } from '../runner/suite-result.ts';
 import type { SuiteFinding } from '../runner/findings.ts';
@@ -17,8 +17,14 @@ export interface FailureDescription {
   readonly name: string;
   /** The violated rule, as a sentence. */
   readonly title: string;
+  /** What went wrong, for the terminal. */
+  readonly headline: string;
   /** Pairs of a label and a short text. */
   readonly rows: readonly (readonly [string, string])[];
+  /** The steps of a generated scenario. */
+  readonly steps?: readonly string[] | undefined;
+  /** The file operations before a crash. */
+  readonly calls?: readonly string[] | undefined;
   readonly transcript: readonly TranscriptEntry[];
 }
 
@@ -36,12 +42,35 @@ export function countFindings(findings: readonly SuiteFinding[]): string {
   return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
 }
 
+const clearLengthMin = 40;
+
+/**
+ * Says what the node did. A short text, or one such as "n1 rejected it", is clear only after what was expected.
+ */
+export function failureHeadline(expected: string, seen: string): string {
+  const isClear = seen.length >= clearLengthMin && !/(?:ed|ing|sent) (?:it|them)\b/.test(seen);
+  return isClear ? seen : `Expected ${expected}, but ${seen}`;
+}
+
+const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';
+
+/** Returns a title as a row of a failure screen. The row is empty if the title names no rule. */
+export function ruleRow(title: string): readonly [string, string] {
+  return ['rule', title === titleWithoutRule ? '' : title];
+}
+
+/** @param rule undefined if the failed check is not a Raft rule */
+export function failureTitle(rule: RaftRuleName | undefined, isCrash = false): string {
+  if (rule === undefined) return titleWithoutRule;
+  return isCrash ? `The node crashed in a test of this rule: ${describeRule(rule)}` : describeRule(rule);
+}
+
 /** @param othersShown how many of the other failed test cases are named */
 export function describeFinding(
   { evidence, others }: SuiteFinding,
   othersShown?: number,
 ): FailureDescription {
-  const { testCase, rule, expected, seen, transcript, isCrash } = evidence;
+  const { testCase, rule, expected, seen, transcript, isCrash, crash } = evidence;
   const rows = Object.entries({ test: testCase.says, expected, seen });
   const reports = isCrash === true ? [] : reportsOf(testCase, rule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
@@ -53,11 +82,10 @@ export function describeFinding(
     ]);
   return {
     name: testCase.name,
-    title:
-      isCrash === true
-        ? `The node crashed in a test of this rule: ${describeRule(rule)}`
-        : describeRule(rule),
+    title: failureTitle(rule, isCrash),
+    headline: failureHeadline(expected, seen),
     rows,
+    calls: crash?.calls,
     transcript,
   };
 }
@@ -70,13 +98,18 @@ export function describeFuzzFailure({
   transcript,
   isUnconfirmed,
 }: FuzzFailure): FailureDescription {
-  const title =
-    rule === undefined ? 'The node crashed, or sent an invalid response or message.' : describeRule(rule);
-  const rows = Object.entries({ steps: steps.join(' '), expected, seen });
+  const rows = Object.entries({ expected, seen });
   if (isUnconfirmed)
     rows.push([
       'warning',
       'These steps did not fail in every replay, so a replay that passes does not prove a fix.',
     ]);
-  return { name: fuzzCaseName, title, rows, transcript };
+  return {
+    name: fuzzCaseName,
+    title: failureTitle(rule),
+    headline: failureHeadline(expected, seen),
+    rows,
+    steps,
+    transcript,
+  };
 }

@@ -1,4 +1,4 @@
-/** Renders the conformance results as an HTML page. Each finding has its transcript, as a diagram and as text. */
+/** Renders the conformance results as an HTML page. The findings come first, and then the test cases by section. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
@@ -9,11 +9,14 @@ import { describeInconclusive } from '../harness/outcome.ts';
 import { describeFinding, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
-import { renderTranscript } from './render-results.ts';
+import { countCrashPoints } from './render-results.ts';
+import { renderTranscript } from './transcript-lines.ts';
 import type { SkippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
+import { isFaultyCall } from './failure-evidence.ts';
+import { groupBySection } from './sections.ts';
 import { suiteHeadline, suiteSkips } from './suite-headline.ts';
 
 const css = [
@@ -23,6 +26,10 @@ const css = [
   'dl{display:grid;grid-template-columns:max-content 1fr;gap:.2rem 1rem}dt{color:var(--soft)}dd{margin:0}',
   'pre{font-size:12px;overflow-x:auto}table{border-collapse:collapse;width:100%}td{padding:.15rem .6rem .15rem 0;vertical-align:top}',
   'section.skip{border-left-color:var(--undecided)}.open{color:var(--undecided);font-weight:600;white-space:nowrap}',
+  '.calls{list-style:none;margin:.5rem 0;padding-left:.8rem;border-left:2px solid var(--line);font-size:.9rem}',
+  '.cases{border-top:1px solid var(--line);padding:.5rem 0}.cases summary>*{margin-right:.6rem}.cases table{margin:.5rem 0}.cases details{margin-left:1.1rem}',
+  '.cases td:first-child{width:7.5rem;padding-left:1.1rem}.cases td:last-child{overflow-wrap:anywhere}main>h2{margin:2rem 0 .5rem}',
+  '.passed{color:var(--pass)}.cases .failed{font-weight:600}',
   '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
@@ -42,6 +49,7 @@ export function resultsPage(
     '<main>',
     `<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
     `<p class="soft">${escaped(node)}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
+    ...countCrashPoints(results).map((line) => `<p class="soft">${escaped(line)}</p>`),
     ...(fuzz !== undefined && 'examined' in fuzz
       ? [
           `<p class="soft">Fuzzing: ${fuzz.passed} generated scenarios passed (${describeExamined(fuzz.examined)}).</p>`,
@@ -51,9 +59,7 @@ export function resultsPage(
     ...failures.map(failureSection),
     comparisonHtml(comparison),
     ...suiteSkips(results, fuzz).map(skipSection),
-    '<table>',
-    ...results.map((result) => row(result, expectedIn(comparison, result) !== undefined)),
-    '</table>',
+    ...(results.length === 0 ? [] : ['<h2>Test cases by section</h2>', ...caseSections(results, comparison)]),
     '</main>',
   ]);
 }
@@ -67,34 +73,99 @@ function definitions(rows: FailureDescription['rows']): string {
   return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
 }
 
-function row(result: TestResult, isExpected: boolean): string {
-  const { name, source, says: description } = result.testCase;
-  const [style, label, detail] = cellsOf(result, isExpected);
-  return `<tr><td class="${style}">${label}</td><td class="soft">${escaped(source)}</td><td>${escaped(description)}<br><small class="soft">${escaped(`${name}: ${detail}`)}</small></td></tr>`;
+/** Lists the file operations before a crash, and highlights those that were lost or went wrong. */
+function callList(calls: readonly string[] | undefined, style = ''): string {
+  const items = calls?.map((call) => {
+    const text = escaped(call).replaceAll(/`([^`]*)`/g, '<code>$1</code>');
+    return `<li${isFaultyCall(call) ? ' class="failed"' : ''}>${text}</li>`;
+  });
+  return items === undefined ? '' : `<ul class="calls ${style}">${items.join('')}</ul>`;
 }
 
-function cellsOf(
-  result: TestResult,
-  isExpected: boolean,
-): readonly [style: string, label: string, detail: string] {
+/** The outcomes in the order in which the page lists them, and their CSS classes. */
+const outcomeStyles = {
+  failed: 'failed',
+  inconclusive: 'open',
+  hint: 'open',
+  expected: 'open',
+  skipped: 'open',
+  passed: 'passed',
+} as const;
+const outcomeOrder = Object.keys(outcomeStyles);
+
+interface CaseRow {
+  readonly result: TestResult;
+  readonly outcome: keyof typeof outcomeStyles;
+  readonly detail: string;
+}
+
+/** Renders the sections. Those with failures come first and are open, and each lists its failures first. */
+function caseSections(results: readonly TestResult[], comparison: Comparison | undefined): string[] {
+  const rank = ({ outcome }: CaseRow): number => outcomeOrder.indexOf(outcome);
+  return groupBySection(results)
+    .map(({ name, cites, results: own }) => {
+      const rows = own.map((result) => caseRow(result, comparison)).toSorted((a, b) => rank(a) - rank(b));
+      return { name, cites, rows, hasFailed: rows[0]?.outcome === 'failed' };
+    })
+    .toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed))
+    .map(({ name, cites, rows, hasFailed }) => {
+      const counts = [...Map.groupBy(rows, ({ outcome }) => outcome)].map(
+        ([outcome, { length }]) => `<span class="${outcomeStyles[outcome]}">${length} ${outcome}</span>`,
+      );
+      // An open section folds its passed test cases, so that the failures of the next section are in view.
+      const folded = hasFailed ? rows.filter(({ outcome }) => outcome === 'passed') : [];
+      return [
+        `<details class="cases"${hasFailed ? ' open' : ''}>`,
+        `<summary><b>${name}</b> <span class="soft">${cites}</span> ${counts.join(' ')}</summary>`,
+        table(rows.filter((row) => !folded.includes(row))),
+        folded.length === 0
+          ? ''
+          : `<details><summary class="soft">Passed test cases</summary>${table(folded)}</details>`,
+        '</details>',
+      ].join('\n');
+    });
+}
+
+function caseRow(result: TestResult, comparison: Comparison | undefined): CaseRow {
   switch (result.outcome) {
     case 'passed':
-      return ['soft', 'ok', `examined ${describeExamined(result.examined)}`];
-    case 'failed':
-      if (isExpected) return ['open', 'expected', result.seen];
-      return ['failed', result.testCase.isAdvice === true ? 'hint' : 'failed', result.seen];
+      return { result, outcome: 'passed', detail: `examined ${describeExamined(result.examined)}` };
+    case 'failed': {
+      const outcome = result.testCase.isAdvice === true ? 'hint' : 'failed';
+      const isExpected = expectedIn(comparison, result) !== undefined;
+      return { result, outcome: isExpected ? 'expected' : outcome, detail: result.seen };
+    }
     case 'inconclusive':
-      return ['open', 'inconclusive', describeInconclusive(result)];
+      return { result, outcome: 'inconclusive', detail: describeInconclusive(result) };
     case 'skipped':
-      return ['open', 'skipped', result.skipped.reason];
+      return { result, outcome: 'skipped', detail: result.skipped.reason };
   }
 }
 
-function failureSection({ name, title, rows, transcript }: FailureDescription): string {
+function table(rows: readonly CaseRow[]): string {
+  return `<table>${rows.map(tableRow).join('\n')}</table>`;
+}
+
+function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): string {
   return [
-    `<section id="${name}"><h2>${escaped(title)}</h2>`,
+    `<tr><td class="${outcomeStyles[outcome]}">${outcome}</td>`,
+    `<td><code>${escaped(testCase.name)}</code> <small class="soft">${escaped(testCase.source)}</small><br>`,
+    `${escaped(testCase.says)}<br><small class="soft">${escaped(detail)}</small>`,
+    `${callList(crash?.calls, 'soft')}</td></tr>`,
+  ].join('');
+}
+
+const unfoldedMessagesMax = 20;
+
+function failureSection({ name, title, rows, steps, calls, transcript }: FailureDescription): string {
+  const messages = renderTranscript(transcript, Infinity);
+  return [
+    `<section id="${name}"><code class="failed">${name}</code><h2>${escaped(title)}</h2>`,
     definitions(rows),
+    steps === undefined ? '' : `<ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
+    callList(calls),
     renderSequenceDiagram(transcript, 'failed'),
-    `<pre>${escaped(renderTranscript(transcript).join('\n'))}</pre></section>`,
+    `<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
+    `<pre>${escaped(messages.join('\n'))}</pre></details></section>`,
   ].join('\n');
 }

@@ -13,7 +13,8 @@ import {
   listNames,
   type FailureDescription,
 } from './describe-failure.ts';
-import { countResults, renderTranscript } from './render-results.ts';
+import { countResults } from './render-results.ts';
+import { renderTranscript } from './transcript-lines.ts';
 import { suiteHeadline, suiteSkips } from './suite-headline.ts';
 
 const verdicts = ['PASS', 'FAIL', 'FAIL', 'UNDECIDED', 'ERROR'] as const;
@@ -55,10 +56,15 @@ export function suiteToMarkdown(
   ]);
 }
 
-function failureBlocks({ title, rows, transcript }: FailureDescription, command: string): string[] {
+function failureBlocks(
+  { title, rows, steps, calls, transcript }: FailureDescription,
+  command: string,
+): string[] {
   return [
     `### ${markdownText(title)}`,
     rows.map(([label, text]) => `- **${label}**: ${markdownText(text)}`).join('\n'),
+    ...(steps === undefined ? [] : ['Steps:', numberedList(steps), 'Messages:']),
+    ...(calls === undefined ? [] : ['File operations:', codeBlock(calls.join('\n'))]),
     numberedList(renderTranscript(transcript)),
     'To run it again:',
     codeBlock(command),

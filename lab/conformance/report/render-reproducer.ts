@@ -1,8 +1,12 @@
 /** Renders a reproducer and the result of its replay for the terminal, and as JUnit XML. */
 import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
-import { renderTranscript, renderSkip } from './render-results.ts';
-import { describeRule } from '../../check/invariants/catalogue.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { evidenceOf } from './failure-evidence.ts';
+import { renderSkip } from './render-results.ts';
+import { renderTranscript } from './transcript-lines.ts';
+import { failureHeadline, failureTitle, ruleRow } from './describe-failure.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { describeInconclusive, raftRuleOf, type CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
@@ -19,21 +23,40 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
     .join('\n');
 }
 
-/** Formats the result of a replay for the terminal, where it is printed below the steps. */
+/**
+ * Describes a replay that failed. Returns undefined for any other outcome.
+ * @param file the path of the reproducer
+ */
+export function replayFailure(
+  { steps }: Pick<Scenario, 'steps'>,
+  result: TestResult<CheckName>,
+  file?: string,
+): FailureScreen | undefined {
+  if (result.outcome !== 'failed') return undefined;
+  const { expected, seen, crash, transcript } = result;
+  const rule = raftRuleOf(result.rule);
+  const sentences = describeSteps(steps);
+  const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
+  return {
+    headline: failureHeadline(expected, seen),
+    ...evidenceOf({ calls: crash?.calls, steps: isTestCase ? undefined : sentences, transcript }),
+    facts: [
+      ['expected', expected],
+      ruleRow(failureTitle(rule, result.isCrash)),
+      ['test', isTestCase ? sentences.join(' ') : ''],
+    ],
+    links: file === undefined ? [] : [['replay', replayCommand(file)]],
+  };
+}
+
+/** Formats the outcome of a replay in a few words. `replayFailure` has the evidence of a failure. */
 export function renderReplay(result: TestResult<CheckName>, ms: number, isExpected = false): string {
   const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (result.outcome) {
     case 'passed':
       return `ok    no violation ${duration}\n      examined ${describeExamined(result.examined)}`;
-    case 'failed': {
-      if (isExpected) return `xfail ${result.seen} ${duration}`;
-      const rule = raftRuleOf(result.rule);
-      return [
-        `FAIL  ${result.seen} ${duration}`,
-        ...(rule === undefined ? [] : [`      ${describeRule(rule)}`]),
-        ...renderTranscript(result.transcript).map((line) => `      ${line}`),
-      ].join('\n');
-    }
+    case 'failed':
+      return `${isExpected ? 'xfail' : 'FAIL '} ${result.seen} ${duration}`;
     case 'skipped':
       return renderSkip(
         `no violation was found, but part of the reproducer could not run ${duration}`,
@@ -67,7 +90,7 @@ export function replaysToJunit(replays: readonly ReplayedFile[], comparison?: Co
       return { name, outcome: 'error', type: 'undecided', message: describeInconclusive(result) };
     const expected = expectedIn(comparison, result);
     if (expected !== undefined) return expectedJunitCase(name, expected);
-    const text = renderTranscript(result.transcript).join('\n');
+    const text = [...(result.crash?.calls ?? []), ...renderTranscript(result.transcript)].join('\n');
     return { name, outcome: 'failure', type: result.rule, message: result.seen, text };
   });
   return junitXml('raft-lab again', ms, [

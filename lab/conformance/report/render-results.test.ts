@@ -10,8 +10,9 @@ import { exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import { selectCases } from '../cases/all-cases.ts';
+import { allCases, selectCases } from '../cases/all-cases.ts';
 import {
+  countCrashPoints,
   suiteToJson,
   suiteToJunit,
   renderCaseLine,
@@ -20,6 +21,10 @@ import {
 } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { compareSuite } from '../runner/expected-results.ts';
+import { renderFailure } from '../../results/report/render-failure.ts';
+import { failureHeadline } from './describe-failure.ts';
+import { groupBySection } from './sections.ts';
+import { suiteFailure } from './suite-failure.ts';
 import { suiteToMarkdown } from './markdown-summary.ts';
 
 const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
@@ -47,7 +52,7 @@ test.each([
   ['the page', resultsPage(both, 'a node'), 'log-survives-restart'],
   ['JUnit', suiteToJunit(both, 1), 'skipped="1"'],
   ['JSON', suiteToJson(both), '"skipCause": "disk-faults"'],
-  ['the terminal after fuzzing', renderFuzzResult(fuzz, 'raft-lab replay'), 'with-disk-faults'],
+  ['the terminal after fuzzing', renderFuzzResult(fuzz), 'with-disk-faults'],
   ['the page after fuzzing', resultsPage(passed, 'a node', fuzz), 'with-disk-faults'],
   ['JUnit after fuzzing', suiteToJunit(passed, 1, fuzz), 'skipped="1"'],
 ])('%s shows the reason and the remedy of a skip', (_, output, mark) => {
@@ -70,6 +75,58 @@ test('a run in which nothing passed is inconclusive', () => {
   expect(exitCodeOf(passed, noScenario)).toBe(3);
   expect([exitCodeOf(both), exitCodeOf([], fuzz)]).toEqual([0, 0]);
   expect(resultsPage(skipped, 'a node')).toContain('<h1>Inconclusive');
+});
+
+const allPassed = allCases.map((testCase): TestResult => ({
+  testCase,
+  ms: 1,
+  transcript: [],
+  outcome: 'passed',
+  examined,
+}));
+
+test('every test case belongs to a named section', () => {
+  expect(groupBySection(allPassed).find(({ name }) => name === 'other')).toBeUndefined();
+});
+
+test('the page opens with the section of a failure, lists the failure first, and names every test case', () => {
+  const violation = {
+    rule: 'retries-once',
+    expected: '',
+    seen: '',
+    isTimingIndependent: true,
+    stepsRun: 1,
+  } as const;
+  const name = 'repeated-request-once';
+  const results = allPassed.map((result): TestResult =>
+    result.testCase.name === name ? { ...result, ...violation, outcome: 'failed' } : result,
+  );
+  const page = resultsPage(results, 'a node');
+  const names = [...page.matchAll(/<td><code>(.*?)</g)].map(([, each]) => each);
+  expect(names[0]).toBe(name);
+  expect(new Set(names)).toEqual(new Set(allCases.map((testCase) => testCase.name)));
+  expect([...page.matchAll(/ open>\n<summary><b>(.*?)</g)].map(([, section]) => section)).toEqual([
+    'clients',
+  ]);
+});
+
+test('only the disk faults of crash points are counted as crash points', () => {
+  const outcome = { outcome: 'passed', examined: examinedOf({ diskFaults: 7, diskFaultsTried: 5 }) } as const;
+  const results = [...resultsOf('vote-waits-for-disk', outcome), ...resultsOf('one-write-fails', outcome)];
+  expect(countCrashPoints(results).join().match(/\d+/g)).toEqual(['5', '7']);
+});
+
+test.each([
+  ['n1 voted for n2 in term 20, and then voted for n3 in the same term', false],
+  ['n1 returned "once"', true],
+  ['n1, a candidate in the same term, rejected it in every election', true],
+])('the headline for %j includes what was expected: %s', (seen, isIncluded) => {
+  expect(failureHeadline('<expected>', seen).includes('<expected>')).toBe(isIncluded);
+});
+
+test('the page shows the steps of a fuzzing failure', () => {
+  const failure = { rule: undefined, expected: '', seen: '', seed: 1, steps: ['<step>'], transcript: [] };
+  expect(resultsPage([], 'a node', { ...fuzz, failure })).toContain('<li>&lt;step&gt;</li>');
 });
 
 test('the wording of the terminal output', () => {
@@ -112,9 +169,19 @@ test('the wording of the terminal output', () => {
   const sections = [
     results.map((result) => renderCaseLine(result)).join('\n'),
     renderSuiteResult(results, 'raft-lab rules'),
-    renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }, '<command>'),
-    renderFuzzResult({ ...fuzz, failure: fuzzFailure }, '<command>'),
-    renderFuzzResult({ ...fuzz, failure: { ...fuzzFailure, isUnconfirmed: true } }, '<command>'),
+    renderFuzzResult({ ...fuzz, inconclusive: ['<why>'], skippedDiskSteps: skipped }),
+    ...[fuzzFailure, { ...fuzzFailure, isUnconfirmed: true as const }].map((each) => {
+      const screen = suiteFailure({
+        results: [],
+        command: 'raft-lab rules',
+        fuzz: { ...fuzz, failure: each },
+      });
+      return screen && renderFailure(screen);
+    }),
+    renderSuiteResult(
+      results.filter(({ testCase: { name } }) => name !== 'b'),
+      'raft-lab rules',
+    ),
     ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
     renderSuiteResult(withMore, 'raft-lab rules', comparison),
     suiteToMarkdown(withMore, 'raft-lab rules', { ...fuzz, failure: fuzzFailure }, comparison),

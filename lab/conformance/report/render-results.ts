@@ -5,17 +5,11 @@ import { describeRule } from '../../check/invariants/catalogue.ts';
 import { failedCases, exitCodeOf, type FuzzSummary } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFinding, toStoredFuzzSummary } from '../runner/stored-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
-import {
-  countFindings,
-  describeFinding,
-  describeFuzzFailure,
-  diskFuzzCaseName,
-  fuzzCaseName,
-  listNames,
-  type FailureDescription,
-} from './describe-failure.ts';
+import { describeFuzzFailure, diskFuzzCaseName, fuzzCaseName, listNames } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
-import type { TranscriptEntry } from '../harness/transcript.ts';
+import { renderTranscript } from './transcript-lines.ts';
+import { countPassed, countScenarios, suiteFailure } from './suite-failure.ts';
+import { renderFailure } from '../../results/report/render-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { describeReports } from './bug-reports.ts';
@@ -25,10 +19,6 @@ import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonLines, expectedJunitCase } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
 import { stepsCaseName } from '../steps/steps-case.ts';
-
-const linesShown = 14;
-const timeWidth = 9;
-const msPerSecond = 1_000;
 
 /** Lists the test cases with their sources and related bug reports. */
 export function renderCaseList(testCases: readonly TestCase[]): string {
@@ -51,11 +41,9 @@ const marks = { passed: 'ok', failed: 'FAIL', inconclusive: '?', skipped: 'skip'
 const markWidth = 6;
 const sourceWidth = 24;
 
-/** The number of findings whose transcripts are printed. The HTML page has all of them. */
-const transcriptsShown = 3;
-
 /**
- * Returns the final summary, which shows each finding once.
+ * Returns the final summary as plain text: the failure screen if there is a new failure, and otherwise the
+ * remarks and the counts.
  * @param command the command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'"
  */
 export function renderSuiteResult(
@@ -63,32 +51,33 @@ export function renderSuiteResult(
   command: string,
   comparison?: Comparison,
 ): string {
-  const findings = newFindings(results, comparison);
-  const blocks = findings.map((finding, at) => {
-    const failure = describeFinding(finding);
-    const shown = at < transcriptsShown ? failure : { ...failure, transcript: [] };
-    return renderFailure(shown, `${command} --only ${failure.name}`);
-  });
+  const failure = suiteFailure({ results, command, comparison });
+  if (failure !== undefined) return renderFailure(failure);
+  const bySection = countPassed(results);
   const advice = results
     .filter((result) => result.outcome === 'failed')
     .filter(({ testCase }) => testCase.isAdvice === true);
   const inconclusive = results.filter((result) => result.outcome === 'inconclusive');
   return [
-    // Print the skipped test cases first, so that they do not scroll the failures off the screen.
     ...renderSkipped(results),
     comparisonLines(comparison).join('\n'),
-    ...blocks,
     ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
       ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
-    ...advice.map(({ testCase, seen }) => `hint  ${testCase.says} ${seen}.`),
-    [countResults(results, comparison), ...(findings.length > 0 ? [countFindings(findings)] : [])].join('\n'),
+    ...advice.map(({ testCase, seen, crash }) =>
+      [`hint  ${testCase.says} ${seen}.`, ...renderCalls(crash?.calls)].join('\n'),
+    ),
+    [
+      ...(bySection === '' ? [] : [`Passed ${bySection}`]),
+      ...countCrashPoints(results),
+      countResults(results, comparison),
+    ].join('\n'),
   ]
     .filter((paragraph) => paragraph !== '')
     .join('\n\n');
 }
 
-export function countResults(results: readonly TestResult[], comparison: Comparison | undefined): string {
+export function countResults(results: readonly TestResult[], comparison?: Comparison): string {
   const count = (outcome: TestResult['outcome']): number =>
     results.filter((result) => result.outcome === outcome).length;
   const failed = failedCases(results);
@@ -102,7 +91,28 @@ export function countResults(results: readonly TestResult[], comparison: Compari
   ].join(', ');
 }
 
+/** Says how many crash states and faults the test cases that passed have tried. Empty if there are none. */
+export function countCrashPoints(results: readonly TestResult[]): readonly string[] {
+  const sum = (kind: string): number =>
+    results
+      // Other test cases inject disk faults too, but these are not crash points.
+      .filter(({ testCase }) => testCase.crashPlan !== undefined)
+      .reduce((total, result) => total + (result.outcome === 'passed' ? (result.examined[kind] ?? 0) : 0), 0);
+  const parts = Object.entries({ crashStates: 'crash states', diskFaults: 'disk faults' })
+    .map(([kind, label]) => ({ label, tried: sum(`${kind}Tried`), all: sum(kind) }))
+    .filter(({ all }) => all > 0);
+  if (parts.length === 0) return [];
+  const counts = parts.map(({ label, tried, all }) => `${tried} of ${all} ${label}`).join(' and ');
+  const isPartial = parts.some(({ tried, all }) => tried < all);
+  return [`Crash points: tried ${counts}${isPartial ? ' (--thorough tries all)' : ''}`];
+}
+
 const labelWidth = 10;
+
+/** Formats the file operations before a crash, as a row of a hint. */
+function renderCalls(calls: readonly string[] = []): string[] {
+  return calls.map((call, at) => renderRow([at === 0 ? 'calls' : '', call]));
+}
 
 /**
  * Describes the skipped test cases. Test cases with the same remedy share one paragraph, which lists the
@@ -124,24 +134,13 @@ function renderRow([label, text]: readonly [string, string]): string {
   return `      ${label.padEnd(labelWidth)}${text}`;
 }
 
-function renderFailure({ title, rows, transcript }: FailureDescription, command: string): string {
-  return [
-    `FAIL  ${title}`,
-    ...rows.map(renderRow),
-    ...renderTranscript(transcript).map((line) => `      ${line}`),
-    renderRow(['rerun', command]),
-  ].join('\n');
-}
-
 const inconclusiveShown = 3;
 
-/** @param command the command that replays the failing scenario */
-export function renderFuzzResult(fuzz: FuzzSummary, command: string): string {
-  const { passed, inconclusive, failure, skippedDiskSteps } = fuzz;
+/** Summarizes fuzzing that found no violation. */
+export function renderFuzzResult(fuzz: FuzzSummary): string {
+  const { inconclusive, skippedDiskSteps } = fuzz;
   const inconclusiveLines = inconclusive.slice(0, inconclusiveShown).map((why) => `?     ${why}`);
-  const count = `fuzzing: ${passed} ${passed === 1 ? 'scenario' : 'scenarios'} passed, ${inconclusive.length} inconclusive`;
-  if (failure !== undefined)
-    return `${renderFailure(describeFuzzFailure(failure), command)}\n\n${count}, 1 failed`;
+  const count = `fuzzing: ${countScenarios(fuzz)}`;
   return [
     ...inconclusiveLines,
     ...(skippedDiskSteps === undefined ? [] : [renderSkip(diskFuzzCaseName, skippedDiskSteps)]),
@@ -149,40 +148,6 @@ export function renderFuzzResult(fuzz: FuzzSummary, command: string): string {
       ? [renderSkip(fuzzCaseName, fuzz.skipped), count]
       : [`${count} (${describeExamined(fuzz.examined)})`]),
   ].join('\n');
-}
-
-interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
-  readonly from: Set<string>;
-  readonly to: Set<string>;
-}
-
-/** Identical messages to or from several nodes are merged into one line if they are less than this far apart. */
-const mergeWindowMs = 2;
-
-/** Formats the end of a transcript, with one line per message or event. */
-export function renderTranscript(transcript: readonly TranscriptEntry[]): readonly string[] {
-  const lines: Line[] = [];
-  for (const entry of transcript) {
-    const { from, to, kind, says: text, atMs } = entry;
-    // Merge only into lines after the receiver's last message, so that a response never appears before its
-    // request.
-    const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
-    const similar = lines.slice(since).findLast((line) => line.says === text && line.kind === kind);
-    const isClose = similar !== undefined && atMs - similar.atMs < mergeWindowMs;
-    if (isClose && (similar.from.has(from) || similar.to.has(to))) {
-      similar.from.add(from);
-      similar.to.add(to);
-    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
-  }
-  const omitted = lines.length - linesShown;
-  return [
-    ...(omitted > 0 ? [`${''.padEnd(timeWidth)}  … ${omitted} earlier lines`] : []),
-    ...lines.slice(-linesShown).map(({ from, to, kind, says: text, atMs, isLost }) => {
-      const time = `${(atMs / msPerSecond).toFixed(3)} s`.padStart(timeWidth);
-      if (kind === 'event') return `${time}  ${text}`;
-      return `${time}  ${[...from].join(', ')} → ${[...to].join(', ')}  ${text}${isLost === true ? ' (lost)' : ''}`;
-    }),
-  ];
 }
 
 /** Explains why no test case can run against the node, with the end of the transcript. */
@@ -232,7 +197,7 @@ export function suiteToJunit(
         if (isAdvice === true) return { name, outcome: 'skipped', message };
         const expected = expectedIn(comparison, result);
         if (expected !== undefined) return expectedJunitCase(name, expected);
-        const text = renderTranscript(result.transcript).join('\n');
+        const text = [...(result.crash?.calls ?? []), ...renderTranscript(result.transcript)].join('\n');
         return { name, outcome: 'failure', type: result.rule, message, text };
       }
       case 'inconclusive':

@@ -6,7 +6,7 @@ import { NodeLauncher, type SingleNode } from '../runner/node-launcher.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
-import { isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
+import { crashPointOf, isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
@@ -69,7 +69,11 @@ export async function replayOn(
   const results = await Promise.all(
     Array.from({ length: isHandwritten(scenario) ? 1 : times }, async () => {
       const result = await runPastExpected(expected, () =>
-        runner.run(testCase, { signal: stop, confirms: isHandwritten(scenario) }),
+        runner.run(testCase, {
+          signal: stop,
+          confirms: isHandwritten(scenario),
+          crashPoint: crashPointOf(scenario),
+        }),
       );
       if (isNew(result)) failed.abort();
       return result;

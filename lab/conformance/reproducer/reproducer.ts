@@ -1,5 +1,5 @@
 /**
- * Reads and writes reproducer files (docs/reproducer-format.md). A reproducer is a short scenario that
+ * Reads and writes reproducer files (docs/reproducers.md). A reproducer is a short scenario that
  * triggers a bug in a single node.
  */
 import * as z from 'zod';
@@ -10,6 +10,7 @@ import { readText } from '../../support/read-text.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
+import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -52,7 +53,7 @@ export const reproducerSchema = z.strictObject({
 export type Reproducer = z.infer<typeof reproducerSchema>;
 
 const mebibytesMax = 1;
-const advice = 'The format of a reproducer is described in docs/reproducer-format.md.';
+const advice = 'The format of a reproducer is described in docs/reproducers.md.';
 
 /** @throws LabError `usage` with the line and the cause, if the file is invalid or has a newer format */
 export async function readReproducer(path: string): Promise<Reproducer> {
@@ -103,11 +104,15 @@ export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
 }
 
 /** Wraps a handwritten test case in a scenario. The scenario has a single step, which runs the test case. */
-export function scenarioOfCase({ name, cluster }: TestCase): Scenario {
+export function scenarioOfCase({ name, cluster }: TestCase, crashPoint?: CrashPoint): Scenario {
   const { snapshotEntries, voters } = { ...defaultHarnessSettings, ...cluster };
   // The file format needs at least `votersMin` voters. Rounding up is harmless, because a handwritten test
   // case sets up its own cluster.
-  return { voters: Math.max(votersMin, voters), snapshotEntries, steps: [{ do: 'question', name }] };
+  return {
+    voters: Math.max(votersMin, voters),
+    snapshotEntries,
+    steps: [{ do: 'question', name, ...(crashPoint && { crashPoint }) }],
+  };
 }
 
 export function writeReproducer(path: string, reproducer: Reproducer): Promise<void> {

@@ -29,6 +29,7 @@ const wrongState: readonly Symptom[] = [
   'leader-completeness',
   'committed-never-changes',
   'leader-serves',
+  'crash-consistency',
 ];
 /** How a log with missing or wrong entries shows. */
 const wrongLog: readonly Symptom[] = [
@@ -66,8 +67,9 @@ const explanations: readonly Explanation[] = [
   { causes: ['one-vote-a-term', 'term-remembered'], effects: ['votes-remembered'] },
   {
     causes: ['term-remembered', 'votes-remembered', 'log-remembered'],
-    effects: ['durable-before-said'],
+    effects: ['durable-before-said', 'crash-consistency'],
   },
+  { causes: ['durable-before-said'], effects: ['crash-consistency'] },
   { causes: ['elected-by-quorum'], effects: ['one-leader-a-term'] },
   {
     causes: ['agrees-before-appending', 'truncates-conflicts-only'],

@@ -12,7 +12,7 @@ export interface SingleNode extends Pick<ChosenCluster, 'create' | 'source' | 'k
   /**
    * True if the node is a student's raft.go, which saves its state only through the lab's `Persister`. The
    * `Persister` flushes every write before returning, so a power cut would lose no more data than a kill. The
-   * lab can therefore use a kill in place of a power cut, which would need root.
+   * lab can therefore use a kill in place of a power cut.
    */
   readonly labSyncsWrites?: boolean | undefined;
 }

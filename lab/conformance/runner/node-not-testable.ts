@@ -1,6 +1,10 @@
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/history/features.ts';
+import { LabError } from '../../support/lab-error.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
+
+/** Thrown if the node does not list the feature `rpc`, so that fake peers cannot talk to it. */
+export class NoPeerProtocol extends LabError {}
 
 /**
  * Thrown if no test case can run against a node. Either the node did not start, or it failed to become leader

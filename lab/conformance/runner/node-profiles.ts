@@ -8,7 +8,6 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { isUnmapped } from '../../cluster/protocols/peer-protocol.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import { statusSchema } from '../../formats/history/history.ts';
-import { usage } from '../../support/lab-error.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { noCommands } from '../harness/commands.ts';
@@ -19,7 +18,7 @@ import { isNoResponse, Inconclusive } from '../harness/outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from '../harness/profile.ts';
 import { defaultHarnessSettings, type HarnessSettings } from '../harness/settings.ts';
 import type { ClusterPool } from './cluster-pool.ts';
-import { NodeNotTestable } from './node-not-testable.ts';
+import { NodeNotTestable, NoPeerProtocol } from './node-not-testable.ts';
 
 export interface ProbedProfile extends NodeProfile {
   /**
@@ -77,6 +76,11 @@ export class NodeProfiles {
    */
   standard(wantsSnapshot: boolean): Promise<ProbedProfile> {
     return this.#byRequest.get(keyOf(standardRequest(true))) ?? this.get(standardRequest(wantsSnapshot));
+  }
+
+  /** Uses the standard profile of another runner for the same implementation, instead of probing again. */
+  adoptStandard(profile: ProbedProfile): void {
+    this.#byRequest.set(keyOf(standardRequest(true)), Promise.resolve(profile));
   }
 
   /**
@@ -169,7 +173,8 @@ async function readFeatures({ client }: Harness): Promise<readonly Feature[]> {
   const status = statusSchema.pick({ features: true }).safeParse(parseJson(body)).data;
   const features = (status?.features ?? []) as readonly Feature[];
   if (features.includes('rpc')) return features;
-  throw usage(
+  throw new NoPeerProtocol(
+    'usage',
     'the node cannot be tested with fake peers: its /status does not list the feature "rpc" (the peer protocol of docs/rpc.md). Test it in a cluster with "raft-lab test"',
   );
 }

@@ -107,13 +107,14 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)
     return result;
-  const { testCase, ms, transcript, precondition, requiredBy } = result;
+  const { testCase, ms, transcript, crash, precondition, requiredBy } = result;
   const last = transcript.findLast(({ from, kind }) => from === realNode && kind !== 'event');
   const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last.says}"`;
   return {
     ...{ testCase, ms, transcript, outcome: 'failed', rule: requiredBy },
     ...{ expected: precondition, seen: `${result.seen}; ${lastMessage}` },
     ...{ isTimingIndependent: false, stepsRun: 1 },
+    ...(crash && { crash }),
   };
 }
 

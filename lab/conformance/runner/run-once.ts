@@ -1,5 +1,6 @@
 /** Runs a test case once, in a fresh harness, and converts the test case's exceptions into a result. */
 import { ViolationError } from '../../check/invariants/violation.ts';
+import { IncompleteRecord } from '../../cluster/disks/recording.ts';
 import { isUnmapped, Untranslatable } from '../../cluster/protocols/peer-protocol.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
@@ -29,9 +30,11 @@ export async function runOnce<Rule extends CheckName>(
   const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
   if (isAborted()) return interrupted;
   await using harness = new Harness(options);
-  const outcome = await outcomeOf(testCase, harness).catch((error: unknown) => {
-    if (!isAborted()) throw error;
-  });
+  const outcome = await outcomeOf(testCase, harness)
+    .then((found) => unlessRecorderDied(found, harness))
+    .catch((error: unknown) => {
+      if (!isAborted()) throw error;
+    });
   // After an abort the fake peers stop responding, so the outcome shows nothing about the node.
   if (outcome === undefined || isAborted()) return interrupted;
   const { time, judge } = harness;
@@ -44,8 +47,17 @@ export async function runOnce<Rule extends CheckName>(
       transcript: judge.transcript.lines,
       ...outcome,
     },
-    timingFailures: dependsOnOrder ? [{ kind: 'ordering', load: time.load() }] : [],
+    timingFailures: dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected }] : [],
   };
+}
+
+/** If the recorder has died, it has taken the node with it. The node's silence then proves nothing. */
+async function unlessRecorderDied<Outcome>(
+  outcome: Outcome,
+  { cluster }: Harness,
+): Promise<Outcome | PassedOrSkipped> {
+  const failure = await Promise.race([cluster.failure, Promise.resolve(undefined)]);
+  return failure instanceof IncompleteRecord ? skipped(new Skipped('disk-faults', failure.skip)) : outcome;
 }
 
 async function outcomeOf<Rule extends CheckName>(
@@ -55,13 +67,14 @@ async function outcomeOf<Rule extends CheckName>(
   const hasFinalChecks = testCase.hasOwnFinalChecks !== true;
   let ownResult: PassedOrSkipped | undefined;
   try {
-    await harness.start();
+    if (testCase.crashPlan === undefined) await harness.start();
     await testCase.run(harness);
     harness.judge.throwIfViolated();
     ownResult = outcomeFromEvidence(harness);
     if (hasFinalChecks) await runFinalChecks(harness);
     return outcomeFromEvidence(harness);
-  } catch (error) {
+  } catch (thrown) {
+    const error = thrown instanceof IncompleteRecord ? new Skipped('disk-faults', thrown.skip) : thrown;
     if (error instanceof Skipped) {
       harness.evidence.noteGap(error);
       ownResult = outcomeFromEvidence(harness);

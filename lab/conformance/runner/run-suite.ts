@@ -1,12 +1,13 @@
 /** Schedules a list of handwritten test cases on a `TestRunner`, several in parallel. */
 import type { TestCase } from '../harness/test-case.ts';
 import { failIfRequired, wasSpoiledByStall } from './run-case.ts';
+import type { CrashOptions } from './run-crash-case.ts';
 import type { TestResult } from './test-result.ts';
 import { needsSnapshot, resultIfNotRunnable, type TestRunner } from './test-runner.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { runPastExpected } from './expected-results.ts';
 
-export interface SuiteOptions {
+export interface SuiteOptions extends Pick<CrashOptions, 'isThorough'> {
   /** The number of test cases that run in parallel. Defaults to 1. */
   readonly atATime?: number;
   /** Stops the suite. Test cases that have not finished are not reported. */
@@ -31,7 +32,7 @@ const overloadedRerunsMax = 12;
 export async function* runSuite(
   runner: TestRunner,
   cases: readonly TestCase[],
-  { atATime = 1, signal, expected }: SuiteOptions = {},
+  { atATime = 1, signal, expected, isThorough }: SuiteOptions = {},
 ): AsyncGenerator<TestResult> {
   const profile = await runner.profiles.standard(cases.some(needsSnapshot));
   const notRunnable = cases.flatMap((testCase) => resultIfNotRunnable(testCase, profile) ?? []);
@@ -41,7 +42,7 @@ export async function* runSuite(
       const testCase = queue.shift();
       if (testCase === undefined) return undefined;
       const result = await runPastExpected(expected, () =>
-        runner.run(testCase, { signal, isProvisional: lanes > 1 }),
+        runner.run(testCase, { signal, isProvisional: lanes > 1, isThorough }),
       );
       return signal?.aborted === true ? undefined : result;
     });
@@ -65,10 +66,11 @@ export async function* runSuite(
 /**
  * Sorts the test cases by their cluster settings, so that few clusters need to be created. The first test
  * case is not moved. In the full suite, that test case checks that the node can commit writes at all, so its
- * failure explains many later results.
+ * failure explains many later results. Crash-point test cases follow it, because they take longest.
  */
 function inRunOrder(cases: readonly TestCase[]): TestCase[] {
-  const settingsOf = ({ cluster }: TestCase): string => JSON.stringify(cluster ?? {});
+  const settingsOf = ({ cluster, crashPlan }: TestCase): string =>
+    JSON.stringify([crashPlan === undefined ? 1 : 0, cluster ?? {}]);
   return [
     ...cases.slice(0, 1),
     ...cases.slice(1).toSorted((a, b) => settingsOf(a).localeCompare(settingsOf(b))),

@@ -9,11 +9,12 @@ import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { SuiteFinding } from './findings.ts';
 import type { FuzzSummary } from './suite-result.ts';
-import type { PassedOrSkipped, TestResult } from './test-result.ts';
+import type { CrashReport, PassedOrSkipped, TestResult } from './test-result.ts';
 
 interface StoredRun {
   readonly ms: number;
   readonly conversation: readonly TranscriptEntry[];
+  readonly crash?: CrashReport;
 }
 
 type StoredPassOrSkip =
@@ -47,7 +48,8 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
   );
 
 export function toStoredCaseResult(result: TestResult): StoredCaseResult {
-  const common = { question: result.testCase, ms: result.ms, conversation: result.transcript };
+  const { testCase: question, ms, transcript: conversation, crash } = result;
+  const common = { question, ms, conversation, ...(crash && { crash }) };
   switch (result.outcome) {
     case 'passed':
     case 'skipped':

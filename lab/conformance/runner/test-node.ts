@@ -1,5 +1,7 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
+import { IncompleteRecord } from '../../cluster/disks/recording.ts';
+import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher, type SingleNode } from './node-launcher.ts';
@@ -7,7 +9,7 @@ import { runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
 
-interface TestNodeOptions extends Pick<SuiteOptions, 'expected'> {
+interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[] | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -38,14 +40,31 @@ export function clusterKindForSuite(
 }
 
 /**
- * Yields the result of each test case as soon as it is final.
+ * Yields the result of each test case as soon as it is final. If the recorder cannot follow the node's file
+ * operations, root repeats those test cases on loop devices. So a node cannot avoid a power cut that way.
  * @throws NodeNotTestable if the node does not start or respond
  */
-export async function* testNode(
+export async function* testNode(node: SingleNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
+  const cases: TestCase[] = [];
+  for await (const result of runCases(node, options))
+    if (isRoot() && needsLoopDisk(result)) cases.push(result.testCase);
+    else yield result;
+  if (cases.length === 0) return;
+  const create: SingleNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
+  yield* runCases({ ...node, create }, { ...options, cases });
+}
+
+/** A crash-point test case cannot run on a loop device, because it needs the record. */
+function needsLoopDisk(result: TestResult): boolean {
+  const isUnrecorded = result.outcome === 'skipped' && result.skipped.remedy === IncompleteRecord.remedy;
+  return isUnrecorded && result.testCase.crashPlan === undefined;
+}
+
+async function* runCases(
   node: SingleNode,
-  { cases = allCases, signal, readyTimeoutMs, expected }: TestNodeOptions = {},
+  { cases = allCases, signal, readyTimeoutMs, expected, isThorough }: TestNodeOptions,
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher);
-  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal, expected });
+  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal, expected, isThorough });
 }

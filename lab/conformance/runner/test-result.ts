@@ -1,6 +1,7 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
+import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName, SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
@@ -60,6 +61,12 @@ interface PreconditionNotMet {
   readonly requiredBy?: RaftRuleName | undefined;
 }
 
+export interface CrashReport {
+  readonly point: CrashPoint;
+  /** The node's last file operations, and which of them were lost. */
+  readonly calls: readonly string[];
+}
+
 export type TestOutcome<Rule> = PassedOrSkipped | Failed<Rule> | PreconditionNotMet;
 
 export type TestResult<Rule extends CheckName = RaftRuleName> = {
@@ -68,6 +75,8 @@ export type TestResult<Rule extends CheckName = RaftRuleName> = {
   readonly ms: number;
   /** The messages and events of the last attempt. */
   readonly transcript: readonly TranscriptEntry[];
+  /** Set if a crash-point test case did not pass after one of its crashes. */
+  readonly crash?: CrashReport;
 } & TestOutcome<Rule>;
 
 export type FailedResult<Rule extends CheckName = RaftRuleName> = TestResult<Rule> & Failed<Rule>;

@@ -74,6 +74,25 @@ test.each<[string, Attempt[], object]>([
   expect(attempts).toEqual([]);
 });
 
+test('a stall during the start of the node does not explain a violation', async () => {
+  const stalls = { stalledMs: 0 };
+  const open = simulatedSingleNode({ seed: 1 });
+  await using runner = new TestRunner({
+    stalls,
+    open: async (settings) => {
+      const cluster = await open(settings);
+      const start = cluster.start.bind(cluster);
+      cluster.start = (node) => {
+        stalls.stalledMs += 200;
+        return start(node);
+      };
+      return cluster;
+    },
+  });
+  const attempts = Array<Attempt>(5).fill('violation');
+  expect(await runner.run(scripted(attempts))).toMatchObject({ outcome: 'failed' });
+});
+
 test('without confirmation, one attempt is final', async () => {
   await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
   const run = (attempt: Attempt) => runner.run(scripted([attempt]), { confirms: false });

@@ -11,6 +11,7 @@ import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
 import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
 import { runCase, type RepeatOptions } from './run-case.ts';
+import { CrashCaseRun, type CrashOptions } from './run-crash-case.ts';
 import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
 
 /** Where the node under test runs: a `NodeLauncher`, or the simulator. */
@@ -18,7 +19,7 @@ export interface TestTarget extends Pick<HarnessOptions, 'labSyncsWrites' | 'sta
   readonly open: OpenCluster;
 }
 
-export interface RunOptions extends RepeatOptions {
+export interface RunOptions extends RepeatOptions, CrashOptions {
   /** Aborts the test case. Its result is then inconclusive. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -68,7 +69,7 @@ export class TestRunner implements AsyncDisposable {
   #runWith<Rule extends CheckName>(
     testCase: TestCase<Rule>,
     { profile, habits, signal }: Pick<HarnessOptions, 'profile' | 'habits' | 'signal'>,
-    repeat: RepeatOptions,
+    repeat: RepeatOptions & CrashOptions,
   ): Promise<TestResult<Rule>> {
     const needsOwnSnapshot = profile.commands.hasOwnEntries && needsSnapshot(testCase);
     const snapshotEntries = needsOwnSnapshot ? earlySnapshotEntries : defaultHarnessSettings.snapshotEntries;
@@ -77,7 +78,12 @@ export class TestRunner implements AsyncDisposable {
     return this.#clusters.use(settings, async (cluster) => {
       const own = needsOwnSnapshot ? await this.profiles.inCluster(cluster, settings) : undefined;
       const options = { cluster, settings, profile: own ?? profile, habits, labSyncsWrites, stalls, signal };
-      return runCase(testCase, options, repeat).catch((error: unknown) => {
+      const { crashPlan } = testCase;
+      const running =
+        crashPlan === undefined
+          ? runCase(testCase, options, repeat)
+          : new CrashCaseRun(testCase, crashPlan, options, repeat).result();
+      return running.catch((error: unknown) => {
         if (signal?.aborted !== true) throw error;
         return interruptedResult(testCase);
       });

@@ -1,5 +1,5 @@
 /** Lists the scenarios that may reproduce a failed run, in the order in which they are tried. */
-import { allCases } from '../cases/all-cases.ts';
+import { casesWithoutCrashPoints } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { harnessNodes } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -30,7 +30,8 @@ const earlyCasesMax = 50;
  * no shrinking.
  */
 export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] {
-  const cases = allCases.filter(
+  // Crash-point test cases are too slow for a search that replays each candidate many times.
+  const cases = casesWithoutCrashPoints.filter(
     ({ isAdvice, needs = [] }) => isAdvice !== true && needs.every((need) => run.facts.features.has(need)),
   );
   const casesAbout = (violation: CheckName): readonly TestCase[] =>
@@ -47,12 +48,15 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
   const late =
     main.length + secondary.length === 0 ? cases : [...secondary.slice(earlyCasesMax), ...unrelated];
   return [
-    main.map(scenarioOfCase),
-    secondary.slice(0, earlyCasesMax).map(scenarioOfCase),
+    scenariosOf(main),
+    scenariosOf(secondary.slice(0, earlyCasesMax)),
     stepCandidatesOf(run),
-    late.map(scenarioOfCase),
+    scenariosOf(late),
   ];
 }
+
+const scenariosOf = (cases: readonly TestCase[]): Scenario[] =>
+  cases.map((testCase) => scenarioOfCase(testCase));
 
 /**
  * Interleaves the lists, so that one long list does not delay the others: [a1, a2], [b1] gives a1, b1, a2.

@@ -4,7 +4,7 @@ import { testCaseOf } from '../reproducer/replay.ts';
 import { failIfRequired } from '../runner/run-case.ts';
 import type { TestRunner } from '../runner/test-runner.ts';
 import { stepsCase, supplyFor } from '../steps/steps-case.ts';
-import { isHandwritten, type Scenario } from '../steps/steps.ts';
+import { crashPointOf, isHandwritten, type Scenario } from '../steps/steps.ts';
 import type { SearchOptions } from './search.ts';
 import { throttled } from './throttle.ts';
 
@@ -37,7 +37,7 @@ export function replayWith(
   const attempt: SearchOptions['replay'] = async (scenario, signal, purpose) => {
     // Turn off the runner's own repetitions. The search confirms its final result itself, and `throttled`
     // repeats any replay that was inconclusive because of overload.
-    const once = { signal, confirms: false, isProvisional: true };
+    const once = { signal, confirms: false, isProvisional: true, crashPoint: crashPointOf(scenario) };
     // For a handwritten test case, the runner normally reports a crash as a violation of that case's Raft
     // rule. The search may be looking for a crash, so `otherChecks` makes the runner report it as a crash.
     if (isHandwritten(scenario))

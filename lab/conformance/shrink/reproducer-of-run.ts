@@ -1,6 +1,5 @@
 /** Searches briefly for a reproducer, right after a run has failed. */
 import type { Judgement } from '../../check/verdict.ts';
-import { headline } from '../../results/report/headline.ts';
 import type { ReproducerInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { replayCommand } from '../../support/lab-command.ts';
@@ -29,7 +28,7 @@ interface ReproducerOfRunOptions {
   /** Aborting this signal stops the search. If the signal is already aborted, the search does not start. */
   readonly signal: AbortSignal;
   /** Prints progress. */
-  readonly logLine: (line: string) => void;
+  readonly logLine: (line: string, kind?: 'progress') => void;
   /** Receives the message if the search fails with an error. Default: `logLine`. */
   readonly onError?: (message: string) => void;
 }
@@ -46,14 +45,16 @@ export async function reproducerOfRun(
   if (signal.aborted) return undefined;
   const run = failedRun(judgement);
   if (typeof run === 'string') return undefined;
-  logLine(`FAIL ${headline(judgement).en}`);
   logLine(
-    `Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
+    `The run failed. Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
+    'progress',
   );
   try {
     const shrunk = await shrinkRun(run, node, { record, signal, timeLimitMs });
     if ('reason' in shrunk) {
-      logLine(describeNoReproducer(shrunk));
+      const [reason = '', ...details] = describeNoReproducer(shrunk).split('\n');
+      logLine(reason);
+      if (details.length > 0) logLine(details.join('\n'), 'progress');
       return undefined;
     }
     const { reproducer } = shrunk;

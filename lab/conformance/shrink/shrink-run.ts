@@ -1,6 +1,7 @@
 /** Searches for a scenario that reproduces a failure, by trying scenarios against a real node. */
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
+import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
@@ -105,7 +106,12 @@ export async function shrinkCandidates(
  * Creates a reproducer from a failed handwritten test case. The reproducer simply refers to the test case by
  * name. This function does not replay the reproducer to check that it fails again.
  */
-export function reproducerOfCase(name: string, seen: string, node: NodeRecord | undefined): Reproducer {
+export function reproducerOfCase(
+  name: string,
+  seen: string,
+  node: NodeRecord | undefined,
+  crashPoint?: CrashPoint,
+): Reproducer {
   const testCase = caseNamed(name);
-  return createReproducer({ ...scenarioOfCase(testCase), mistake: testCase.rule, seen, node });
+  return createReproducer({ ...scenarioOfCase(testCase, crashPoint), mistake: testCase.rule, seen, node });
 }

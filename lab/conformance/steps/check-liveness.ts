@@ -4,7 +4,7 @@
  */
 import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { isAppend, isCampaign, logEndIn } from '../harness/calls.ts';
+import { isAppend, isCampaign, isPreVote, logEndIn } from '../harness/calls.ts';
 import { unsupported } from '../harness/members.ts';
 import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
@@ -52,12 +52,7 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
   await elections.connect({ to: [...peers.others], open: true });
   if (peers.leader !== undefined) return;
   const since = harness.peers.received.length;
-  const isExcused = async (): Promise<boolean> => {
-    const request = harness.peers.rpcsSince(since).findLast(isCampaign);
-    const isAhead = (peer: NodeId): boolean =>
-      request !== undefined && !isUpToDate(logEndIn(request), harness.peers.follower(peer).log.last);
-    return peers.others.some(isAhead) || isLeaving(harness);
-  };
+  const isExcused = async (): Promise<boolean> => campaignsWithOlderLog(peers, since) || isLeaving(harness);
   if (await isExcused()) return;
   elections.isUnrestricted = true;
   elections.isLeading = await checkServing(executor, isExcused);
@@ -72,6 +67,13 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
     );
     return String(voters.toSorted()) === String((await votersOf(harness)).toSorted());
   });
+}
+
+/** Returns whether a peer has a newer log than the node's last vote request among the RPCs after `since`. */
+function campaignsWithOlderLog({ harness, others }: CorrectPeers, since: number): boolean {
+  const request = harness.peers.rpcsSince(since).findLast(isCampaign);
+  if (request === undefined) return false;
+  return others.some((peer) => !isUpToDate(logEndIn(request), harness.peers.follower(peer).log.last));
 }
 
 /**
@@ -118,8 +120,9 @@ async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promi
   const entry = `entry ${peers.leader?.lastIndex ?? harness.peers.latestLog.last.index}`;
   const { rejectedCatchUps } = peers;
   const isReplicated = async (): Promise<boolean> => {
+    stepDownIfOutdated(peers);
     if (peers.leader === undefined) await electAnyone(peers);
-    // If no peer can be elected, the node has the newest log and there is nothing to replicate.
+    // No peer can be elected if the node has the newest log, or if it refuses a deciding vote.
     if (peers.leader === undefined) return true;
     if (!peers.leader.isReplicated) await peers.append([], 'all');
     return peers.replicator?.leader.isReplicated === true;
@@ -135,10 +138,14 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   const { harness, peers, elections, clients } = executor;
   const joint = executor.hasChangedMembers ? await checkLatestConfiguration(executor) : undefined;
   if (await isLeaving(harness)) return;
+  const wasLed = peers.leader !== undefined;
+  const since = harness.peers.received.length;
   await mustSucceed(harness, 'voters-campaign', 'an election win', async () => {
     // The node may still be leader, if it ignored the most recent vote request from a peer.
     if (peers.leader === undefined && (await sendsHeartbeats(harness))) return true;
     await elections.runElection({ by: [...peers.others] });
+    if (!elections.isLeading && !wasLed && campaignsWithOlderLog(peers, since))
+      throw new Inconclusive('a peer brings the log of n1 up to date', 'no peer could win an election');
     return elections.isLeading;
   });
   elections.isUnrestricted = true;
@@ -215,6 +222,17 @@ async function electAnyone(peers: CorrectPeers): Promise<void> {
   if (peer === undefined) return;
   await peers.requestVote({ do: 'ask', peer });
   await peers.electPeer(peer);
+}
+
+/**
+ * Makes the fake leader step down if the node has sent an RPC of a later term, even one that the lab dropped. A
+ * node may ignore an outdated leader, which then learns of the later term only from the node's own requests.
+ */
+function stepDownIfOutdated(peers: CorrectPeers): void {
+  const { leader, harness } = peers;
+  if (leader === undefined) return;
+  const later = harness.peers.rpcsSince(0).findLast((call) => !isPreVote(call) && call.term > leader.term);
+  if (later !== undefined) peers.stepDown(leader, later.term);
 }
 
 function hasLatestLog({ peers }: Harness, peer: NodeId): boolean {

@@ -186,6 +186,8 @@ export class CorrectPeers {
       : which === 'same'
         ? this.#electionTerm
         : this.#electionTerm - 1;
+    // There is no election before that of term 1.
+    if (term === 0) return;
     const isFree = candidate.vote === null || candidate.vote === peer;
     if (term < candidate.term || (term === candidate.term && !isFree) || !this.isVoter(peer)) return;
     if (which !== 'old') {
@@ -199,7 +201,8 @@ export class CorrectPeers {
       urgentVoteRequest(this.harness, term, candidate.log.last),
       voteMs + this.harness.paceMs,
     );
-    if (response?.voteGranted === true && response.term === term) {
+    // A vote counts for the term of the request, even if the response has the node's previous term.
+    if (response?.voteGranted === true && response.term <= term) {
       this.#votesOfNode.set(term, peer);
       this.disk.onVote(peer, term);
     }

@@ -1,10 +1,11 @@
 /**
- * The steps of a reproducer (docs/reproducer-format.md). A step describes an input to one node. Steps contain
+ * The steps of a reproducer (docs/reproducers.md). A step describes an input to one node. Steps contain
  * no terms, indices, commands or times, so they work with any implementation. `step-executor.ts` executes the
  * steps.
  */
 import * as z from 'zod';
 import type { Feature } from '../../formats/history/features.ts';
+import type { CrashPoint } from '../harness/crash-plan.ts';
 
 /** The node under test is n1. All other nodes are fake peers. */
 const peer = z.string().regex(/^n[2-9]$/, 'a peer is n2, n3, …');
@@ -21,6 +22,8 @@ const holders = z.enum(['all', 'most', 'one', 'none']);
 const yes = z.literal(true).optional();
 /** If true, the next step starts without waiting for this one to complete. */
 const open = yes;
+
+export const crashPointSchema = z.strictObject({ fault: z.int().min(0).optional(), state: z.int().min(0) });
 
 export const stepSchema = z.discriminatedUnion('do', [
   /** The peers start with a snapshot, while the node's log is empty. Allowed only as the first step. */
@@ -128,8 +131,11 @@ export const stepSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('snapshot') }),
   /** The fake leader sends its snapshot, whether or not the node needs it. */
   z.strictObject({ do: z.literal('install') }),
-  /** Runs the named test case of `raft-lab rules`. Allowed only as the sole step. */
-  z.strictObject({ do: z.literal('question'), name: z.string() }),
+  /**
+   * Runs the named test case of `raft-lab rules`. Allowed only as the sole step. A crash-point test case starts
+   * at `crashPoint`.
+   */
+  z.strictObject({ do: z.literal('question'), name: z.string(), crashPoint: crashPointSchema.optional() }),
 ]);
 
 export type Step = z.infer<typeof stepSchema>;
@@ -147,6 +153,10 @@ export interface Scenario {
 /** Returns whether the scenario names a handwritten test case, instead of listing steps. */
 export function isHandwritten({ steps }: Scenario): boolean {
   return steps[0]?.do === 'question';
+}
+
+export function crashPointOf({ steps: [first] }: Scenario): CrashPoint | undefined {
+  return first?.do === 'question' ? first.crashPoint : undefined;
 }
 
 const needs: Partial<Record<Step['do'], Feature>> = {

@@ -15,7 +15,8 @@ Each command-line argument enables one more behaviour that Raft allows:
 - `takes-one-entry`: it accepts only one entry of each append, and reports that in `matchIndex`.
 - `votes-in-the-old-term`: a vote response carries the term that the node had before the request.
 - `commits-to-its-end`: a follower commits up to the end of its log. This is safe because, as leader, the node never
-  sends a commit index beyond the entries of the same request.
+  sends a commit index beyond the entries of the same request. It is safe only if the follower has accepted all of
+  those entries, because its log may otherwise still have entries that they replace.
 
 "Thesis" is Ongaro's "Consensus: Bridging Theory and Practice".
 """
@@ -385,7 +386,8 @@ class Node:
         if new:
             assert new[0] > self.commit, "a committed entry is never replaced"
             self.remember({"after": new[0] - 1, "entries": entries[new[0] - before - 1 :]})
-        self.learn_commit(min(request["leaderCommit"], self.last if "commits-to-its-end" in VARIANTS else end))
+        trusts_commit = "commits-to-its-end" in VARIANTS and len(entries) == len(request["entries"])
+        self.learn_commit(min(request["leaderCommit"], self.last if trusts_commit else end))
         return {"success": True, "matchIndex": end}
 
     def install(self, request):

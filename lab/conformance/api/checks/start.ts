@@ -8,7 +8,7 @@ export const nodesStart: Check = {
   name: 'starts',
   says: 'GET /status returns 200 within 10 s of a node’s start, whether or not its peers are up.',
   section: 'readiness',
-  hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you connect to peers, and listen on all interfaces if the host is 0.0.0.0. The node’s output is below.',
+  hint: 'Serve HTTP on RAFT_LISTEN_CLIENT before you connect to peers, and listen on all interfaces if the host is 0.0.0.0.',
   runsWithNodesDown: true,
   run: (nodes) => {
     for (const [node, start] of nodes.starts) {

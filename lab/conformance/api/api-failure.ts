@@ -1,0 +1,51 @@
+/** Describes failed checks of the API for the terminal. */
+import { crashLines } from '../../results/report/crash-lines.ts';
+import {
+  countBySection,
+  numberedSteps,
+  untestedRow,
+  type FailureScreen,
+} from '../../results/report/failure-screen.ts';
+import { failureOf } from './failure.ts';
+import type { CheckFinding } from './finding.ts';
+
+/**
+ * Explains the first failed check, which often causes the later ones. Returns undefined if none failed.
+ * @param command the command that runs the checks again
+ */
+export function apiFailure(findings: readonly CheckFinding[], command: string): FailureScreen | undefined {
+  const [first, ...others] = findings.filter((finding) => finding.outcome === 'fail');
+  if (first === undefined) return undefined;
+  const { link, expected, seen, calls, hint } = failureOf(first);
+  const skipped = findings
+    .filter((finding) => finding.outcome === 'not-tried')
+    .map(({ check: name, cause, reason }) => ({
+      name,
+      reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
+    }));
+  return {
+    headline: `${first.check}: ${seen}`,
+    steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
+    output: crashLines(first.output ?? ''),
+    facts: Object.entries({ expected, rule: first.says, hint }),
+    others: others.map(({ check, seen: what }) => `${check}: ${what}`),
+    counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
+    links: [
+      ['replay', command],
+      ['contract', link],
+    ],
+  };
+}
+
+/** Counts the passed checks by their section of the contract. */
+export function countPassed(findings: readonly CheckFinding[]): string {
+  const ran = findings.filter(({ outcome }) => outcome !== 'not-tried');
+  const sections = Map.groupBy(ran, ({ link }) => link.replace(/.*#/, ''));
+  return countBySection(
+    [...sections].map(([name, own]) => ({
+      name,
+      passed: own.filter(({ outcome }) => outcome === 'pass').length,
+      total: own.length,
+    })),
+  );
+}

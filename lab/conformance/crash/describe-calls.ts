@@ -1,0 +1,121 @@
+/** Describes the file operations that led to a crash state, and says which of them were lost. */
+import type { Change, Injection, Operation } from '../../cluster/disks/record/operation.ts';
+import type { Crash } from './choose-crashes.ts';
+import type { RecordedRun } from './record-run.ts';
+
+interface Line {
+  readonly text: string;
+  /** Whether the line tells of a loss, a fault, or what makes a loss matter. */
+  readonly isCause: boolean;
+}
+
+/** How many lines are shown before the power cut, and around each of the first and last causes. */
+const [lastLinesShown, contextLines, causesShown] = [5, 1, 2];
+
+export function describeCalls(
+  { record, moments }: Pick<RecordedRun, 'record' | 'moments'>,
+  crash: Omit<Crash, 'directory'>,
+): string[] {
+  const done = mergeWrites(
+    record.operations.filter(({ index }) => index < crash.point),
+    crash,
+  );
+  const grants = moments.filter(({ messageCount }) => messageCount <= crash.moment.messageCount);
+  const timeline = [
+    ...done.map((run) => ({ at: run.last.index, ...describeRun(run, crash, record.operations) })),
+    ...grants.flatMap(({ grant, position }) =>
+      grant === undefined ? [] : { at: position - 1, text: `n1 ${grant.says}`, isCause: false },
+    ),
+  ].toSorted((a, b) => a.at - b.at);
+  const lines = timeline.filter(({ text, isCause }, at) => isCause || text !== timeline[at - 1]?.text);
+  return [...excerptOf(lines), 'the power fails'];
+}
+
+/** An operation, or consecutive writes to one file that are all lost or all kept. */
+interface Run {
+  readonly last: Operation;
+  readonly bytes: number;
+}
+
+function mergeWrites(operations: readonly Operation[], { lost, torn }: Omit<Crash, 'directory'>): Run[] {
+  const runs: Run[] = [];
+  for (const last of operations) {
+    const previous = runs.at(-1);
+    const continues =
+      last.kind === 'write' &&
+      last !== torn?.write &&
+      previous?.last.kind === 'write' &&
+      previous.last.file === last.file &&
+      lost.includes(previous.last) === lost.includes(last);
+    const earlierBytes = continues ? (runs.pop()?.bytes ?? 0) : 0;
+    runs.push({ last, bytes: earlierBytes + (last.kind === 'write' ? last.bytes.length : 0) });
+  }
+  return runs;
+}
+
+function describeRun(run: Run, { lost, torn }: Omit<Crash, 'directory'>, all: readonly Operation[]): Line {
+  const { last } = run;
+  const text = describeOperation(run);
+  const change = lost.find((candidate) => candidate === last);
+  if (change !== undefined) return { text: `LOST: ${text}; ${whyLost(change, all)}`, isCause: true };
+  if (last !== torn?.write) return { text, isCause: last.kind === 'injection' || isRevived(last, lost) };
+  const remains = torn.hasZeros
+    ? 'the file grew, but holds zeros there'
+    : `only the first ${torn.keptBytes} reached the disk`;
+  return { text: `TORN: ${text}; ${remains}`, isCause: true };
+}
+
+/** Whether this writes to a file that has been replaced or removed, and that may be back after the power cut. */
+function isRevived({ kind, path }: Operation, lost: readonly Change[]): boolean {
+  return (
+    kind === 'write' &&
+    path.endsWith(' (deleted)') &&
+    lost.some((change) => change.kind === 'rename' || change.kind === 'remove')
+  );
+}
+
+function whyLost({ kind, file, index }: Change, all: readonly Operation[]): string {
+  if (kind !== 'write' && kind !== 'truncate') return 'the directory was not flushed';
+  const next = all.find((other) => other.index > index && other.file === file && other.kind !== 'write');
+  const hasFailed = next?.kind === 'injection' && next.call === 'flush' && next.effect === 'fail';
+  return hasFailed ? 'its flush failed, and a later flush does not retry it' : 'the file was not flushed';
+}
+
+function describeOperation({ last: operation, bytes }: Run): string {
+  const path = operation.path === '.' ? 'the data directory' : `\`${operation.path}\``;
+  switch (operation.kind) {
+    case 'create':
+      return `created ${path}`;
+    case 'link':
+      return `linked ${path} to \`${operation.newPath}\``;
+    case 'rename':
+      return `renamed ${path} to \`${operation.newPath}\``;
+    case 'remove':
+      return `removed ${path}`;
+    case 'truncate':
+      return `set the length of ${path} to ${operation.length}`;
+    case 'write':
+      return `wrote ${bytes} ${bytes === 1 ? 'byte' : 'bytes'} to ${path}`;
+    case 'flush':
+      return `flushed ${path} (${operation.call})`;
+    case 'injection':
+      return `FAULT: ${describeInjection(operation, path)}`;
+  }
+}
+
+function describeInjection({ call, effect }: Injection, path: string): string {
+  if (effect === 'block') return `n1 was killed before it had flushed ${path}, and restarted`;
+  if (effect === 'shorten') return `the next write to ${path} stored only half of its bytes`;
+  if (effect === 'shorten-then-fail')
+    return `the next write to ${path} stored half of its bytes, and the write after it failed (ENOSPC)`;
+  return call === 'write' ? `a write to ${path} failed (ENOSPC)` : `a flush of ${path} failed (EIO)`;
+}
+
+function excerptOf(lines: readonly Line[]): string[] {
+  const causes = lines.flatMap(({ isCause }, at) => (isCause ? at : []));
+  const shownCauses = [...causes.slice(0, causesShown), ...causes.slice(-causesShown)];
+  const isShown = (at: number): boolean =>
+    at >= lines.length - lastLinesShown || shownCauses.some((cause) => Math.abs(cause - at) <= contextLines);
+  const first = lines.findIndex((_, at) => isShown(at));
+  return lines.flatMap(({ text }, at) => (isShown(at) ? text : at > first && isShown(at - 1) ? '…' : []));
+}

@@ -1,0 +1,21 @@
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Recording } from '../../cluster/disks/recording.ts';
+import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { Skipped } from '../harness/outcome.ts';
+import { realNode } from '../harness/settings.ts';
+
+/** @throws Skipped if the cluster does not record the node's file operations */
+export function recordingOf(cluster: Cluster): Recording {
+  const recording = cluster.recording?.(realNode);
+  if (recording !== undefined) return recording;
+  if (cluster.steadyPower !== undefined)
+    throw new Skipped('disk-faults', withoutDiskFaults(cluster.steadyPower));
+  const where = { sim: 'in the simulator', docker: 'in these containers', process: 'on loop devices' }[
+    cluster.kind
+  ];
+  throw new Skipped('disk-faults', {
+    reason: `the lab cannot record the node’s file operations ${where}`,
+    remedy:
+      'Run the node as a process on Linux (--cluster process), with a C compiler and without RAFT_LAB_DISKS=loop.',
+  });
+}

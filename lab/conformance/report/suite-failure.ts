@@ -1,0 +1,105 @@
+/** Describes failed conformance tests for the terminal. */
+import type { Comparison } from '../../check/expected/expected-failures.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { comparisonRows } from '../../results/report/comparison.ts';
+import { crashLines } from '../../results/report/crash-lines.ts';
+import {
+  countBySection,
+  untestedRow,
+  type FailureScreen,
+  type Row,
+} from '../../results/report/failure-screen.ts';
+import { describeInconclusive } from '../harness/outcome.ts';
+import { newFindings } from '../runner/expected-results.ts';
+import type { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { skippedCases } from '../runner/skipped-cases.ts';
+import type { FuzzSummary } from '../runner/suite-result.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { describeFinding, describeFuzzFailure, fuzzCaseName, ruleRow } from './describe-failure.ts';
+import { evidenceOf } from './failure-evidence.ts';
+import { groupBySection } from './sections.ts';
+
+export interface SuiteOutcome {
+  readonly results: readonly TestResult[];
+  /** The command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'". */
+  readonly command: string;
+  /** The path of `rules.html`, if it was written. */
+  readonly report?: string | undefined;
+  readonly fuzz?: FuzzSummary | undefined;
+  readonly comparison?: Comparison | undefined;
+  /** The commands that replay saved reproducers, by the name of the test case or `fuzzCaseName`. */
+  readonly replays?: ReadonlyMap<string, string> | undefined;
+}
+
+/** Explains the first finding, and gives each further one a line. Returns undefined if there is no new failure. */
+export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
+  const { results, command, report, fuzz, comparison, replays } = outcome;
+  const [failure, ...others] = [
+    ...newFindings(results, comparison).map((finding) => describeFinding(finding, 2)),
+    ...(fuzz?.failure === undefined ? [] : [describeFuzzFailure(fuzz.failure)]),
+  ];
+  if (failure === undefined) return undefined;
+  const { name, title, headline, rows } = failure;
+  const labelled = (...labels: string[]): Row[] =>
+    labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
+  const selection = name === fuzzCaseName ? `--fuzz 30s --seed ${fuzz?.failure?.seed}` : `--only ${name}`;
+  const hints = results.filter((result) => result.outcome === 'failed' && result.testCase.isAdvice === true);
+  return {
+    headline,
+    ...evidenceOf(failure),
+    facts: [...labelled('expected'), ruleRow(title), ...labelled('test', 'warning')],
+    others: others.map((other) => `${other.name}: ${other.headline}`),
+    counts: [...countRows(results), ['fuzzing', fuzz === undefined ? '' : countScenarios(fuzz)]],
+    notes: [
+      ...labelled('also'),
+      ...comparisonRows(comparison),
+      ...hints.map(({ testCase }): Row => ['hint', `${testCase.name}: ${testCase.says}`]),
+      ...labelled('similar'),
+    ],
+    links: [
+      ['replay', replays?.get(name) ?? `${command} ${selection}`],
+      ...(report === undefined ? [] : [['report', report] as const]),
+    ],
+  };
+}
+
+function countRows(results: readonly TestResult[]): Row[] {
+  const inconclusive = results
+    .filter((result) => result.outcome === 'inconclusive')
+    .map((result) => ({ name: result.testCase.name, reason: describeInconclusive(result) }));
+  // `skippedCases` ends with the test cases that this machine cannot run, which the user must not overlook.
+  const skipped = skippedCases(results)
+    .toReversed()
+    .flatMap(({ names, skipped: { reason } }) => names.map((name) => ({ name, reason })));
+  return [
+    ['passed', countPassed(results)],
+    untestedRow('inconclusive', inconclusive),
+    untestedRow('skipped', skipped),
+  ];
+}
+
+export function countScenarios({ passed, inconclusive }: FuzzSummary): string {
+  return `${passed} ${passed === 1 ? 'scenario' : 'scenarios'} passed, ${inconclusive.length} inconclusive`;
+}
+
+export function countPassed(results: readonly TestResult[]): string {
+  return countBySection(
+    groupBySection(results.filter(({ outcome }) => outcome !== 'skipped')).map(({ name, results: own }) => ({
+      name,
+      passed: own.filter(({ outcome }) => outcome === 'passed').length,
+      total: own.length,
+    })),
+  );
+}
+
+/** Explains why no test case can run against the node. */
+export function notTestableScreen({ message, cause, transcript }: NodeNotTestable): FailureScreen {
+  const [headline = ''] = message.split('\n');
+  return {
+    verdict: 'undecided',
+    headline,
+    ...evidenceOf({ transcript }),
+    ...(cause instanceof NodeStartError && { output: crashLines(cause.output) }),
+    links: [],
+  };
+}

@@ -1,0 +1,52 @@
+/** Formats the messages and events of a test case as text. */
+import type { ScreenStep } from '../../results/report/failure-screen.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
+
+const linesShownDefault = 14;
+const timeWidth = 9;
+const msPerSecond = 1_000;
+
+interface Line extends Omit<TranscriptEntry, 'from' | 'to'> {
+  readonly from: Set<string>;
+  readonly to: Set<string>;
+}
+
+/** Identical messages to or from several nodes are merged into one line if they are less than this far apart. */
+const mergeWindowMs = 2;
+
+/** Returns one step for each message or event. */
+export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
+  const lines: Line[] = [];
+  for (const entry of transcript) {
+    const { from, to, kind, says: text, atMs } = entry;
+    // Merge only into lines after the receiver's last message, so that a response never appears before its
+    // request.
+    const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
+    const similar = lines.slice(since).findLast((line) => line.says === text && line.kind === kind);
+    const isClose = similar !== undefined && atMs - similar.atMs < mergeWindowMs;
+    if (isClose && (similar.from.has(from) || similar.to.has(to))) {
+      similar.from.add(from);
+      similar.to.add(to);
+    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
+  }
+  return lines.map(({ from, to, kind, says: text, atMs, isLost }) => ({
+    label: `${(atMs / msPerSecond).toFixed(3)} s`,
+    text:
+      kind === 'event'
+        ? text
+        : `${[...from].join(', ')} → ${[...to].join(', ')}  ${text}${isLost === true ? ' (lost)' : ''}`,
+  }));
+}
+
+/** Formats the end of a transcript, with one line per message or event. */
+export function renderTranscript(
+  transcript: readonly TranscriptEntry[],
+  linesShown = linesShownDefault,
+): readonly string[] {
+  const steps = transcriptSteps(transcript);
+  const omitted = steps.length - linesShown;
+  return [
+    ...(omitted > 0 ? [`${''.padEnd(timeWidth)}  … ${omitted} earlier lines`] : []),
+    ...steps.slice(-linesShown).map(({ label, text }) => `${label.padStart(timeWidth)}  ${text}`),
+  ];
+}

@@ -1,0 +1,33 @@
+/** Nodes whose file operations the recorder cannot follow. */
+import { expect, test } from '@jest/globals';
+import { chooseCluster } from '../../cluster/choose-cluster.ts';
+import { referenceCommand, referenceNodeDirectory } from '../../cluster/reference-node.ts';
+import { hasLoopDevices } from '../../cluster/testdata/loop-devices.ts';
+import { selectDisks } from '../../cluster/testdata/select-disks.ts';
+import { selectCases } from '../cases/all-cases.ts';
+import { testNode } from './test-node.ts';
+import type { TestResult } from './test-result.ts';
+
+/** Runs a test case with a power cut on the reference node or a mutant, which starts after a shell script. */
+async function resultsAfter(script: string, mutant?: string): Promise<TestResult[]> {
+  const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant);
+  const cmd = ['sh', '-c', `${script}\nexec "$@"`, 'sh', ...argv] as const;
+  const node = await chooseCluster({ cluster: 'process', cmd }, () => undefined);
+  const results: TestResult[] = [];
+  for await (const result of testNode({ ...node, env: {} }, { cases: selectCases('log-survives-restart') }))
+    results.push(result);
+  return results;
+}
+
+(hasLoopDevices() ? test : test.skip)('root repeats the test case on a loop device', async () => {
+  const movesFileIn = 'touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA"';
+  expect(await resultsAfter(movesFileIn, 'never-flushes')).toMatchObject([{ outcome: 'failed' }]);
+});
+
+test('a correct node is not accused if its recorder is killed', async () => {
+  using _disks = selectDisks('recorder');
+  // The script kills its own tracer as soon as the node's first entries have been written.
+  const killsRecorder = `tracer=$(grep TracerPid /proc/$$/status | tr -dc 0-9)
+    [ "$tracer" = 0 ] || (until [ -n "$(find "$RAFT_DATA" -name '*.log' -size +40c)" ]; do sleep 0.01; done; kill -9 "$tracer") &`;
+  expect(await resultsAfter(killsRecorder)).toMatchObject([{ outcome: 'skipped', skipCause: 'disk-faults' }]);
+});
