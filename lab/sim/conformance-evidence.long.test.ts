@@ -14,7 +14,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { needsDiskFaults, type TestCase } from '../conformance/harness/test-case.ts';
-import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
+import { selectCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { withoutRoot } from './testdata/without-root.ts';
@@ -93,8 +93,8 @@ describe('no test case passes for a node that', () => {
     ['serves /status, and sends nothing to its peers', { sends: () => null, rejects: allButStatus }],
     ['refuses everything', { sends: refusal, rejects: allButStatus }],
   ])('%s', async (_, defect) => {
-    const results = await runWithDefect(allCases, defect);
-    expect(results).toHaveLength(allCases.length);
+    const results = await runWithDefect(casesWithoutCrashPoints, defect);
+    expect(results).toHaveLength(casesWithoutCrashPoints.length);
     expect(namesOf(results, 'passed')).toEqual([]);
   });
 });
@@ -143,7 +143,7 @@ test.each<[string, Defect, readonly string[]]>([
     ['hands-over-whole-log', 'hands-over-to-voter'],
   ],
 ])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
-  const cases = allCases.filter(({ name }) => names.includes(name));
+  const cases = casesWithoutCrashPoints.filter(({ name }) => names.includes(name));
   expect(cases).toHaveLength(names.length);
   expect(namesOf(await runWithDefect(cases, defect), 'passed')).toEqual([]);
 });
@@ -159,9 +159,11 @@ test('a node that takes no snapshot passes no test case about its own snapshots'
 });
 
 describe('on a machine without disk faults', () => {
-  const withDisks = allCases.filter(({ cluster }) => cluster?.powerCuts === true);
+  const withDisks = casesWithoutCrashPoints.filter(({ cluster }) => cluster?.powerCuts === true);
   const needing = (labSyncsWrites: boolean): string[] =>
-    allCases.flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : [])).toSorted();
+    casesWithoutCrashPoints
+      .flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : []))
+      .toSorted();
 
   test('a node that never flushes passes no test case that needs one', async () => {
     const results = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });

@@ -5,7 +5,7 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../cluster/peers/peer-simulator.ts';
-import { allCases } from '../conformance/cases/all-cases.ts';
+import { casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { runSuite } from '../conformance/runner/run-suite.ts';
 import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
@@ -17,7 +17,7 @@ const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
  * The minimum number of test cases that must pass. The simulated overload may make a few test cases
  * inconclusive. Without this minimum, this test would succeed even if all of them were inconclusive.
  */
-const passedMin = 0.9 * allCases.length;
+const passedMin = 0.9 * casesWithoutCrashPoints.length;
 
 const busy = {
   ...realConditions,
@@ -68,7 +68,7 @@ test.each(seeds)('a correct node on an overloaded machine fails no test case (se
     },
   });
   const results = [];
-  for await (const result of runSuite(runner, allCases)) results.push(result);
+  for await (const result of runSuite(runner, casesWithoutCrashPoints)) results.push(result);
   const failed = results.filter(({ outcome }) => outcome === 'failed');
   expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
   expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);

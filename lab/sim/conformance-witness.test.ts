@@ -4,10 +4,12 @@
  */
 import { describe, expect, test } from '@jest/globals';
 import { allCases } from '../conformance/cases/all-cases.ts';
+import { ignoreTestEnd } from '../conformance/harness/outcome.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { stepsCase } from '../conformance/steps/steps-case.ts';
 import type { Receivers, Step } from '../conformance/steps/steps.ts';
+import { stallMsMax } from '../formats/plan/plan.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { withVariants } from './changed-node.ts';
 import { runCasesInVirtualTime, simulatedSingleNode } from './conformance.ts';
@@ -104,6 +106,31 @@ describe('a node with its own election timeouts', () => {
     };
     expect([await seenBy(correct), await seenBy()]).toEqual([true, false]);
   });
+});
+
+test('a node with long timeouts is not blamed for what it sends after a disk stall has ended by itself', async () => {
+  const timeoutMs = 2_000;
+  const cases = allCases
+    .filter(({ name }) => ['own-vote-waits-for-disk', 'replaced-entry-waits-for-disk'].includes(name))
+    .map((testCase): typeof testCase => ({
+      ...testCase,
+      cluster: { ...testCase.cluster, electionMs: [timeoutMs / 2, timeoutMs] },
+      run(harness) {
+        const { cluster, client, time } = harness;
+        const stallDisk = cluster.stallDisk.bind(cluster);
+        const operate = client.operate.bind(client);
+        // As on a real disk, the stall ends by itself. As in course code, it also delays /status.
+        cluster.stallDisk = (node) => {
+          const stall = time.wait(stallMsMax).then(() => cluster.resumeDisk(node));
+          stall.catch(ignoreTestEnd);
+          client.operate = (...args) => time.wait(timeoutMs).then(() => operate(...args));
+          return stallDisk(node);
+        };
+        return testCase.run(harness);
+      },
+    }));
+  const results = await runCasesInVirtualTime({ seed: 1, mutant: withVariants(['no-pre-vote']), cases });
+  expect(results.map(({ outcome }) => outcome)).toEqual(['passed', 'passed']);
 });
 
 describe('in a scenario', () => {

@@ -13,16 +13,21 @@ import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
+import type { TestResult } from '../conformance/runner/test-result.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { selectCases, allCases } from '../conformance/cases/all-cases.ts';
+import { selectCases, allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 
-test('the reference node passes every test case', async () => {
+test('the reference node passes every test case, and those with crash points are skipped', async () => {
   const results = await runCasesInVirtualTime({ seed: 1 });
-  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  const hasCrashPoints = ({ testCase }: TestResult): boolean => testCase.crashPlan !== undefined;
+  expect(results.filter((result) => !hasCrashPoints(result) && result.outcome !== 'passed')).toEqual([]);
+  expect(results.filter(hasCrashPoints)).toMatchObject(
+    selectCases('crash-consistency').map(() => ({ outcome: 'skipped', skipCause: 'disk-faults' })),
+  );
   expect(results).toHaveLength(allCases.length);
   expect(exitCodeOf(results)).toBe(0);
 });
@@ -41,7 +46,7 @@ test('a voter that rejects a log equal to its own fails', async () => {
 });
 
 test('a correct node may accept one entry per append and report that in matchIndex', async () => {
-  const takesOne = allCases.map((testCase) => ({
+  const takesOne = casesWithoutCrashPoints.map((testCase) => ({
     ...testCase,
     run(harness: Harness) {
       const send = harness.peers.call.bind(harness.peers);
@@ -190,7 +195,7 @@ test.each([
 });
 
 test('a slow node passes the read index test cases', async () => {
-  const names = allCases.map(({ name }) => name).filter((name) => name.includes('read-index'));
+  const names = casesWithoutCrashPoints.map(({ name }) => name).filter((name) => name.includes('read-index'));
   const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });
@@ -296,4 +301,5 @@ test('test cases are selected by section, rule and name', () => {
   expect(() => selectCases('5.44')).toThrow(
     expect.objectContaining({ code: 'usage', message: expect.stringContaining('"5.44"') }),
   );
+  expect(() => selectCases('leader-defnded')).toThrow(/^(?!.*one-vote).*leader-defended/);
 });

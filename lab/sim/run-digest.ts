@@ -13,7 +13,9 @@ export class RunDigest {
   event(event: WorldEvent, atNs: number): void {
     if (event.kind === 'arrived') {
       this.#number(atNs);
-      this.text(`${event.from}${event.to}${event.message.kind}`);
+      this.#characters(event.from);
+      this.#characters(event.to);
+      this.text(event.message.kind);
     } else if (event.kind === 'applied') this.text(event.hash);
   }
 
@@ -23,7 +25,13 @@ export class RunDigest {
     this.#mix(Math.floor(value / 2 ** 32) | 0);
   }
 
+  /** Mixes in a text, and a mark for its end. */
   text(value: string): void {
+    this.#characters(value);
+    this.#mix(-1);
+  }
+
+  #characters(value: string): void {
     // Equivalent to calling `#mix` per character, but faster. This matters because most of the input is text.
     let low = this.#low;
     let high = this.#high;
@@ -33,7 +41,6 @@ export class RunDigest {
     }
     this.#low = low;
     this.#high = high;
-    this.#mix(-1);
   }
 
   /** Sixteen hexadecimal digits. */

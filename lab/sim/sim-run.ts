@@ -13,6 +13,7 @@ import type { PropertyResult } from '../check/property.ts';
 import type { Counts } from './counters.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { SimCluster } from './world/sim-cluster.ts';
+import type { WorldListener } from './world/world-event.ts';
 import { SimMessageCapture } from './sim-message-capture.ts';
 import { RunDigest } from './run-digest.ts';
 import { generateSimRun, type SimRunOptions } from './sim-plan.ts';
@@ -69,14 +70,15 @@ export async function simulate(
   const digest = new RunDigest();
   cluster.onEvent((event, atNs) => digest.event(event, atNs));
   const traces = new Map<NodeId, TraceEvent[]>();
-  cluster.onEvent((event, timeNs) => {
+  const recordTrace: WorldListener = (event, timeNs) => {
     if (event.kind !== 'trace') return;
     const trace = traces.get(event.node) ?? [];
     traces.set(event.node, trace);
     // A real process would print these trace lines as JSON. Here the objects are passed on without being
     // serialized.
     for (const line of event.lines) trace.push({ line: line as TraceLine, at: trace.length + 1, timeNs });
-  });
+  };
+  if (options.traced === true) cluster.onEvent(recordTrace);
   const capture = new SimMessageCapture();
   if (options.captured === true) cluster.onEvent((event, atNs) => capture.see(event, atNs));
   const stopping = new AbortController();

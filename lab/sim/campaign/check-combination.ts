@@ -9,13 +9,10 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { stepsCase } from '../../conformance/steps/steps-case.ts';
+import { stepsCase, stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import type { ChangedNode } from '../world/world.ts';
 import { withVariants } from '../changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
-
-/** Stands for the sequence of generated steps in a list of test case names. */
-export const generatedSteps = 'steps';
 
 export interface CombinationTask {
   readonly seed: number;
@@ -111,7 +108,7 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
       await using runner = new TestRunner(target);
       for await (const result of runSuite(runner, handwritten)) results.push(result);
     }
-    if (cases.includes(generatedSteps)) {
+    if (cases.includes(stepsCaseName)) {
       await using runner = new TestRunner(target);
       const scenario = await generateScenario(runner, seed, true);
       results.push(await runner.run(stepsCase(scenario, supply), { acceptsInconclusive: true }));
@@ -120,7 +117,7 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
     if (!(error instanceof NodeNotTestable)) throw error;
     // To refuse to test a correct node is an accusation too.
     const testCase =
-      cases.find((name) => results.every((result) => result.testCase.name !== name)) ?? generatedSteps;
+      cases.find((name) => results.every((result) => result.testCase.name !== name)) ?? stepsCaseName;
     return [
       ...results.map(summarize),
       { testCase, outcome: 'failed', rule: 'not-testable', seen: error.message },

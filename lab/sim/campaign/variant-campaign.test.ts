@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { allCases } from '../../conformance/cases/all-cases.ts';
+import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
+import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { withVariants } from '../changed-node.ts';
-import { checkCombination, generatedSteps } from './check-combination.ts';
+import { checkCombination } from './check-combination.ts';
 import { casesOf, runVariantCampaign } from './variant-campaign.ts';
 import { addResult, describeAccusation, emptyTally, exitCodeOfTally } from './variant-tally.ts';
 
@@ -56,11 +57,11 @@ test('a campaign is inconclusive if it was interrupted, or checked nothing on a 
 
 test('consecutive samples cover every test case, and each includes the generated steps', () => {
   const sample = 50;
-  const samples = Array.from({ length: Math.ceil(allCases.length / sample) }, (_, at) =>
+  const samples = Array.from({ length: Math.ceil(casesWithoutCrashPoints.length / sample) }, (_, at) =>
     casesOf(7 + at, { sample }),
   );
   expect(new Set(samples.flat())).toEqual(new Set(casesOf(7, {})));
-  for (const cases of samples) expect([cases.length, cases.at(-1)]).toEqual([sample + 1, generatedSteps]);
+  for (const cases of samples) expect([cases.length, cases.at(-1)]).toEqual([sample + 1, stepsCaseName]);
 });
 
 test('an unknown test case, or earlier results of other flags, is a usage error', async () => {
@@ -82,4 +83,41 @@ test('an unknown test case, or earlier results of other flags, is a usage error'
   await expect(
     runVariantCampaign(runs, {}, { earlier: emptyTally({ sample: 5 }), keep }),
   ).rejects.toMatchObject({ code: 'usage' });
+});
+
+test.each([
+  {
+    behaviour: 'appends an entry after the committed write',
+    seed: 400171,
+    variants: ['no-op-after-commit', 'resends-unacknowledged', 'replicates-on-heartbeat'],
+    testCase: 'read-index-covers-later-commits',
+  },
+  {
+    behaviour: 'grants a deciding vote with its previous term',
+    seed: 401979,
+    variants: ['votes-in-previous-term'],
+    testCase: stepsCaseName,
+  },
+  {
+    behaviour: 'has started an election, and ignores the leader of an older term',
+    seed: 521791,
+    variants: ['no-pre-vote', 'no-leader-stickiness', 'ignores-older-terms'],
+    testCase: stepsCaseName,
+  },
+  {
+    behaviour: 'campaigns in term 1 just before a step asks for a vote in the term before',
+    seed: 541832,
+    variants: ['no-no-op', 'truncates-when-refusing', 'keeps-trailing-entries'],
+    testCase: stepsCaseName,
+  },
+])('a node that $behaviour passes', async ({ seed, variants, testCase }) => {
+  const { outcomes } = await checkCombination({ seed, variants, cases: [testCase], known: [] });
+  expect(outcomes).toEqual([[testCase, 'passed']]);
+});
+
+test('a node that has a newer log than the candidate may refuse its vote in silence', async () => {
+  const variants = ['tight-timeouts', 'no-pre-vote', 'repeats-vote-requests', 'refuses-votes-silently'];
+  const testCase = 'refusal-leaves-vote-free';
+  const { outcomes } = await checkCombination({ seed: 3, variants, cases: [testCase], known: [] });
+  expect(outcomes).toEqual([[testCase, 'inconclusive']]);
 });

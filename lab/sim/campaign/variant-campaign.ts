@@ -1,9 +1,10 @@
 /** Runs the conformance tests against many random combinations of variants (`docs/variants.md`). */
-import { allCases } from '../../conformance/cases/all-cases.ts';
+import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
+import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
 import { usage } from '../../support/lab-error.ts';
 import { similarNames } from '../../support/similar-names.ts';
 import { randomVariants, variantsNamed } from '../../support/variants.ts';
-import { generatedSteps, type CombinationTask } from './check-combination.ts';
+import type { CombinationTask } from './check-combination.ts';
 import {
   addResult,
   describeAccusation,
@@ -24,8 +25,14 @@ export async function runVariantCampaign(
 ): Promise<VariantTally> {
   const { firstSeed, seeds, variant, logLine } = runs;
   const selection = { variant, sample, only };
-  if (only !== undefined && only !== generatedSteps && !allCases.some(({ name }) => name === only))
-    throw usage(`Unknown test case "${only}". Similar names: ${similarNames(only, allCases).join(', ')}.`);
+  if (
+    only !== undefined &&
+    only !== stepsCaseName &&
+    !casesWithoutCrashPoints.some(({ name }) => name === only)
+  )
+    throw usage(
+      `Unknown test case "${only}". Similar names: ${similarNames(only, casesWithoutCrashPoints).join(', ')}.`,
+    );
   const tally = file.earlier ?? emptyTally(selection);
   if (JSON.stringify(tally.selection) !== JSON.stringify(selection))
     throw usage(
@@ -59,8 +66,8 @@ export function casesOf(
   { sample = Infinity, only }: Omit<Selection, 'variant'>,
 ): readonly string[] {
   if (only !== undefined) return [only];
-  const { length } = allCases;
+  const { length } = casesWithoutCrashPoints;
   const first = sample >= length ? 0 : (seed * sample) % length;
-  const sampled = allCases.filter((_, at) => (at - first + length) % length < sample);
-  return [...sampled.map(({ name }) => name), generatedSteps];
+  const sampled = casesWithoutCrashPoints.filter((_, at) => (at - first + length) % length < sample);
+  return [...sampled.map(({ name }) => name), stepsCaseName];
 }

@@ -4,6 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { mutantNamed, mutants, type NamedMutant } from '../../support/mutants.ts';
+import type { CourseSeedResult, CourseTask } from '../course-search/course-seed.ts';
 import type { SimRunOptions } from '../sim-plan.ts';
 import type { CombinationResult, CombinationTask } from './check-combination.ts';
 import type { SeedSummary, SeedTask } from './seed-summary.ts';
@@ -53,12 +54,14 @@ interface FinishedRun extends SeedSummary {
   readonly task: SeedTask;
 }
 
+type PoolOptions = Pick<CampaignOptions, 'workers' | 'signal' | 'nodes' | 'durationMs' | 'rate'>;
+
 export class Workers implements AsyncDisposable {
-  readonly #runs: CampaignOptions;
+  readonly #runs: PoolOptions;
   readonly #workers: readonly Worker[];
 
   /** @param tasksMax the number of tasks to run. The pool starts at most this many threads. */
-  constructor(runs: CampaignOptions, tasksMax = Infinity) {
+  constructor(runs: PoolOptions, tasksMax = Infinity) {
     this.#runs = runs;
     const file = siblingModule(import.meta.url, 'main');
     // When the lab runs from TypeScript source, a worker must load the workspace packages from source too.
@@ -99,6 +102,14 @@ export class Workers implements AsyncDisposable {
     return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
   }
 
+  /** Like `run`, for tasks that simulate a student's code. */
+  simulateCourse(
+    tasks: Iterable<CourseTask>,
+    onResult: (result: CourseSeedResult) => boolean,
+  ): Promise<void> {
+    return this.#distribute(tasks, async (worker, task) => onResult(await oneRun(worker, task)));
+  }
+
   /** Gives each idle worker the next task, until `work` returns true. */
   async #distribute<Task>(
     tasks: Iterable<Task>,
@@ -128,7 +139,10 @@ export function* withConsecutiveSeeds(task: RunRequest, seeds: number): Generato
 
 export const hasFailed = ({ verdict }: SeedSummary): boolean => verdict === 'fail';
 
-async function oneRun<Result>(worker: Worker, task: SeedTask | CombinationTask): Promise<Result> {
+async function oneRun<Result>(
+  worker: Worker,
+  task: SeedTask | CombinationTask | CourseTask,
+): Promise<Result> {
   worker.postMessage(task);
   try {
     const [result] = (await once(worker, 'message')) as [Result];

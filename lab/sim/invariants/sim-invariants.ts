@@ -55,8 +55,13 @@ export class SimInvariants extends ClusterChecker<Entry, Configuration> {
  */
 function hasSameContent({ payload: a }: Entry, { payload: b }: Entry): boolean {
   if (a === b) return true;
-  if (a.kind === 'command' && b.kind === 'command') return String(a.command) === String(b.command);
+  if (a.kind === 'command' && b.kind === 'command') return hasSameBytes(a.command, b.command);
   if (a.kind !== 'configuration' || b.kind !== 'configuration') return a.kind === b.kind;
   const fields = Object.keys(a.configuration) as (keyof Configuration)[];
   return fields.every((field) => String(a.configuration[field]) === String(b.configuration[field]));
+}
+
+function hasSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  for (let at = 0; at < a.length; at += 1) if (a[at] !== b[at]) return false;
+  return a.length === b.length;
 }

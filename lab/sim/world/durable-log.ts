@@ -14,7 +14,8 @@ export class DurableLog {
   /** The entries in the log files. The oldest entries may also be covered by a snapshot. */
   #entries = new TermLog({ index: 0, term: 0 });
   readonly #root: SimDirectory;
-  /** The name of the log file that was read last, and the offset up to which it was read. */
+  /** The log file that was read last, its name, and the offset up to which it was read. */
+  #file: SimFile | undefined;
   #name = '';
   #readTo = 0;
 
@@ -37,7 +38,12 @@ export class DurableLog {
     return index <= this.#base.index || this.#entries.termAt(index) === term;
   }
 
-  /** Reads the records that were flushed since the last call. */
+  /** Reads the new records after a flush of `file`. Only the newest log file can have any. */
+  onFlush(file: SimFile): void {
+    if (file === this.#file) this.#read(file);
+  }
+
+  /** Reads the records that were flushed since the last call, including those in new files. */
   readNewRecords(): void {
     const directory = this.#root.flushedNames.get('log');
     if (!(directory instanceof SimDirectory)) return;
@@ -46,14 +52,14 @@ export class DurableLog {
       if (!(file instanceof SimFile) || !name.endsWith('.log') || name < this.#name) continue;
       if (name !== this.#name) this.#readTo = 0;
       this.#name = name;
-      const bytes = file.flushed(this.#readTo);
-      if (bytes.length > 0) this.#read(name, bytes);
+      this.#file = file;
+      this.#read(file);
     }
   }
 
-  #read(name: string, bytes: Uint8Array): void {
+  #read(file: SimFile): void {
     try {
-      const { records, length } = readRecords(name, bytes);
+      const { records, length } = readRecords(this.#name, file.flushed(this.#readTo));
       this.#readTo += length;
       for (const record of records) this.#follow(record);
     } catch (error) {

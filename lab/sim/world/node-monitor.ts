@@ -17,6 +17,7 @@ import { TurnChecker } from '../invariants/turns/turn-checker.ts';
 import { termOf } from '../invariants/turns/turn.ts';
 import { ShadowLog } from '../invariants/shadow-log.ts';
 import { nsPerMs } from './virtual-time.ts';
+import { WatchedCore, WatchedStateMachine } from './watched.ts';
 import type { World } from './world.ts';
 
 export class NodeMonitor {
@@ -105,53 +106,30 @@ export class NodeMonitor {
       },
     });
     this.#status = core.status;
-    return {
-      get status() {
-        return core.status;
-      },
-      get latestSnapshotIndex() {
-        return core.latestSnapshotIndex;
-      },
-      get snapshotPoint() {
-        return core.snapshotPoint;
-      },
-      step: (input, nowMs) => {
+    return new WatchedCore(core, {
+      beforeStep: (input) => {
         this.#onInput(input);
         checker.onInput(input);
-        core.step(input, nowMs);
       },
-      takeEffects: () => {
-        const effects = core.takeEffects();
+      onEffects: (effects) => {
         const { status } = core;
         this.#onEffects(effects);
         checker.onEffects(effects, status, core.latestSnapshotIndex);
         this.#onStatus(status);
         invariants.beforeApplying(appliedIndex());
-        return effects;
       },
-    };
+    });
   }
 
   #watchRegisters(registers: StateMachine): StateMachine {
-    return {
-      get appliedIndex() {
-        return registers.appliedIndex;
-      },
-      get appliedHash() {
-        return registers.appliedHash;
-      },
-      read: (key) => registers.read(key),
-      snapshot: () => registers.snapshot(),
-      apply: (entry) => {
-        this.#beforeApply(entry, registers.appliedIndex);
-        const applied = registers.apply(entry);
+    return new WatchedStateMachine(registers, {
+      beforeApply: (entry) => this.#beforeApply(entry, registers.appliedIndex),
+      afterApply: (applied) => {
         const key = applied?.command.operation.key;
         if (key !== undefined) this.#world.keys.add(key);
         this.#applied(registers, key === undefined ? [] : [key]);
-        return applied;
       },
-      restore: (bytes) => {
-        registers.restore(bytes);
+      afterRestore: () => {
         const { keys } = this.#world;
         const facts = {
           kind: 'restore',
@@ -161,7 +139,7 @@ export class NodeMonitor {
         this.#world.report(checkAppliedInOrder(this.#node, facts));
         this.#applied(registers, [...keys]);
       },
-    };
+    });
   }
 
   #onInput(input: Input): void {
@@ -181,9 +159,10 @@ export class NodeMonitor {
   #countMessage(message: Message): void {
     const { counts } = this.#world;
     if ((termOf(message) ?? Infinity) < (this.#status?.term ?? 0)) counts.staleMessagesIgnored += 1;
-    if (message.kind === 'vote' && message.pre && !message.granted) counts.preVotesRefused += 1;
-    if (message.kind === 'snapshot-chunk' && message.offset > 0) counts.laterChunks += 1;
-    if (message.kind === 'forward-refused') counts.forwardsRefused += 1;
+    const { kind } = message;
+    if (kind === 'vote' && message.pre && !message.granted) counts.preVotesRefused += 1;
+    if (kind === 'snapshot-chunk' && message.offset > 0) counts.laterChunks += 1;
+    if (kind === 'forward-refused') counts.forwardsRefused += 1;
   }
 
   #onEffects({ append, install, restore, reads, changes }: Effects): void {
@@ -254,11 +233,20 @@ export class NodeMonitor {
   }
 }
 
+/** Compares every field that can change. This runs after every step, and a loop over the fields is much slower. */
 function differs(status: RaftStatus, before: RaftStatus | null): boolean {
-  if (before === null) return true;
-  // This runs after every step, so avoid allocating a list of the fields.
-  for (const field in status) {
-    if (status[field as keyof RaftStatus] !== before[field as keyof RaftStatus]) return true;
-  }
-  return false;
+  return (
+    status.role !== before?.role ||
+    status.term !== before.term ||
+    status.leader !== before.leader ||
+    status.commitIndex !== before.commitIndex ||
+    status.lastLogIndex !== before.lastLogIndex ||
+    status.snapshotIndex !== before.snapshotIndex ||
+    status.voters !== before.voters ||
+    status.outgoing !== before.outgoing ||
+    status.learners !== before.learners ||
+    status.configIndex !== before.configIndex ||
+    status.electionsStarted !== before.electionsStarted ||
+    status.snapshotsInstalled !== before.snapshotsInstalled
+  );
 }

@@ -118,14 +118,16 @@ export class PeerNetwork {
     to: NodeId,
     receiver: Receiver,
     message: Message,
-    options: Pick<Packet, 'bytes' | 'delayMs' | 'overtakes'>,
+    { bytes, delayMs, overtakes }: Pick<Packet, 'bytes' | 'delayMs' | 'overtakes'>,
   ): SendResult {
     const { conditions, counts, emit } = this.#world;
     const id = this.#emitSent(from, to, message);
     const { starts } = receiver;
     const lose = (reason: LossReason): void => emit({ kind: 'lost', id, reason });
     const sent = this.#links.flow(from, to).send({
-      ...options,
+      bytes,
+      delayMs,
+      overtakes,
       due: (atNs) => emit({ kind: 'due', id, atNs }),
       lose: () => lose('link'),
       deliver: () => {

@@ -225,7 +225,7 @@ export class SimDisk {
 
   #flush(file: SimFile): void {
     file.flush();
-    this.#durableLog?.readNewRecords();
+    this.#durableLog?.onFlush(file);
   }
 
   /** Runs `work` after a delay, unless the node crashes first. */

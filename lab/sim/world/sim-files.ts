@@ -9,9 +9,13 @@ const sectorBytes = 512;
 /** Probability that a power cut persists a random subset of the unflushed sectors, instead of a prefix. */
 const scatteredChance = 1 / 4;
 
+const noBytes = new Uint8Array(0);
+/** Allocating a buffer is slow, so a buffer starts large enough for most files. */
+const capacityMin = 4_096;
+
 /** A resizable byte buffer. The capacity beyond its length is zero-filled. */
 class Bytes {
-  #array = new Uint8Array(0);
+  #array = noBytes;
   #length = 0;
 
   get length(): number {
@@ -21,7 +25,7 @@ class Bytes {
   put(part: Uint8Array, position: number): void {
     const end = position + part.length;
     if (end > this.#array.length) {
-      const larger = new Uint8Array(Math.max(end, 2 * this.#array.length));
+      const larger = new Uint8Array(Math.max(end, 2 * this.#array.length, capacityMin));
       larger.set(this.#array);
       this.#array = larger;
     }
@@ -32,7 +36,7 @@ class Bytes {
   resize(length: number): void {
     if (length === this.#length) return;
     if (length < this.#length) this.#array.fill(0, length, this.#length);
-    this.put(new Uint8Array(0), length);
+    this.put(noBytes, length);
     this.#length = length;
   }
 
@@ -46,12 +50,14 @@ class Bytes {
 type Remainder = 'all' | 'part' | 'nothing';
 
 export class SimFile {
-  readonly #visible = new Bytes();
-  readonly #flushed = new Bytes();
+  #visible = new Bytes();
+  #flushedLength = 0;
   /**
-   * The byte range that has changed since the last flush. Outside this range, `#visible` and `#flushed` are
-   * equal.
+   * A copy of the flushed bytes, made before they are overwritten or truncated. While it is null, the flushed
+   * bytes are the first `#flushedLength` visible bytes, so an append and its flush copy nothing.
    */
+  #overwritten: Uint8Array | null = null;
+  /** The byte range that has changed since the last flush. Outside it, the visible bytes are durable. */
   #changed = { from: Infinity, to: 0 };
 
   get length(): number {
@@ -73,45 +79,47 @@ export class SimFile {
   }
 
   flush(): void {
-    this.#persist(this.#changed.from, this.#changed.to);
-    this.#flushed.resize(this.#visible.length);
+    this.#flushedLength = this.#visible.length;
+    this.#overwritten = null;
     this.#changed = { from: Infinity, to: 0 };
   }
 
   /** Returns the durable bytes from offset `from`. */
   flushed(from: number): Uint8Array {
-    return this.#flushed.part(from);
+    return this.#overwritten?.subarray(from) ?? this.#visible.part(from, this.#flushedLength);
   }
 
   losePower(random: Random): Remainder {
     const { from, to } = this.#changed;
     if (from >= to) return 'all';
-    const grows = this.#visible.length >= this.#flushed.length;
+    const visible = this.#visible;
+    const durable = new Bytes();
+    durable.put(this.flushed(0), 0);
+    /** Makes a range of bytes durable, and returns its length. */
+    const persist = (start: number, end: number): number => {
+      if (start < end) durable.put(visible.part(start, end), start);
+      return Math.max(0, end - start);
+    };
+    const grows = visible.length >= durable.length;
     let kept = 0;
     if (grows && random.chance(scatteredChance)) {
       for (let sector = from - (from % sectorBytes); sector < to; sector += sectorBytes) {
-        if (random.chance(1 / 2))
-          kept += this.#persist(Math.max(from, sector), Math.min(to, sector + sectorBytes));
+        if (random.chance(1 / 2)) kept += persist(Math.max(from, sector), Math.min(to, sector + sectorBytes));
       }
-      this.#flushed.resize(this.#visible.length);
+      durable.resize(visible.length);
     } else {
-      kept = this.#persist(from, random.pick([from, random.int(from, to), to]));
-      if (!grows && random.chance(1 / 2)) this.#flushed.resize(this.#visible.length);
+      kept = persist(from, random.pick([from, random.int(from, to), to]));
+      if (!grows && random.chance(1 / 2)) durable.resize(visible.length);
     }
-    this.#visible.resize(0);
-    this.#visible.put(this.#flushed.part(0), 0);
-    this.#changed = { from: Infinity, to: 0 };
+    this.#visible = durable;
+    this.flush();
     if (kept === 0) return 'nothing';
     return kept === to - from ? 'all' : 'part';
   }
 
-  /** Makes a range of bytes durable, and returns its length. */
-  #persist(from: number, to: number): number {
-    if (from < to) this.#flushed.put(this.#visible.part(from, to), from);
-    return Math.max(0, to - from);
-  }
-
+  /** Notes that a range of bytes is about to change. */
   #change(from: number, to: number): void {
+    if (from < this.#flushedLength) this.#overwritten ??= this.flushed(0).slice();
     this.#changed = { from: Math.min(this.#changed.from, from), to: Math.max(this.#changed.to, to) };
   }
 }

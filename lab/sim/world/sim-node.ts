@@ -33,6 +33,7 @@ interface Incarnation {
 /** Number of most recent output lines that are kept per node. */
 const outputLinesMax = 50;
 const msPerSecond = 1_000;
+const noBody = new Uint8Array(0);
 const utf8 = new TextEncoder();
 
 export class SimNode implements Receiver {
@@ -136,11 +137,11 @@ export class SimNode implements Receiver {
   }
 
   receive(from: NodeId, message: Message): void {
-    this.#later(() => this.#incarnation?.node.receive(from, [message]))();
+    this.#inProcess(() => this.#incarnation?.node.receive(from, [message]));
   }
 
   peerRestarted(peer: NodeId): void {
-    this.#later(() => this.#incarnation?.node.peerRestarted(peer))();
+    this.#inProcess(() => this.#incarnation?.node.peerRestarted(peer));
   }
 
   /** Handles an HTTP request. `respond` is called at most once. */
@@ -152,15 +153,15 @@ export class SimNode implements Receiver {
       if (this.#open.delete(once)) respond(reply);
     };
     this.#open.add(once);
-    this.#later(() => {
+    this.#inProcess(() => {
       this.#world.time.settled();
       void this.#incarnation?.node
-        .respond({ method, path, headers, body: utf8.encode(body) })
+        .respond({ method, path, headers, body: body === '' ? noBody : utf8.encode(body) })
         .then((response) => {
           if (response.status === 500) this.#fail(new Error(`${method} ${path} failed with status 500`));
           else once(response);
         });
-    })();
+    });
   }
 
   async #begin(start: number): Promise<void> {
@@ -174,7 +175,7 @@ export class SimNode implements Receiver {
     const createRaft: Composition['createRaft'] = (options) =>
       parts.createRaft({ ...options, chunkBytes, timing: { ...options.timing, catchUpTicks } });
     const storage = await parts.openStorage({
-      disk: this.disk.mount((work) => this.#later(work, start)()),
+      disk: this.disk.mount((work) => this.#inProcess(work, start)),
       directory: '',
       fileBytesMax: conditions.disk.logFileBytesMax,
       node: this.id,
@@ -200,7 +201,7 @@ export class SimNode implements Receiver {
       storage,
       transport: { send: (to, messages) => this.#send(monitor, to, messages) },
       nowMs: () => time.nowNs() / nsPerMs,
-      nextTurn: (run) => time.soon(this.#later(run)),
+      nextTurn: (run) => time.soon(() => this.#inProcess(run, start)),
       random: () => randomFraction(this.#random),
       onError: (what, error) => this.#print(`${what}: ${String(error)}`),
       onFailure: (error) => this.#fail(error),
@@ -216,24 +217,21 @@ export class SimNode implements Receiver {
   #send(monitor: NodeMonitor, to: NodeId, messages: readonly Message[]): boolean {
     let isSent = true;
     for (const message of messages) {
-      if (this.#world.checksInvariants) monitor.onSend({ to, message });
-      isSent = this.#world.network.send(this.id, { to, message }) && isSent;
+      const outgoing = { to, message };
+      if (this.#world.checksInvariants) monitor.onSend(outgoing);
+      isSent = this.#world.network.send(this.id, outgoing) && isSent;
     }
     return isSent;
   }
 
   /**
-   * Binds `work` to one process of this node, identified by its start number. The returned function runs
-   * `work` if that process is running, defers `work` if the process is paused, and does nothing if the
-   * process has exited.
+   * Runs `work` on behalf of one process of this node, identified by its start number. Defers `work` if that
+   * process is paused, and does nothing if the process has exited.
    */
-  #later(work: () => void, start = this.#starts): () => void {
-    const guarded = (): void => {
-      if (this.#starts !== start || this.#state === 'down') return;
-      if (this.#state === 'paused') this.#inbox.push(guarded);
-      else work();
-    };
-    return guarded;
+  #inProcess(work: () => void, start = this.#starts): void {
+    if (this.#starts !== start || this.#state === 'down') return;
+    if (this.#state === 'paused') this.#inbox.push(() => this.#inProcess(work, start));
+    else work();
   }
 
   #tickLater(start: number): void {

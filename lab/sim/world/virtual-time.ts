@@ -17,7 +17,7 @@ export const nsPerMs = 1e6;
 export class VirtualTime implements Clock {
   readonly #queue = new EventQueue();
   /** Callbacks that run directly after the current event. */
-  readonly #soon: ScheduledEvent[] = [];
+  readonly #soon: (() => void)[] = [];
   #nowNs = 0;
   /** The clock does not advance beyond this time. */
   #untilNs = Infinity;
@@ -42,7 +42,7 @@ export class VirtualTime implements Clock {
 
   /** Schedules `run` directly after the current event, ahead of all timed events. */
   soon(run: () => void): void {
-    this.#soon.push({ atNs: this.#nowNs, sequence: 0, run });
+    this.#soon.push(run);
     this.#running ??= this.#run();
   }
 
@@ -88,36 +88,45 @@ export class VirtualTime implements Clock {
     this.#stopped = true;
   }
 
-  /** Returns the next due event, or undefined if there is none or promise continuations must run first. */
-  #next(): ScheduledEvent | undefined {
-    if (this.#settled || this.#stopped) return undefined;
-    return this.#soon.shift() ?? this.#queue.take(this.#untilNs);
-  }
-
   /** Runs until no event is due and no promise continuation is pending. */
   async #run(): Promise<void> {
     let left = 0;
-    let isQuiet = false;
-    while (!isQuiet) {
+    let count;
+    do {
       if (left > 0) await microtasksDone();
       else {
         await nextTurn();
         left = maxEventsPerTurn;
       }
-      this.#settled = false;
-      isQuiet = true;
-      for (; left > 0; left -= 1) {
-        const event = this.#next();
-        if (event === undefined) break;
-        isQuiet = false;
-        const { run } = event;
-        if (run === null) continue;
-        event.run = null;
-        this.#nowNs = event.atNs;
-        run();
-      }
-    }
+      count = this.#runEvents(left);
+      left -= count;
+    } while (count > 0);
     this.#running = null;
+  }
+
+  /** Runs at most `countMax` due events, until one of them settles a promise. Returns their number. */
+  #runEvents(countMax: number): number {
+    this.#settled = false;
+    let count = 0;
+    while (count < countMax && this.#runNext()) count += 1;
+    return count;
+  }
+
+  /** Runs the next due event. Returns false if there is none, or if promise continuations must run first. */
+  #runNext(): boolean {
+    if (this.#settled || this.#stopped) return false;
+    if (this.#soon.length > 0) {
+      this.#soon.shift()?.();
+      return true;
+    }
+    const event = this.#queue.take(this.#untilNs);
+    if (event === undefined) return false;
+    const { run } = event;
+    if (run === null) return true;
+    event.run = null;
+    this.#nowNs = event.atNs;
+    run();
+    return true;
   }
 }
 

@@ -3,6 +3,7 @@
  * its current term.
  */
 import { isMember } from '@raft-lab/node/core/configuration.ts';
+import type { RequestId } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex, NodeId, Term } from '@raft-lab/node/core/ids.ts';
 import type { Message, ReadIndex } from '@raft-lab/node/core/messages.ts';
 import type { Timing } from '@raft-lab/node/core/state.ts';
@@ -39,7 +40,7 @@ export class LeaderChecker {
    * Maps each read in progress to the heartbeat round that was current when the read arrived. The leader must
    * confirm its leadership in a later round before it serves the read.
    */
-  readonly #readRounds = new Map<string, number>();
+  readonly #readRounds = new Map<RequestId | string, number>();
   /**
    * The disk writes in progress. `lastIndex` is the last log index that will be durable once the write
    * completes.
@@ -62,7 +63,7 @@ export class LeaderChecker {
     for (const input of inputs) {
       if (input.kind === 'tick') this.#ticks += 1;
       else if (input.kind === 'message') this.#onMessage(input.from, input.message, before.status);
-      else if (input.kind === 'read') this.#readRounds.set(`${input.request}`, this.#round);
+      else if (input.kind === 'read') this.#readRounds.set(input.request, this.#round);
       // A leader forgets the match index of a peer that has restarted, and has to learn it again.
       else if (input.kind === 'peer-restarted') this.matchIndexes.delete(input.peer);
       else if (input.kind === 'persisted') this.#onPersisted(input.sequence);
@@ -81,7 +82,7 @@ export class LeaderChecker {
       if (this.#hasProgress || changesConfiguration(turn)) this.#checkCommitProgress(turn);
       this.#hasProgress = false;
     }
-    for (const request of effects.reads) this.#checkRead(turn, `${request}`);
+    for (const request of effects.reads) this.#checkRead(turn, request);
     for (const { to, message } of outgoing)
       if (message.kind === 'read-index-answer') this.#checkRead(turn, remoteReadKey(to, message));
   }
@@ -111,11 +112,12 @@ export class LeaderChecker {
     if (!isResponse || message.term !== this.term || !isMember(status, from)) return;
     this.#lastResponseTicks.set(from, this.#ticks);
     this.#hasProgress = true;
-    if ('matched' in message) raise(this.matchIndexes, from, message.matched);
+    if (message.kind === 'append-ack' || message.kind === 'heartbeat-ack')
+      raise(this.matchIndexes, from, message.matched);
     // A hint that points beyond the rejected append reports entries that the follower has committed.
-    if ('hint' in message && message.hint.index > message.rejected)
+    if (message.kind === 'append-reject' && message.hint.index > message.rejected)
       raise(this.matchIndexes, from, message.hint.index);
-    if ('round' in message) raise(this.#ackedRounds, from, message.round);
+    if (message.kind === 'heartbeat-ack') raise(this.#ackedRounds, from, message.round);
   }
 
   #onPersisted(sequence: number): void {
@@ -166,7 +168,7 @@ export class LeaderChecker {
     );
   }
 
-  #checkRead({ node, after: { status }, log, report }: Turn, read: string): void {
+  #checkRead({ node, after: { status }, log, report }: Turn, read: RequestId | string): void {
     const arrivalRound = this.#readRounds.get(read);
     // Skip a read that arrived before this node was elected. Another leader confirmed that read.
     if (arrivalRound === undefined) return;

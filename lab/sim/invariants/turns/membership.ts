@@ -1,5 +1,6 @@
 /** Checks how a leader changes the configuration and transfers its leadership (Raft §6; thesis §3.10, §4). */
 import { isMember, isVoter, members, type Configuration } from '@raft-lab/node/core/configuration.ts';
+import type { RequestId } from '@raft-lab/node/core/effects.ts';
 import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
 import { checkLeaderAcceptsCommands } from '../../../check/invariants/rules/client-responses.ts';
 import {
@@ -62,9 +63,10 @@ export class MembershipChecker {
     const target = this.#transferTarget;
     // A leader may reject commands while it transfers its leadership to a voter.
     if (target === null || (target !== undefined && isVoter(after.status, target))) return;
-    const proposed = inputs.flatMap((input) => (input.kind === 'propose' ? [input.request] : []));
+    const isProposal = (request: RequestId): boolean =>
+      inputs.some((input) => input.kind === 'propose' && input.request === request);
     const hasRejected =
-      effects.refused.some(({ request, reason }) => reason === 'not-leader' && proposed.includes(request)) ||
+      effects.refused.some(({ request, reason }) => reason === 'not-leader' && isProposal(request)) ||
       outgoing.some(({ message }) => message.kind === 'forward-refused' && message.reason === 'not-leader');
     report(checkLeaderAcceptsCommands(node, hasRejected, target));
   }

@@ -116,7 +116,15 @@ export class TurnChecker {
  * before the appended ones, or the last entry of a snapshot.
  */
 function positionIn(message: Message): Position | null {
-  if ('committed' in message) return message.committed;
-  if ('previous' in message) return message.previous;
-  return 'base' in message ? message.base : null;
+  switch (message.kind) {
+    case 'vote':
+    case 'vote-request':
+      return message.committed;
+    case 'append':
+      return message.previous;
+    case 'snapshot-chunk':
+      return message.base;
+    default:
+      return null;
+  }
 }

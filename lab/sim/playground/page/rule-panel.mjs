@@ -3,8 +3,8 @@ import { html, nothing } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { mutants } from '../../../support/mutants.ts';
 import { renderSequenceDiagram } from '../../../conformance/report/sequence-diagram.ts';
-import { allCases } from '../../../conformance/cases/all-cases.ts';
-import { renderTranscript } from '../../../conformance/report/render-results.ts';
+import { casesWithoutCrashPoints } from '../../../conformance/cases/all-cases.ts';
+import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
 
 export function rulePanel({ testResult, translate, runTest }) {
   const change = ({ currentTarget: { elements } }) => runTest(elements.testCase.value, elements.mutant.value);
@@ -14,7 +14,7 @@ export function rulePanel({ testResult, translate, runTest }) {
     <form lang="en" @change=${change}>
       <select name="testCase" aria-label=${translate('testCase')}>
         <option value=""></option>
-        ${allCases.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
+        ${casesWithoutCrashPoints.map(({ name, source, says }) => html`<option value=${name}>${source}: ${says}</option>`)}
       </select>
       <select name="mutant" aria-label=${translate('node')}>
         <option value="">${translate('correctNode')}</option>

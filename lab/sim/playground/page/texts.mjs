@@ -64,8 +64,8 @@ const words = {
   key: ['Legend', '图例'],
   close: ['close', '关闭'],
   past: [
-    'You are viewing the past. An action here discards everything after this point.',
-    '你正在查看过去的时刻。在这里操作，会丢弃此后的所有事件。',
+    'Click a node to change the run. Your action replaces everything after this moment.',
+    '点击节点可以改变这次运行。你的操作会取代此刻之后的所有事件。',
   ],
   follows: ['This run was generated from a seed and is read-only.', '这次运行完全由种子决定，只能观看。'],
   badLink: [

@@ -1,0 +1,101 @@
+/**
+ * Measures how soon `raft-lab sim --course` finds each of the rare bugs in examples/mit, and whether its report
+ * leads to the right line. A search may use 120 s of CPU time, which is a minute on two cores; the build is not
+ * counted. Exits with 1 unless nine in ten searches succeed for each bug. Each result is appended to a file, so
+ * an interrupted benchmark resumes where it stopped.
+ *
+ *     node --conditions=raft-lab:source bench/seed-search.ts [OPTIONS]
+ *
+ *     --out DIR       where the results are stored
+ *     --only NAMES    the bugs, separated by commas
+ *     --searches N    the number of searches for each bug
+ */
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { leadsToLine, rareBugs, type RareBugName } from '../examples/mit/bugs.ts';
+import { writeSolution } from '../examples/mit/write-solution.ts';
+import { buildForSim, type BuiltCourse } from '../lab/cli/sim-course-run.ts';
+import { courseDefaults, courseKinds, generateCoursePlan } from '../lab/sim/course/course-plan.ts';
+import { simulateCourse } from '../lab/sim/course/simulate-course.ts';
+import { explainFailure } from '../lab/sim/course-search/explain-failure.ts';
+import { searchSeeds } from '../lab/sim/campaign/search-seeds.ts';
+import { sourcesOf } from '../lab/sim/course-search/source-lines.ts';
+import { median } from './session.ts';
+
+const cpuSecondsMax = 120;
+/** The searches start far above the seeds that tests and development use, and far enough apart not to overlap. */
+const firstSeed = 5_000_000;
+const seedsPerSearch = 10_000;
+const successRateMin = 0.9;
+
+const { values: options } = parseArgs({
+  options: {
+    out: { type: 'string', default: 'store/seed-search' },
+    only: { type: 'string', default: Object.keys(rareBugs).join() },
+    searches: { type: 'string', default: '10' },
+  },
+});
+
+interface Result {
+  readonly bug: RareBugName;
+  readonly search: number;
+  readonly runs: number;
+  readonly cpuSeconds: number;
+  /** The seed that failed within the time limit, if any did. */
+  readonly seed?: number;
+  readonly headline?: string | undefined;
+  readonly isRightLine: boolean;
+}
+
+const { signal } = new AbortController();
+
+async function measure({ program, folder }: BuiltCourse, bug: RareBugName, search: number): Promise<Result> {
+  const began = process.cpuUsage();
+  const elapsed = (): number => {
+    const { user, system } = process.cpuUsage(began);
+    return Math.round((user + system) / 1e5) / 10;
+  };
+  const { worst, info } = await searchSeeds(program, {
+    ...{ ...courseDefaults, kinds: courseKinds, stalls: 'all', workers: 1, signal },
+    ...{ firstSeed: firstSeed + search * seedsPerSearch, seeds: seedsPerSearch },
+    isTimeUp: () => elapsed() >= cpuSecondsMax,
+  });
+  const result = { bug, search, runs: info.runs, cpuSeconds: elapsed(), isRightLine: false };
+  if (worst?.verdict !== 'fail' || result.cpuSeconds > cpuSecondsMax) return result;
+  const { seed } = worst;
+  const run = await simulateCourse(program, { plan: generateCoursePlan({ seed }), recordsStacks: true });
+  const source = await explainFailure(program, run, { sources: sourcesOf(folder.files), shrinks: false });
+  return { ...result, seed, headline: source?.headline, isRightLine: leadsToLine(source, bug) };
+}
+
+mkdirSync(options.out, { recursive: true });
+const file = join(options.out, 'results.jsonl');
+const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+const results = lines.map((line) => JSON.parse(line) as Result);
+const bugs = options.only.split(',') as RareBugName[];
+for (const bug of bugs) {
+  let built: BuiltCourse | undefined;
+  for (let search = 0; search < Number(options.searches); search += 1) {
+    if (results.some((result) => result.bug === bug && result.search === search)) continue;
+    built ??= await buildForSim({ course: await writeSolution(join(options.out, bug), { bug }) }, signal);
+    const result = await measure(built, bug, search);
+    results.push(result);
+    appendFileSync(file, `${JSON.stringify(result)}\n`);
+  }
+}
+
+const rows = bugs.map((bug) => {
+  const own = results.filter((result) => result.bug === bug);
+  const seconds = own.map(({ cpuSeconds }) => cpuSeconds);
+  return {
+    bug,
+    searches: own.length,
+    found: own.filter(({ seed }) => seed !== undefined).length,
+    rightLine: own.filter(({ isRightLine }) => isRightLine).length,
+    medianCpuSeconds: median(seconds),
+    longestCpuSeconds: Math.max(...seconds),
+  };
+});
+console.table(rows);
+if (rows.some(({ searches, rightLine }) => rightLine < successRateMin * searches)) process.exitCode = 1;

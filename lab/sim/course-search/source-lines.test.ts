@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals';
+import { excerptOf, responseLine, sourcesOf } from './source-lines.ts';
+
+const text = `package raft
+func (rf *Raft) sendRequestVote(peer int) {
+	reply.VoteGranted = true
+}
+func (rf *Raft) RequestVote(args *Args, reply *Reply) {
+	// reply.VoteGranted = true
+	reply.VoteGranted = false
+	reply.Term, reply.VoteGranted = args.Term, true
+}
+func (rf *Raft) AppendEntries(args *Args, reply *Reply) {
+	reply.Success = true
+	reply.Success = true
+}
+`;
+const sources = sourcesOf([{ path: '/src/raft/raft.go', text: text.replaceAll('\n', '\r\n') }]);
+
+test.each([
+  ['RequestVote', true, 8],
+  ['RequestVote', false, 5],
+  ['AppendEntries', true, 10],
+  ['InstallSnapshot', true, undefined],
+])('the response of %s (accepted: %s) is shown at line %s', (method, isAccepted, line) => {
+  expect(responseLine(sources, method, isAccepted)?.line).toBe(line);
+});
+
+test('an excerpt ends with the file', () => {
+  expect(excerptOf(sources, { file: 'raft.go', line: 12 }).map(({ line }) => line)).toEqual([
+    8, 9, 10, 11, 12, 13,
+  ]);
+});

@@ -1,0 +1,302 @@
+/** A cluster of a student's Raft on a virtual clock, network and disks. It is fully determined by its seed. */
+import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import type { Endpoint } from '../../cluster/adapters/endpoint.ts';
+import { NodeStartError, type AccessPath, type Cluster, type NodeExit } from '../../cluster/cluster.ts';
+import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulator.ts';
+import type { TestTarget } from '../../conformance/runner/test-runner.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { stacksMark } from '../../formats/history/stacks.ts';
+import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { zeroCounts } from '../counters.ts';
+import { RunDigest } from '../run-digest.ts';
+import { randomFraction, realConditions } from '../world/conditions.ts';
+import { SimEndpoint } from '../world/sim-endpoint.ts';
+import { SimLinks } from '../world/sim-links.ts';
+import { nsPerMs, VirtualTime } from '../world/virtual-time.ts';
+import type { CourseClusterOptions, CourseContext, Observations } from './course-context.ts';
+import { CourseNetwork } from './course-network.ts';
+import { clusterToken, CourseNode, type NodeEvents } from './course-node.ts';
+import { CoursePeers } from './course-peers.ts';
+import type { CourseProgram } from './course-program.ts';
+import type { ExceededLimit } from './course-run.ts';
+import { Usage } from './limits.ts';
+
+const readyTimeoutMs = 10_000;
+/** A kill that is meant to interrupt the node comes after one of its next few flushes or messages. */
+const interrupting = { effectsMax: 4, withinMs: 300 };
+/** A lock counts as deadlocked if it has been held this long without faults. A lost RPC takes less than half. */
+const deadlockNs = 5e9;
+
+const withStalls: Skip = {
+  reason: 'the simulator stalled goroutines or lost messages, so a correct node can be slow or resend data',
+  remedy: 'Run "raft-lab test --course" to check this.',
+};
+
+/** Returns a factory for clusters in which only the node under test runs, for the conformance tests. */
+export function courseSingleNode(program: CourseProgram, seed: number) {
+  return ({
+    nodes,
+    voters,
+    electionMs,
+    snapshotEntries,
+  }: Parameters<TestTarget['open']>[0]): Promise<CourseCluster> =>
+    Promise.resolve(
+      new CourseCluster({
+        ...{ program, seed, nodes, voters: nodes.slice(0, voters), electionMs, snapshotEntries },
+        ...{ conditions: realConditions, stalls: 'none' },
+      }),
+    );
+}
+
+export class CourseCluster implements Cluster {
+  readonly kind = 'sim';
+  readonly token = clusterToken;
+  readonly steadyPower = undefined;
+  readonly nodes: readonly NodeId[];
+  readonly clock = new VirtualTime();
+  readonly links: SimLinks;
+  readonly timingSkipped: Skip | undefined;
+  readonly exceededLimit: Promise<ExceededLimit>;
+  /** Complete once the cluster is disposed. */
+  readonly observed: Observations;
+  readonly #context: CourseContext;
+  readonly #random: Random;
+  readonly #network: CourseNetwork;
+  readonly #nodes: ReadonlyMap<NodeId, CourseNode>;
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
+  readonly #exceeded = Promise.withResolvers<ExceededLimit>();
+  #limit: ExceededLimit | undefined;
+  #fakePeers: CoursePeers | undefined;
+  /** The time since which there have been no stalls. */
+  #calmSinceNs = 0;
+
+  constructor({ stalls = 'all', ...options }: CourseClusterOptions) {
+    const { seed, nodes, conditions, program } = options;
+    const time = this.clock;
+    this.nodes = nodes;
+    this.exceededLimit = this.#exceeded.promise;
+    this.timingSkipped =
+      stalls !== 'none' || conditions.network.lost + conditions.network.reordered > 0
+        ? withStalls
+        : undefined;
+    this.observed = {
+      ...{ digest: new RunDigest(), blockCounts: new Uint32Array(program.blocks.length) },
+      ...{ messages: [], stalls: [], sent: [], applied: [], crashes: [], deadlocks: [] },
+    };
+    const allowed = new Set(typeof stalls === 'string' ? [] : stalls);
+    this.#context = {
+      ...{ ...options, time, usage: new Usage(() => time.nowNs()), observed: this.observed, isFaulty: false },
+      allowsStall: (id) => stalls === 'all' || allowed.has(id),
+    };
+    this.#random = seededRandom(forkSeed(seed, 'cluster'));
+    const linkContext = { seed, time, conditions, counts: zeroCounts(), emit: () => undefined };
+    this.links = new SimLinks(linkContext, [...nodes, 'clients'], () => this.#stopFaults());
+    this.#network = new CourseNetwork(this.#context, this.links);
+    const events = this.#nodeEvents(options.voters.toSorted());
+    this.#nodes = new Map(nodes.map((id) => [id, new CourseNode(id, this.#context, events)]));
+  }
+
+  /** The first limit that a node exceeded. */
+  get limit(): ExceededLimit | undefined {
+    return this.#limit;
+  }
+
+  /** Starts the stalls and the loss of messages. They end with `links.reset()`. */
+  startFaults(): void {
+    this.#context.isFaulty = true;
+    this.#calmSinceNs = Infinity;
+  }
+
+  outputOf(node: NodeId): CourseNode['output'] {
+    return this.#node(node).output;
+  }
+
+  async start(id: NodeId): Promise<void> {
+    const node = this.#node(id);
+    if (node.state !== 'down')
+      throw new LabError('environment', `${id} is already running. Kill or stop it first.`);
+    const [min, max] = this.#context.conditions.startMs;
+    const problem = await new Promise<NodeStartError['reason'] | undefined>((resolve) => {
+      this.clock.after((min + randomFraction(this.#random) * (max - min)) * nsPerMs, () => {
+        const timeout = this.clock.after(readyTimeoutMs * nsPerMs, () => {
+          resolve('not-ready');
+          node.findDeadlocks(this.clock.nowNs() - deadlockNs);
+          node.end();
+        });
+        node.start((isReady) => {
+          timeout.run = null;
+          this.clock.settled();
+          resolve(isReady ? undefined : 'exited');
+        });
+      });
+    });
+    // If a limit ended the start, the run is stopping, and the node is not to blame.
+    if (problem === undefined || (this.#limit !== undefined && this.#fakePeers === undefined)) return;
+    const what =
+      problem === 'exited'
+        ? 'exited while it was starting'
+        : `did not return from Make within ${readyTimeoutMs / 1_000} s`;
+    throw new NodeStartError(id, problem, `${id} ${what}.`, node.output.tail);
+  }
+
+  stop(id: NodeId): Promise<void> {
+    return this.#with(id, (node) => node.end());
+  }
+
+  /** Some kills are delayed until just after one of the node's next flushes or messages. */
+  kill(id: NodeId): Promise<void> {
+    const node = this.#node(id);
+    const { isFaulty, conditions } = this.#context;
+    if (node.state !== 'up' || !isFaulty || !this.#random.chance(conditions.killDuringWrite))
+      return this.stop(id);
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timeout.run = null;
+        node.end();
+        this.clock.settled();
+        resolve();
+      };
+      const timeout = this.clock.after(interrupting.withinMs * nsPerMs, end);
+      let effects = this.#random.int(1, interrupting.effectsMax);
+      node.onEffect = () => {
+        if (--effects === 0) end();
+      };
+    });
+  }
+
+  quit(id: NodeId): Promise<void> {
+    return this.#with(id, (node) => {
+      this.#findDeadlocks(node);
+      node.output.note(`${stacksMark}\n${node.dumpStacks()}`);
+      node.end();
+    });
+  }
+
+  async cutPower(id: NodeId): Promise<void> {
+    await this.kill(id);
+    this.#node(id).disk.cutPower();
+  }
+
+  stallDisk(id: NodeId): Promise<void> {
+    return this.#with(id, ({ disk }) => (disk.stalledUntilNs = this.clock.nowNs() + stallMsMax * nsPerMs));
+  }
+
+  resumeDisk(id: NodeId): Promise<void> {
+    return this.#with(id, ({ disk }) => (disk.stalledUntilNs = 0));
+  }
+
+  failDisk(id: NodeId, how: DiskFailure): Promise<void> {
+    return this.#with(id, ({ disk }) => (disk.failure = how));
+  }
+
+  pause(id: NodeId): Promise<void> {
+    return this.#with(id, (node) => node.pause());
+  }
+
+  resume(id: NodeId): Promise<void> {
+    return this.#with(id, (node) => node.resume());
+  }
+
+  wipe(id: NodeId): Promise<void> {
+    if (this.#node(id).state === 'down') return this.#with(id, ({ disk }) => disk.files.clear());
+    return Promise.reject(
+      new LabError('environment', `Cannot wipe the disk of ${id} while it is running. Kill it first.`),
+    );
+  }
+
+  endpoint(id: NodeId, via: AccessPath): Endpoint {
+    const name = `endpoint ${via} ${id}`;
+    const endpoint =
+      this.#endpoints.get(name) ??
+      new SimEndpoint({
+        ...{ time: this.clock, links: this.links, node: this.#node(id), via },
+        random: seededRandom(forkSeed(this.#context.seed, name)),
+      });
+    this.#endpoints.set(name, endpoint);
+    return endpoint;
+  }
+
+  onExit(listener: (exit: NodeExit) => void): void {
+    this.#exitListeners.push(listener);
+  }
+
+  output(id: NodeId): Promise<string> {
+    return Promise.resolve(this.outputOf(id).tail);
+  }
+
+  log(id: NodeId): Promise<string> {
+    return Promise.resolve(this.outputOf(id).log);
+  }
+
+  playPeers(id: NodeId, events: PeerEvents): Promise<PeerSimulator> {
+    this.#fakePeers = new CoursePeers(this.clock, this.#node(id), events);
+    return Promise.resolve(this.#fakePeers);
+  }
+
+  peerBytesSent(): Promise<ReadonlyMap<NodeId, number>> {
+    return Promise.resolve(new Map(this.#network.bytesSent));
+  }
+
+  diskBytes(id: NodeId): Promise<number | undefined> {
+    return Promise.resolve(this.#node(id).disk.bytes);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.clock.stop();
+    for (const node of this.#nodes.values()) {
+      this.#findDeadlocks(node);
+      node.end();
+    }
+    return Promise.resolve();
+  }
+
+  #nodeEvents(voters: readonly NodeId[]): NodeEvents {
+    const report = ({ id, output }: CourseNode, exit: Pick<NodeExit, 'code' | 'limit'>): void => {
+      for (const listener of this.#exitListeners)
+        listener({ ...exit, node: id, signal: null, output: output.tail });
+      this.clock.settled();
+    };
+    return {
+      send: (from, peer, line, stack) => {
+        const to = this.#nodes.get(voters[peer] ?? '');
+        if (to === undefined || to === from) return;
+        if (this.#fakePeers === undefined) this.#network.call(from, to, line, stack);
+        else this.#fakePeers.take(to.id, line);
+      },
+      exited: (node, code) => report(node, { code }),
+      exceeded: (limit) => {
+        this.#limit ??= limit;
+        this.#exceeded.resolve(limit);
+        this.clock.settled();
+        for (const node of this.#nodes.values()) node.end();
+        // A run watches `exceededLimit`. A conformance test treats the node like one that a real cluster killed.
+        if (this.#fakePeers !== undefined)
+          report(this.#node(limit.node), { code: null, limit: limit.message });
+      },
+    };
+  }
+
+  #stopFaults(): void {
+    this.#context.isFaulty = false;
+    this.#calmSinceNs = Math.min(this.#calmSinceNs, this.clock.nowNs());
+  }
+
+  #findDeadlocks(node: CourseNode): void {
+    const sinceNs = this.clock.nowNs() - deadlockNs;
+    if (this.#calmSinceNs <= sinceNs) node.findDeadlocks(sinceNs);
+  }
+
+  #with(id: NodeId, change: (node: CourseNode) => unknown): Promise<void> {
+    change(this.#node(id));
+    return Promise.resolve();
+  }
+
+  #node(id: NodeId): CourseNode {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new LabError('environment', `${id} is not a node of this cluster.`);
+    return node;
+  }
+}

@@ -1,0 +1,40 @@
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import type { RunDigest } from '../run-digest.ts';
+import type { Conditions } from '../world/conditions.ts';
+import type { VirtualTime } from '../world/virtual-time.ts';
+import type { CourseProgram } from './course-program.ts';
+import type { AppliedMessage, CourseRunOptions, Crash, Deadlock, SentRequest, Stall } from './course-run.ts';
+import type { Usage } from './limits.ts';
+
+export interface CourseClusterOptions
+  extends
+    Pick<ClusterOptions, 'nodes' | 'voters' | 'electionMs' | 'snapshotEntries'>,
+    Pick<CourseRunOptions, 'stalls' | 'recordsStacks'> {
+  readonly program: CourseProgram;
+  readonly seed: number;
+  readonly conditions: Conditions;
+}
+
+/** What the nodes and the network of a cluster have observed. `CourseRun` describes the fields. */
+export interface Observations {
+  readonly digest: RunDigest;
+  readonly messages: MessageLine[];
+  readonly stalls: Stall[];
+  readonly sent: SentRequest[];
+  readonly applied: AppliedMessage[];
+  readonly crashes: Crash[];
+  readonly deadlocks: Deadlock[];
+  readonly blockCounts: Uint32Array;
+}
+
+/** The context that the nodes and the network of a cluster share. */
+export interface CourseContext extends Omit<CourseClusterOptions, 'stalls'> {
+  readonly time: VirtualTime;
+  readonly usage: Usage;
+  readonly observed: Observations;
+  /** Whether goroutines stall, and messages are lost and reordered. */
+  isFaulty: boolean;
+  /** Whether the stall with this ID may happen. */
+  readonly allowsStall: (id: string) => boolean;
+}

@@ -1,0 +1,131 @@
+/**
+ * Carries the RPCs between nodes of course code, and captures them. Like the course's own network, it loses,
+ * delays and reorders messages, and never duplicates one.
+ */
+import { crc32 } from 'node:zlib';
+import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
+import type { NodeId } from '../../formats/history/history.ts';
+import { compactRequest, compactResponse } from '../../formats/history/messages.ts';
+import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { randomDelayMs, randomFraction } from '../world/conditions.ts';
+import type { SimLinks } from '../world/sim-links.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import type { CourseContext } from './course-context.ts';
+import type { CourseNode } from './course-node.ts';
+import type { GoStack } from './course-run.ts';
+
+/** `Call` returns false after this long without a response, as it does over TCP. */
+export const responseTimeoutMs = 2_200;
+/** As in the course's network, most calls whose request or response is lost fail sooner than that. */
+const earlyFailure = { chance: 0.7, withinMs: 100 };
+
+/** The fields that the bridge adds to a line of `docs/rpc.md`. */
+interface BridgeFields {
+  readonly id?: unknown;
+  readonly method?: unknown;
+  readonly unmapped?: unknown;
+}
+
+export class CourseNetwork {
+  readonly bytesSent = new Map<NodeId, number>();
+  readonly #context: CourseContext;
+  readonly #links: SimLinks;
+  /** One stream for each sender and receiver, so that a message does not change the delays on other links. */
+  readonly #randoms = new Map<string, Random>();
+  #lastId = 0;
+  #hasGap = false;
+
+  constructor(context: CourseContext, links: SimLinks) {
+    this.#context = context;
+    this.#links = links;
+  }
+
+  call(from: CourseNode, to: CourseNode, line: Buffer, stack: GoStack | undefined): void {
+    const { time, observed } = this.#context;
+    const [start, id] = [from.starts, ++this.#lastId];
+    const request = this.#read(from, line);
+    const call = rpcRequestSchema.safeParse(request).data;
+    if (call !== undefined)
+      observed.messages.push({
+        time: time.nowNs(),
+        from: from.id,
+        to: to.id,
+        id,
+        call: compactRequest(call),
+      });
+    if (stack !== undefined)
+      observed.sent.push({
+        node: from.id,
+        atNs: time.nowNs(),
+        id,
+        to: to.id,
+        method: String(request.method),
+        stack,
+      });
+
+    const complete = (response?: Uint8Array): void => {
+      if (isComplete) return;
+      [isComplete, timeout.run] = [true, null];
+      from.complete(start, Number(request.id), response);
+    };
+    let isComplete = false;
+    const timeout = time.after(responseTimeoutMs * nsPerMs, complete);
+    const lose = (): void => {
+      const random = this.#randomOf(from, to);
+      if (random.chance(earlyFailure.chance))
+        time.after(randomFraction(random) * earlyFailure.withinMs * nsPerMs, complete);
+    };
+    const respond = (response: Buffer | undefined): void => {
+      if (response === undefined) {
+        lose();
+        return;
+      }
+      const fields = this.#read(to, response);
+      const parsed =
+        call && fields.unmapped === undefined ? rpcResponseSchema.safeParse(fields).data : undefined;
+      if (parsed !== undefined)
+        observed.messages.push({ time: time.nowNs(), re: id, answer: compactResponse(parsed) });
+      this.#transmit(to, from, response, lose, complete);
+    };
+    this.#transmit(from, to, line, lose, (copy) => (to.isUp ? to.handle(copy, respond) : lose()));
+  }
+
+  /** Parses a line, and adds it to the digest. A line that the lab cannot interpret leaves a gap in the capture. */
+  #read(sender: CourseNode, line: Buffer): BridgeFields {
+    const { time, observed } = this.#context;
+    observed.digest.text(`${time.nowNs()} ${sender.id} ${crc32(line)}`);
+    const fields: BridgeFields = parseJson(line.toString()) ?? { unmapped: 'a message is not JSON' };
+    if (typeof fields.unmapped === 'string' && !this.#hasGap) {
+      this.#hasGap = true;
+      observed.messages.push({ time: time.nowNs(), unheard: fields.unmapped });
+    }
+    return fields;
+  }
+
+  #transmit(
+    from: CourseNode,
+    to: CourseNode,
+    line: Buffer,
+    lose: () => void,
+    deliver: (line: Uint8Array) => void,
+  ): void {
+    const { conditions, isFaulty } = this.#context;
+    const { lost, reordered, extraDelayMsMax, delayMs: usualMs } = conditions.network;
+    const random = this.#randomOf(from, to);
+    this.bytesSent.set(from.id, (this.bytesSent.get(from.id) ?? 0) + line.length);
+    const overtakes = isFaulty && random.chance(reordered);
+    const delayMs =
+      randomDelayMs(random, usualMs) + (overtakes ? randomFraction(random) * extraDelayMsMax : 0);
+    const copy = Buffer.from(line);
+    const packet = { bytes: copy.length, delayMs, overtakes, lose, deliver: () => deliver(copy) };
+    if ((isFaulty && random.chance(lost)) || this.#links.flow(from.id, to.id).send(packet) !== 'sent') lose();
+  }
+
+  #randomOf(from: CourseNode, to: CourseNode): Random {
+    const name = `network ${from.id} ${to.id}`;
+    const random = this.#randoms.get(name) ?? seededRandom(forkSeed(this.#context.seed, name));
+    this.#randoms.set(name, random);
+    return random;
+  }
+}

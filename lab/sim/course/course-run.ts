@@ -1,0 +1,129 @@
+/** The inputs and results of one run of course code in virtual time. The results can be sent between threads. */
+import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { Conditions } from '../world/conditions.ts';
+
+/** A line of the student's package. `file` is a name in the folder of `raft.go`. */
+export interface SourceLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The part of a goroutine's stack that is in the student's package. */
+export interface GoStack {
+  /** The goroutine's ID, which is unique within one incarnation. */
+  readonly goroutine: number;
+  /** Go's description of the goroutine's state, such as `running` or `chan send`. */
+  readonly state: string;
+  /** The innermost frame comes first. */
+  readonly frames: readonly SourceLine[];
+  /** The `go` statement that started the goroutine, if it is in the student's package. */
+  readonly createdAt?: SourceLine | undefined;
+}
+
+interface NodeEvent {
+  readonly node: NodeId;
+  /** Virtual time, on the clock of the history and the captured messages. */
+  readonly atNs: number;
+}
+
+/** A period for which the simulator held one goroutine. */
+export interface Stall extends NodeEvent {
+  /** Names the node, its incarnation, the place in the code, and how often that place had been passed. */
+  readonly id: string;
+  readonly durationNs: number;
+  readonly at: SourceLine;
+  readonly kind: 'lock' | 'unlock' | 'call' | 'send' | 'go';
+  /** Set only if the run records stacks. */
+  readonly stack?: GoStack | undefined;
+}
+
+/** One line that a node wrote to its standard output, its standard error or a log file. */
+export interface Print extends NodeEvent {
+  readonly text: string;
+}
+
+/** The stack from which a request was sent. */
+export interface SentRequest extends NodeEvent {
+  /** The `id` of the request in the captured messages. */
+  readonly id: number;
+  readonly to: NodeId;
+  /** The name of the student's handler, such as `AppendEntries`. */
+  readonly method: string;
+  readonly stack: GoStack;
+}
+
+/** A message that the service received from `applyCh`. */
+export interface AppliedMessage extends NodeEvent {
+  readonly kind: 'entry' | 'snapshot';
+  /** The index as the student's code gave it. */
+  readonly index: number;
+  /** The sender's stack. It is unknown for a send in a `select`. */
+  readonly stack: GoStack | undefined;
+}
+
+/** A node that exited by itself: it panicked, called `log.Fatal`, or delivered entries out of order. */
+export interface Crash extends NodeEvent {
+  /** The line that begins with `panic:` or `fatal error:`, or else the last line that the node printed. */
+  readonly message: string;
+  readonly stack: GoStack | undefined;
+}
+
+/** A lock for which goroutines were still waiting when the run ended. `atNs` is when it was taken. */
+export interface Deadlock extends NodeEvent {
+  readonly lockedAt: SourceLine | undefined;
+  /**
+   * Where the goroutine that took the lock is now. It is `exited` if that goroutine ended without unlocking,
+   * and undefined unless the run records stacks.
+   */
+  readonly holder: GoStack | 'exited' | undefined;
+  readonly waiters: readonly GoStack[];
+}
+
+/** A limit that ended the run, which is then inconclusive unless it had already violated a safety property. */
+export interface ExceededLimit extends NodeEvent {
+  /** Only `wall-clock`, a limit of measured CPU time, depends on the machine. */
+  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'wall-clock';
+  /** A complete sentence that states the limit. */
+  readonly message: string;
+  /** The last instrumented line that the node passed. */
+  readonly at: SourceLine | undefined;
+}
+
+export interface CourseRunOptions {
+  /** Its seed also determines the schedule of the goroutines, the network and the nodes' random numbers. */
+  readonly plan: Plan;
+  /** Defaults to the conditions that are generated from the plan's seed. */
+  readonly conditions?: Conditions | undefined;
+  /** Which of the seed's stalls happen: all (the default), none, or those with these IDs. */
+  readonly stalls?: 'all' | 'none' | readonly string[] | undefined;
+  /** Whether to record stacks. That takes several times longer, and does not change the run. */
+  readonly recordsStacks?: boolean | undefined;
+  /** Stops the run soon after this virtual time. What has happened until then is judged. */
+  readonly stopAtNs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface CourseRun {
+  readonly plan: Plan;
+  readonly history: readonly HistoryEvent[];
+  readonly messages: readonly MessageLine[];
+  /** Each node's output, in the format of `nodes/<id>.log` in a stored run. */
+  readonly logs: ReadonlyMap<NodeId, string>;
+  /** A hash of the messages, disk writes and history. Prints and line numbers do not affect it. */
+  readonly digest: string;
+  readonly virtualSeconds: number;
+  /** The stalls that happened, in order. */
+  readonly stalls: readonly Stall[];
+  readonly prints: readonly Print[];
+  /** Empty unless the run records stacks. */
+  readonly sent: readonly SentRequest[];
+  /** Empty unless the run records stacks. */
+  readonly applied: readonly AppliedMessage[];
+  readonly crashes: readonly Crash[];
+  readonly deadlocks: readonly Deadlock[];
+  readonly limit: ExceededLimit | undefined;
+  /** How often each of the program's blocks ran, summed over all nodes. */
+  readonly blockCounts: Uint32Array;
+}

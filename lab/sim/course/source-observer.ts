@@ -1,0 +1,139 @@
+/** Relates what one incarnation does to the lines of the student's source, and decides its stalls. */
+import type { NodeId } from '../../formats/history/history.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import type { CourseContext } from './course-context.ts';
+import type { GoStack, SourceLine } from './course-run.ts';
+import { Frame } from './frames.ts';
+import type { GoInstance } from './go-instance.ts';
+import { readStacks } from './go-stacks.ts';
+import { StallSchedule } from './stall-schedule.ts';
+
+/** Stalls are shortened to this while a node starts, so that they cannot make it miss its time limit. */
+const startingStallNsMax = 20 * nsPerMs;
+const counterBytes = 4;
+
+export class SourceObserver {
+  readonly #context: CourseContext;
+  readonly #node: NodeId;
+  readonly #incarnation: number;
+  readonly #schedule: StallSchedule;
+  /** The address of `schedule.Counters`. */
+  #counters: number | undefined;
+  #lastStack: { readonly id: number; readonly text: string } | undefined;
+  #heldLocks: { readonly site: number; readonly sinceNs: number; readonly goroutine: number }[] = [];
+
+  constructor(context: CourseContext, node: NodeId, incarnation: number, seed: number) {
+    this.#context = context;
+    this.#node = node;
+    this.#incarnation = incarnation;
+    this.#schedule = new StallSchedule(seed);
+  }
+
+  /** Returns the nanoseconds for which the goroutine that has reached a site must wait. */
+  stall(site: number, isStarting: boolean): number {
+    const { isFaulty, program, allowsStall, observed } = this.#context;
+    const place = program.sites[site - 1];
+    if (!isFaulty || place === undefined || place.kind === 'loop') return 0;
+    const durationNs = Math.min(
+      this.#schedule.draw(site, place.kind),
+      isStarting ? startingStallNsMax : Infinity,
+    );
+    if (durationNs === 0) return 0;
+    const id = `${this.#node}.${this.#incarnation}.${site}.${this.#schedule.passesOf(site)}`;
+    if (!allowsStall(id)) return 0;
+    const { kind, ...at } = place;
+    observed.stalls.push({ ...this.#now(), id, durationNs, at, kind });
+    return durationNs;
+  }
+
+  receive(kind: number, id: number, data: Buffer): void {
+    const { stalls, applied } = this.#context.observed;
+    const text = data.toString();
+    if (kind === Frame.counters) this.#counters = id;
+    else if (kind === Frame.stack) this.#lastStack = { id, text };
+    else if (kind === Frame.stallStack) {
+      const stall = stalls.pop();
+      if (stall !== undefined) stalls.push({ ...stall, stack: this.#stacksIn(text)[0] });
+    } else if (kind === Frame.delivery) {
+      const delivered = text.startsWith('snapshot') ? 'snapshot' : 'entry';
+      applied.push({ ...this.#now(), kind: delivered, index: id, stack: this.#stacksIn(text)[0] });
+    } else if (kind === Frame.heldLock) {
+      const [sinceNs = 0, goroutine = 0] = text.split(' ').map(Number);
+      this.#heldLocks.push({ site: id, sinceNs, goroutine });
+    }
+  }
+
+  /** Returns the stack that the node sent before a request, if it sent one. */
+  takeRequestStack(): GoStack | undefined {
+    const text = this.#lastStack?.text;
+    this.#lastStack = undefined;
+    return text === undefined ? undefined : this.#stacksIn(text)[0];
+  }
+
+  /** Adds the incarnation's counters to those of the run. */
+  countBlocks(instance: GoInstance): void {
+    const { blockCounts } = this.#context.observed;
+    for (const [block, count] of blockCounts.entries())
+      blockCounts[block] = count + this.#counter(instance, block + 1);
+  }
+
+  lastLine(instance: GoInstance): SourceLine | undefined {
+    return this.#lineOf(this.#counter(instance, 0));
+  }
+
+  /** @param fatal Go's report, if there is one */
+  crashed(fatal: string | undefined, tail: string): void {
+    const message = (fatal === undefined ? tail.trimEnd().split('\n').at(-1) : fatal.split('\n')[0]) ?? '';
+    this.#context.observed.crashes.push({ ...this.#now(), message, stack: this.#stacksIn(fatal ?? '')[0] });
+  }
+
+  dump(instance: GoInstance): { readonly text: string; readonly isComplete: boolean } {
+    instance.call('reportStacks');
+    return { text: this.#lastStack?.text ?? '', isComplete: this.#lastStack?.id === 1 };
+  }
+
+  findDeadlocks(instance: GoInstance, heldSinceNs: number): void {
+    this.#heldLocks = [];
+    instance.call('reportLocks');
+    const locks = this.#heldLocks.filter(({ sinceNs }) => sinceNs <= heldSinceNs);
+    if (locks.length === 0) return;
+    const { text, isComplete } = this.dump(instance);
+    const stacks = this.#stacksIn(text);
+    const waiting = stacks.filter(({ state, frames }) => state.includes('Mutex') && frames.length > 0);
+    // Goroutines pile up behind a lock, so only the first one with each stack is kept.
+    const waiters = [...Map.groupBy(waiting, ({ frames }) => JSON.stringify(frames)).values()].flatMap(
+      (same) => same.slice(0, 1),
+    );
+    for (const { site, sinceNs, goroutine } of locks) {
+      const holder =
+        stacks.find((stack) => stack.goroutine === goroutine) ??
+        (goroutine > 0 && isComplete ? 'exited' : undefined);
+      this.#context.observed.deadlocks.push({
+        node: this.#node,
+        atNs: sinceNs,
+        lockedAt: this.#lineOf(site),
+        holder,
+        waiters,
+      });
+    }
+  }
+
+  #counter({ memory }: GoInstance, index: number): number {
+    if (this.#counters === undefined) return 0;
+    const counter = memory.slice(this.#counters + counterBytes * index, counterBytes);
+    return counter.length < counterBytes ? 0 : counter.readUInt32LE();
+  }
+
+  #lineOf(site: number): SourceLine | undefined {
+    const place = this.#context.program.sites[site - 1];
+    return place && { file: place.file, line: place.line };
+  }
+
+  #stacksIn(text: string): GoStack[] {
+    return readStacks(text, this.#context.program);
+  }
+
+  #now(): { readonly node: NodeId; readonly atNs: number } {
+    return { node: this.#node, atNs: this.#context.time.nowNs() };
+  }
+}
