@@ -14,6 +14,15 @@ export interface ClassRubricOptions {
   readonly logLine: (line: string) => void;
 }
 
+/** Returns the content of the journal in `out`. */
+export async function gradedSoFar(out: string): Promise<ReturnType<typeof contentOf>> {
+  const path = join(out, journalName);
+  // If there is no journal, nothing was graded yet. Other read errors can be ignored here too, because they
+  // are reported when the journal is opened for writing.
+  const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
+  return contentOf(journal?.lines ?? []);
+}
+
 /**
  * Returns the rubric, restricted to the test cases that existed when grading of these students began. The
  * journal in `out` records those test cases. Logs any test cases that the lab has gained since.
@@ -22,11 +31,7 @@ export async function classRubric(
   rubric: Rubric,
   { out, regrade = false, logLine }: ClassRubricOptions,
 ): Promise<Rubric> {
-  const path = join(out, journalName);
-  // If there is no journal, nothing was graded yet. Other read errors can be ignored here too, because they
-  // are reported when the journal is opened for writing.
-  const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
-  const pinned = pinRubric(rubric, contentOf(journal?.lines ?? []).rubrics);
+  const pinned = pinRubric(rubric, (await gradedSoFar(out)).rubrics);
   const added = [...leftOutBy(pinned, rubric)].map(([item, names]) => `  ${item}: ${names.join(', ')}`);
   if (regrade) {
     const none = '--regrade: no test case was added since this class was first graded.';

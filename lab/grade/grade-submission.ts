@@ -5,7 +5,8 @@
 import { join } from 'node:path';
 import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
-import { replayCommand } from '../support/lab-command.ts';
+import { labCommand, replayCommand } from '../support/lab-command.ts';
+import { shellWord } from '../support/shell-word.ts';
 import { caseNamesOf, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
@@ -20,7 +21,14 @@ import {
 } from './work/job.ts';
 import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
-import { buildLogOf, reproducerFile, type GradingCluster, type TaskFolders, type Task } from './work/task.ts';
+import {
+  buildLogOf,
+  reproducerFile,
+  type GradingClock,
+  type GradingCluster,
+  type TaskFolders,
+  type Task,
+} from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
 import { itemStatus } from './score/item-status.ts';
 import { findBlocker } from './score/blocker.ts';
@@ -28,6 +36,8 @@ import { findBlocker } from './score/blocker.ts';
 export interface Grading {
   readonly rubric: Rubric;
   readonly cluster: GradingCluster;
+  /** Real time by default. */
+  readonly clock?: GradingClock;
   /** The output folder. */
   readonly out: string;
   /** The folder for the built copies of the submissions. */
@@ -105,6 +115,7 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
     await journal.done(submission, jobKey(job), outcome, result);
     await result.forget?.();
     logLine(`${id}  ${jobKey(job)}: ${describeOutcome(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
+    if (outcome.whyRealTime !== undefined) logLine(`${id}  uses real time, because ${outcome.whyRealTime}`);
     await grading.write();
   }
   if (interrupted()) return;
@@ -136,13 +147,17 @@ export function nextJob(
 }
 
 function taskOf(
-  { out, cluster, rubric, journal }: Grading,
+  { out, cluster, clock, rubric, journal }: Grading,
   submission: Submission,
   job: Job,
   copy: string,
 ): Task {
   const { id, digest, manifest } = submission;
-  const about = { submission: { id, digest, manifest }, cluster, buildSeconds: rubric.buildSeconds };
+  const progress = journal.progressOf(submission);
+  const about = {
+    ...{ submission: { id, digest, manifest }, cluster, buildSeconds: rubric.buildSeconds },
+    ...(clock === 'virtual' && simulationOf(submission, progress)),
+  };
   switch (job.kind) {
     case 'prepare':
       return { kind: 'prepare', log: buildLogOf(id), ...about };
@@ -153,7 +168,6 @@ function taskOf(
     case 'plan': {
       const part = rubric.parts.find(({ name }) => name === job.part);
       if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
-      const progress = journal.progressOf(submission);
       const hasFailed = [...progress.values()].some(({ outcome }) => outcome.verdict === 'fail');
       const run = join('submissions', id, 'runs', `${job.part}-${job.item}-${job.plan.seed}`);
       return {
@@ -170,6 +184,19 @@ function taskOf(
       };
     }
   }
+}
+
+function simulationOf(
+  { manifest, directory }: Submission,
+  progress: SubmissionProgress,
+): Pick<Task, 'simulation'> {
+  if ('problem' in manifest || manifest.course === undefined) return {};
+  // A submission whose first build fell back to real time stays there, even if it is rebuilt elsewhere.
+  if (progress.get('prepare')?.outcome.whyRealTime !== undefined) return {};
+  const folder = join(directory, manifest.course);
+  return {
+    simulation: { folder, replayCase: `${labCommand} sim --course ${shellWord(folder)} --rules --only` },
+  };
 }
 
 /** Returns undefined if the task was aborted. */

@@ -9,17 +9,20 @@ import { accessibleWorkFolder } from './submission/work-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
+import { classClock } from './class-clock.ts';
 import { classRubric, type ClassRubricOptions } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { outputsIn } from './outputs/outputs.ts';
 import { gradeOf, type Grade } from './score/grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
-import type { GradingCluster } from './work/task.ts';
+import type { GradingClock, GradingCluster } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric' | 'cluster' | 'signal'> {
   readonly submissions: readonly Submission[];
+  /** The clock that the user asked for, if any. */
+  readonly clock?: GradingClock | undefined;
   /** How many submissions are graded concurrently. */
   readonly workers: number;
   /** The Redis URL, if the jobs run on other machines. */
@@ -30,8 +33,9 @@ export interface GradeOptions extends ClassRubricOptions, Pick<Grading, 'rubric'
 export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const { submissions, out, workers, cluster, logLine } = options;
   const rubric = await classRubric(options.rubric, options);
+  const clock = await classClock(options.clock, options);
   await using cleanup = new AsyncDisposableStack();
-  const journal = await beginGrading(cleanup, out, { cluster, rubric, submissions }, logLine);
+  const journal = await beginGrading(cleanup, out, { cluster, clock, rubric, submissions }, logLine);
   const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
   const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
   const pool = cleanup.use(await createPool(options));
@@ -46,7 +50,7 @@ export async function grade(options: GradeOptions): Promise<readonly Grade[]> {
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
   await write();
   const hasDiskFaults = await announceSkips({ cluster, rubric, submissions }, grades(), pool, logLine);
-  const grading = { ...options, rubric, copies, journal, pool, hasDiskFaults, write };
+  const grading = { ...options, clock, rubric, copies, journal, pool, hasDiskFaults, write };
   await Promise.all(
     Array.from({ length: workers }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift())

@@ -1,5 +1,5 @@
 /**
- * `raft-lab drill`: runs the items of a rubric one at a time on the user's own node, without awarding points.
+ * Runs the items of a rubric one at a time on the user's own node, without awarding points.
  */
 import { join } from 'node:path';
 import { jobAttemptsMax } from '../../support/overload.ts';
@@ -8,13 +8,18 @@ import { LabError } from '../../support/lab-error.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { createRunDirectory } from '../../results/run-store/run-directory.ts';
+import { checksIn, type CheckFinding } from '../../conformance/api/doctor.ts';
+import { testNode } from '../../conformance/runner/test-node.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { TestCase } from '../../conformance/harness/test-case.ts';
+import type { RunInfo } from '../../results/report/run-info.ts';
 import type { ExitCode, Judgement } from '../../check/verdict.ts';
 import type { Item, Part, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { itemStatus, testFor, type ItemStatus } from '../score/item-status.ts';
 import { exitCodeFor } from '../score/judge-item.ts';
-import { runConformanceJob } from '../work/run-conformance.ts';
+import { checkCases } from '../work/run-conformance.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
-import { examineContract } from '../work/examine-contract.ts';
+import { contractOutcome, examineApi } from '../work/examine-contract.ts';
 import { jobKey, type JobOutcome, type JobProgress } from '../work/job.ts';
 import type { NodeUnderTest } from '../work/node-under-test.ts';
 import { runForItem } from '../work/run-plan.ts';
@@ -23,18 +28,19 @@ import { runForItem } from '../work/run-plan.ts';
  * How long to wait for a leader. The rubric's plans use the same limit. It is short, so that a node without
  * working elections fails quickly.
  */
-const leaderMs = 5_000;
+export const drillLeaderMs = 5_000;
 const unscaled = { factor: 1 };
 
 export interface ItemResult {
   readonly status: ItemStatus;
-  /**
-   * The exit code of `raft-lab drill`. It is 0 if the rubric item passed or was skipped, in which case the
-   * drill continues with the next item.
-   */
+  /** The exit code of the command. It is 0 if the rubric item passed or was skipped. */
   readonly exitCode: ExitCode;
-  /** The verdict on the run. Set only if the rubric item ran a plan. */
-  readonly judgement?: Judgement;
+  /** Set if a plan decided the rubric item. */
+  readonly run?: { readonly judgement: Judgement; readonly info: RunInfo };
+  /** The results of the rubric item's API checks. */
+  readonly findings?: readonly CheckFinding[];
+  /** The results of the rubric item's conformance test cases. */
+  readonly results?: readonly TestResult[];
 }
 
 export type Drill = ReturnType<typeof startDrill>;
@@ -52,31 +58,45 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
 
   /**
    * Runs the rubric item's checks of the node contract, if there are any. Also records the features that the
-   * node lists in `/status`. Returns false if aborted.
+   * node lists in `/status`. Returns undefined if aborted.
    */
-  const examine = async (item: Item): Promise<boolean> => {
-    const sections = item.kind === 'contract' ? item.sections : [];
-    const outcome = await examineContract(node, unscaled, signal, sections, leaderMs);
-    if (outcome === undefined) return false;
+  const examine = async (item: Item): Promise<readonly CheckFinding[] | undefined> => {
+    const checks = checksIn(item.kind === 'contract' ? item.sections : []);
+    const examined = await examineApi(
+      node,
+      { ...unscaled, checks, leaderMs: drillLeaderMs, stopsAtFailure: true },
+      signal,
+    );
+    if (examined === undefined) return undefined;
+    const outcome = contractOutcome(examined);
     if (outcome.verdict !== 'examined')
       throw new LabError('environment', `the node could not be examined: ${outcome.findings[0]?.summary}`);
     settle('contract', outcome);
-    return true;
+    return examined === 'overloaded' ? [] : examined.findings;
   };
 
-  /** Runs only the conformance test cases of this rubric item, rather than those of the whole rubric. */
-  const runCases = async ({ questions }: RulesItem): Promise<void> => {
+  /** Runs only the conformance test cases of this rubric item, and returns the results of the last attempt. */
+  const runCases = async ({ questions }: RulesItem): Promise<readonly TestResult[]> => {
     progress.delete('rules');
+    let results: TestResult[] = [];
+    async function* runAndKeep(cases: readonly TestCase[]): AsyncGenerator<TestResult> {
+      results = [];
+      for await (const result of testNode(node, { cases, signal })) {
+        results.push(result);
+        yield result;
+      }
+    }
     let open = questions;
     let all: JobOutcome | undefined;
     for (let attempts = 1; open.length > 0 && attempts <= jobAttemptsMax; attempts += 1) {
-      const outcome = await runConformanceJob(node, open, unscaled, signal);
-      if (outcome?.verdict !== 'examined') return;
+      const outcome = await checkCases(node, open, runAndKeep, signal);
+      if (outcome === undefined) return [];
       all = decisiveOutcome(all ?? outcome, outcome);
       const hasFailed = outcome.checks.some((check) => check.outcome === 'fail');
       open = hasFailed ? [] : outcome.checks.flatMap(({ check, cause }) => (cause === 'lab' ? check : []));
     }
     if (all !== undefined) settle('rules', all);
+    return results;
   };
 
   const runOnce = async ({ name, judgedBy }: Part, item: PlanItem, plan: Plan) => {
@@ -94,12 +114,12 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
     for (let attempts = 1; ; attempts += 1) {
       const result = await runOnce(part, item, before.next.plan);
       if (result === undefined) return undefined;
-      const { outcome, judgement } = result;
+      const { outcome, judgement, info } = result;
       if (outcome.verdict === 'undecided' && outcome.cause === 'lab' && attempts < jobAttemptsMax) continue;
       settle(jobKey(before.next), outcome, attempts);
       const status = itemStatus(part.name, item, progress);
       const exitCode = status.state === 'skipped' ? 0 : exitCodeFor(judgement, part.judgedBy);
-      return { status, exitCode, judgement };
+      return { status, exitCode, run: { judgement, info } };
     }
   };
 
@@ -124,14 +144,15 @@ export function startDrill(node: NodeUnderTest, out: string, signal: AbortSignal
      */
     async try(part: Part, item: Item): Promise<ItemResult | undefined> {
       const isExamined = progress.has('contract');
-      if ((item.kind === 'contract' || !isExamined) && !(await examine(item))) return undefined;
-      if (item.kind === 'rules' && lists('rpc')) await runCases(item);
+      const findings = item.kind === 'contract' || !isExamined ? await examine(item) : [];
+      if (findings === undefined) return undefined;
+      const results = item.kind === 'rules' && lists('rpc') ? await runCases(item) : [];
       const planned = testFor(item, progress);
       if (planned?.kind === 'plan') return run(part, { ...planned, seeds: planned.seeds.slice(0, 1) });
       const status = itemStatus(part.name, item, progress);
       if (status.state === 'pending') return undefined;
       const exitCodes: Partial<Record<ItemStatus['state'], ExitCode>> = { lost: 1, 'not-graded': 4 };
-      return { status, exitCode: exitCodes[status.state] ?? 0 };
+      return { status, exitCode: exitCodes[status.state] ?? 0, findings, results };
     },
   };
 }

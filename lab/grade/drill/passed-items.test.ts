@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { smallRubric } from '../testdata/small-class.ts';
-import { itemKey, writePassed, partsLeft, partsNotPassed, readPassed } from './passed-items.ts';
+import { itemKey, writePassed, partsLeft, readPassed } from './passed-items.ts';
 
 let store: string;
 beforeAll(async () => {
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(store, { recursive: true, force: true }));
 
-const left = (passed: readonly string[], only?: string): string[] =>
+const left = (passed: readonly string[], only?: readonly string[]): string[] =>
   partsLeft(smallRubric, new Set(passed), only).flatMap((part) =>
     part.items.map((item) => itemKey(part, item)),
   );
@@ -27,12 +27,7 @@ test('a drill skips the items that already passed, except the very first item', 
 });
 
 test('a part that the user selects is run in full, even if some of its items passed before', () => {
-  expect(left(['reads/deposed'], 'reads')).toEqual(['contract/starts', 'reads/deposed', 'reads/fresh']);
-});
-
-test('a part has passed when all of its items have', () => {
-  const passed = new Set(['contract/starts', 'contract/rest', 'reads/deposed']);
-  expect(partsNotPassed(smallRubric, passed)).toEqual(['reads', 'once']);
+  expect(left(['reads/deposed'], ['reads'])).toEqual(['contract/starts', 'reads/deposed', 'reads/fresh']);
 });
 
 test('passed items are stored per node', async () => {

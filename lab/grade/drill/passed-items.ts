@@ -51,22 +51,15 @@ export function skippedIn(marks: ReadonlySet<string>): string[] {
 }
 
 /**
- * Returns the rubric's parts with only the items that have not passed yet. If `only` names a part, returns
- * all items of that part instead. The very first item of the rubric is always included, because all other
+ * Returns the rubric's parts with only the items that have not passed yet. If `only` names parts, returns
+ * all items of those parts instead. The very first item of the rubric is always included, because all other
  * items depend on it.
  */
-export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?: string): Part[] {
+export function partsLeft({ parts }: Rubric, passed: ReadonlySet<string>, only?: readonly string[]): Part[] {
   const first = parts[0]?.items[0];
   const isLeft = (part: Part, item: Item): boolean =>
-    item === first || (only === undefined ? !passed.has(itemKey(part, item)) : part.name === only);
+    item === first || (only === undefined ? !passed.has(itemKey(part, item)) : only.includes(part.name));
   return parts
     .map((part) => ({ ...part, items: part.items.filter((item) => isLeft(part, item)) }))
     .filter(({ items }) => items.length > 0);
-}
-
-/** Returns the names of the rubric parts in which some item failed or was not run. */
-export function partsNotPassed({ parts }: Rubric, passed: ReadonlySet<string>): string[] {
-  return parts
-    .filter((part) => part.items.some((item) => !passed.has(itemKey(part, item))))
-    .map(({ name }) => name);
 }

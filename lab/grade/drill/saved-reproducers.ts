@@ -1,14 +1,17 @@
 /**
- * Stores reproducers for the bugs that `raft-lab drill` has found. Every later drill starts by replaying
- * these reproducers, until the bugs are fixed.
+ * Stores the failures that `raft-lab verify` and `raft-lab drill` have found. Every later call tries these first,
+ * until the bugs are fixed.
  */
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import * as z from 'zod';
 import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
 import { readReproducer, writeReproducer, type Reproducer } from '../../conformance/reproducer/reproducer.ts';
-import type { NodeRecord } from '../../results/run-store/node-record.ts';
-import type { Item, Part } from '../rubric/rubric.ts';
+import { nodeRecordSchema, type NodeRecord } from '../../results/run-store/node-record.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import type { ItemStatus } from '../score/item-status.ts';
+import { imageOf } from '../work/node-under-test.ts';
 
 export interface SavedReproducer {
   readonly file: string;
@@ -17,22 +20,34 @@ export interface SavedReproducer {
 
 const folderIn = (store: string): string => join(store, 'drill-mistakes');
 
-export function savedReproducerFile(store: string, part: Part, item: Item): string {
-  return join(folderIn(store), `${part.name}-${item.name}.json`);
+/** @param name the name of a stage, or `part-item` for an item of a rubric */
+export function savedReproducerFile(store: string, name: string): string {
+  return join(folderIn(store), `${name}.json`);
 }
 
-/** Returns the reproducers of this node. The store may also hold reproducers of other nodes. */
+/** Returns the reproducers that these stages saved for this node. The store may also hold those of other nodes. */
 export async function savedReproducersOf(
   store: string,
   { node }: NodeRecord,
+  stages: readonly string[],
 ): Promise<readonly SavedReproducer[]> {
-  const names = await readdir(folderIn(store)).catch(() => []);
-  const files = names.filter((name) => name.endsWith('.json')).map((name) => join(folderIn(store), name));
+  const files = (await readdir(folderIn(store)).catch(() => []))
+    .filter((name) => name.endsWith('.json'))
+    .filter((name) => stages.some((stage) => name === `${stage}.json` || name.startsWith(`${stage}-`)))
+    .map((name) => join(folderIn(store), name));
   const found = await Promise.all(files.map(async (file) => ({ file, test: await readReproducer(file) })));
-  return found.filter(({ test }) => JSON.stringify(test.node?.node) === JSON.stringify(node));
+  return found.filter(({ test }) => test.node !== undefined && isSameNode(test.node.node, node));
 }
 
-export async function deleteSavedReproducer({ file }: SavedReproducer): Promise<void> {
+function isSameNode(...nodes: readonly [NodeRecord['node'], NodeRecord['node']]): boolean {
+  // An image that the lab builds from a Dockerfile gets a new tag after every change.
+  const [first, second] = nodes.map((node) =>
+    node.kind === 'image' && node.image.startsWith(imageOf('')) ? imageOf('') : JSON.stringify(node),
+  );
+  return first === second;
+}
+
+export async function deleteSavedFailure({ file }: { readonly file: string }): Promise<void> {
   await rm(file, { force: true });
 }
 
@@ -42,4 +57,29 @@ export async function saveFailedCase(file: string, status: ItemStatus, record: N
   const [finding] = shown?.findings ?? [];
   if (finding !== undefined)
     await writeReproducer(file, reproducerOfCase(finding.property, shown?.seen ?? finding.summary, record));
+}
+
+/** A failure without a reproducer file: the name of what failed, and the seed if it was a run. */
+const rerunSchema = z.object({
+  node: nodeRecordSchema.shape.node,
+  failed: z.string(),
+  seed: z.int().optional(),
+});
+export type Rerun = z.infer<typeof rerunSchema>;
+
+const rerunFile = (store: string, stage: string): string => join(folderIn(store), `${stage}.rerun`);
+
+export function saveRerun(store: string, stage: string, rerun: Rerun): Promise<void> {
+  return replaceFile(rerunFile(store, stage), `${JSON.stringify(rerun)}\n`);
+}
+
+/** Ignores a damaged file, because the stage then runs anyway, only later. */
+export async function savedRerunOf(
+  store: string,
+  { node }: NodeRecord,
+  stage: string,
+): Promise<(Rerun & { readonly file: string }) | undefined> {
+  const file = rerunFile(store, stage);
+  const { data } = rerunSchema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => '')));
+  return data !== undefined && isSameNode(data.node, node) ? { ...data, file } : undefined;
 }

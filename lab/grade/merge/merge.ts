@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
+import { isCourse } from '../disk-fault-items.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import type { Grade } from '../score/grade.ts';
 import { haveSameScoring } from '../rubric/rubric.ts';
@@ -11,7 +12,7 @@ import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
 /**
  * @param out the destination folder; any grades that it already contains are kept
- * @throws LabError `usage` if the folders were graded with different rubrics or cluster kinds
+ * @throws LabError `usage` if the folders were graded with different rubrics, cluster kinds or clocks
  */
 export async function merge(
   [first, ...others]: readonly [string, ...string[]],
@@ -28,7 +29,7 @@ export async function merge(
 /**
  * Combines the submissions of several output folders into one list, sorted by id. If two folders have
  * different versions of a submission, the version in the later folder is used.
- * @throws LabError `usage` if the folders were graded with different rubrics or cluster kinds
+ * @throws LabError `usage` if the folders were graded with different rubrics, cluster kinds or clocks
  */
 function joinClasses(
   parts: readonly [GradedFolder, ...GradedFolder[]],
@@ -36,6 +37,14 @@ function joinClasses(
 ): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
+  // The clock matters only for students' raft.go files.
+  const withCourse = parts.filter((part) => part.gradedClass.submissions.some(isCourse));
+  const clocks = new Map(withCourse.map((part) => [part.gradedClass.clock ?? 'real', part.folder]));
+  if (clocks.size > 1)
+    throw usage(
+      `${clocks.get('virtual')} was graded in virtual time, and ${clocks.get('real')} in real time. Grade one of them again into a new folder, with the other's --clock.`,
+    );
+  const { clock } = (withCourse[0] ?? parts[0]).gradedClass;
   const submissions = new Map<string, SubmissionRecord>();
   for (const { folder, gradedClass: other } of parts) {
     if (!haveSameScoring(other.rubric, rubric))
@@ -56,5 +65,5 @@ function joinClasses(
   const inOrder = [...submissions.values()].toSorted((a, b) =>
     Buffer.compare(Buffer.from(a.id), Buffer.from(b.id)),
   );
-  return { cluster, rubric, submissions: inOrder };
+  return { cluster, clock, rubric, submissions: inOrder };
 }

@@ -16,6 +16,7 @@ import {
 } from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips } from './describe-grade.ts';
+import { describeClocks } from './describe-clock.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
@@ -51,6 +52,7 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     ...progressSection(grades, info.workers),
     ...mostLostSection(grades),
     '</div>',
+    ...describeClocks(grades).map((line) => `<p>${escaped(line)}</p>`),
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),

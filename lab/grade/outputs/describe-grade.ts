@@ -3,6 +3,7 @@ import { describeExamined } from '../../support/check-outcome.ts';
 import type { JobFinding } from '../work/job.ts';
 import type { ItemEvidence } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
+import { describeClock } from './describe-clock.ts';
 import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
 
 /** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
@@ -29,6 +30,7 @@ export function describeGrade(grade: Grade): string[] {
     ...(maximum < points ? describeUngraded(grade) : []),
     ...(blocker === undefined ? [] : [blocker.why, ...blocker.details]),
     ...grade.selection,
+    ...describeClock(grade),
     describeTimeLimits(grade.widening),
   ];
 }

@@ -1,6 +1,7 @@
 /** Renders `grades.csv`, with a row for each submission and a column for each part of the rubric. */
 import { stringify } from 'csv-stringify/sync';
 import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '../score/grade.ts';
+import { describeFallbacks } from './describe-clock.ts';
 import { describeSkips } from './describe-grade.ts';
 
 export function renderGradebook(grades: readonly Grade[]): string {
@@ -13,7 +14,9 @@ export function renderGradebook(grades: readonly Grade[]): string {
     'not graded': ungradedPoints(grade),
     finished: grade.finished ? 'yes' : 'no',
     ...Object.fromEntries(grade.parts.map((part) => [part.name, scoreOf(part)])),
-    note: grade.blocker?.why ?? [...describeSkips([grade]), ...grade.byClusterRuns].join(' '),
+    note:
+      grade.blocker?.why ??
+      [...describeSkips([grade]), ...grade.byClusterRuns, ...describeFallbacks(grade)].join(' '),
     digest: grade.digest,
   }));
   return stringify(rows, {

@@ -9,6 +9,7 @@ import type { ItemEvidence } from '../score/item-status.ts';
 import { isUngraded, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
+import { describeClock } from './describe-clock.ts';
 import {
   describeTimeLimits,
   evidenceOf,
@@ -28,7 +29,7 @@ export function renderSubmissionPage(grade: Grade, info: ClassInfo): string {
     ...skippedSection(grade),
     ...selectionSection(grade),
     ...grade.parts.map((part) => partSection(part, grade)),
-    `<footer><p>${describeTimeLimits(grade.widening)}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
+    `<footer><p>${lines([...describeClock(grade), describeTimeLimits(grade.widening)].join('\n'))}</p><p>Points are earned by runs that pass. Items that were inconclusive because of the lab are neither awarded nor deducted.</p><p>${notationHelp}</p><p class="soft">submission ${escaped(grade.id)}, content ${grade.digest}</p></footer>`,
     '</main>',
   ]);
 }

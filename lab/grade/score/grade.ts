@@ -6,6 +6,7 @@ import { pointsOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts
 import { isCourse } from '../disk-fault-items.ts';
 import { isAttempted, nameOf, type SubmissionRecord } from '../submission/submission.ts';
 import { itemStatus, skippedStatus, testFor, type ItemStatus } from './item-status.ts';
+import { clockOf } from './clock.ts';
 import { findBlocker, type Blocker } from './blocker.ts';
 
 export type GradedStatus =
@@ -33,6 +34,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     selection: [...(submission.selection ?? []), ...byClusterRuns],
     /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
     byClusterRuns,
+    /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
+    clock: isCourse(submission) ? clockOf(progress) : undefined,
     earned: sum(({ earned }) => earned),
     /** The maximum score, excluding the rubric items that could not be graded. */
     maximum: sum(({ maximum }) => maximum),

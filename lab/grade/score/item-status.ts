@@ -108,7 +108,13 @@ function checksStatus(
 ): ItemStatus {
   const failed = itemChecks.filter(({ outcome }) => outcome === 'fail');
   if (failed.length > 0) {
-    const evidence = { findings: failed.map(findingOf), remarks: [], seen: failed[0]?.seen };
+    const [{ seen, replay } = {}] = failed;
+    const evidence = {
+      findings: failed.map(findingOf),
+      remarks: [],
+      seen,
+      ...(replay !== undefined && { replay }),
+    };
     return { state: 'lost', why: describeFailures(failed), shown: [evidence] };
   }
   const untried = itemChecks.filter(({ outcome }) => outcome === 'not-tried');

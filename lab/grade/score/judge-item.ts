@@ -3,6 +3,7 @@
  * of the item's rubric part can cost points.
  */
 import { conclude, describeSkip, type Skip } from '../../support/check-outcome.ts';
+import { unsupportedDesign } from '../../formats/history/limits.ts';
 import type { JobEvidence, JobFinding, JobOutcome } from '../work/job.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 import { loadDuring } from '../../formats/history/delays.ts';
@@ -51,6 +52,12 @@ export function judgeItem(
   if (judgement.bypass !== undefined) {
     const { summary, details = [] } = judgement.bypass;
     return { verdict: 'fail', findings: [{ property: 'links', summary, details: [...details] }], ...about };
+  }
+  // Another attempt would reach the same limit, and the little progress until then is not the node's fault.
+  const limit = judgement.facts.history.find((event) => event.f === 'limit')?.value;
+  if (limit?.kind === unsupportedDesign) {
+    const skipped = { reason: limit.message, remedy: limit.remedy ?? '' };
+    return { verdict: 'skipped', skipped, findings: [], ...about };
   }
   // Check for a failure of the lab before checking liveness. A broken lab could be the reason why the cluster
   // made no progress.

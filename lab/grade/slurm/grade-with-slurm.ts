@@ -12,6 +12,7 @@ import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { announceSkips } from '../announce-skips.ts';
+import { classClock } from '../class-clock.ts';
 import { classRubric, type ClassRubricOptions } from '../class-rubric.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
@@ -42,9 +43,13 @@ export interface SlurmOptions extends ClassRubricOptions {
 /** @throws LabError `environment` if Slurm is missing or rejects the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grade[]> {
   const { out, jobs, command, options, signal, logLine } = slurm;
-  // The rubric's test cases are chosen once, here. Each Slurm job reads them from the journal that
+  // The rubric's test cases and the clock are chosen once, here. Each Slurm job reads them from the journal that
   // `prepareShares` writes for it.
-  const gradedClass = { ...slurm.gradedClass, rubric: await classRubric(slurm.gradedClass.rubric, slurm) };
+  const gradedClass = {
+    ...slurm.gradedClass,
+    rubric: await classRubric(slurm.gradedClass.rubric, slurm),
+    clock: await classClock(slurm.gradedClass.clock, { ...slurm.gradedClass, out, logLine }),
+  };
   await openOutput(out);
   const realOut = await realpath(out);
   /** The folder that contains each Slurm job's output folder and log. */
@@ -133,8 +138,8 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Grad
 
 /**
  * Returns why the Slurm jobs will be unable to inject disk faults, if that is known in advance. The jobs run
- * as the current user, and a non-root user cannot inject disk faults into plain processes. With root or with
- * containers, each job has to probe its own machine.
+ * as the current user. For plain processes, a non-root user needs the recorder, which is assumed not to work
+ * on the cluster's machines if it does not work here. Otherwise each job has to probe its own machine.
  */
 function whyNoDiskFaults(cluster: GradingCluster): Promise<Skip | undefined> {
   return cluster === 'process' && !isRoot() ? probeMachine(cluster) : Promise.resolve(undefined);

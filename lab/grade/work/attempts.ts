@@ -40,7 +40,7 @@ export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutc
     if (before === undefined || weightOf(check) >= weightOf(before)) checks.set(check.check, check);
   }
   const features = [...new Set([...earlier.features, ...later.features])];
-  return { verdict: 'examined', checks: [...checks.values()], features };
+  return { ...earlier, ...later, checks: [...checks.values()], features };
 }
 
 const weights = { undecided: 0, skipped: 0, pass: 1, examined: 1, fail: 2 };

@@ -1,4 +1,6 @@
+import { planOptionsForAdapter } from '../../cluster/adapters/load-adapter.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import type { Check } from '../../conformance/api/check.ts';
 import {
   checksIn,
   clusterToExamine,
@@ -27,54 +29,80 @@ import type { Widening } from './calibration.ts';
 /**
  * Runs the checks of `raft-lab doctor` for the given contract sections, and records the features that all
  * nodes list in their status. Resolves with undefined if aborted.
- * @param leaderMs how long to wait for a leader, before scaling for a slow machine
  */
 export async function examineContract(
   node: NodeUnderTest,
   { factor }: Pick<Widening, 'factor'>,
   signal: AbortSignal,
   sections = contractSections,
-  leaderMs = defaultLimits.leaderMs,
 ): Promise<JobOutcome | undefined> {
-  const outcome = await despiteOverload((more) =>
-    examineOnce(node, { factor: factor * more, sections, leaderMs }, signal),
-  );
-  return outcome === 'overloaded'
-    ? inconclusiveOutcome('contract', describeOverload('a check ran out of time'))
-    : outcome;
+  const examined = await examineApi(node, { factor, checks: checksIn(sections) }, signal);
+  return examined && contractOutcome(examined);
 }
 
 interface Examination {
+  /** The factor by which all time limits are extended. */
   readonly factor: number;
-  readonly sections: readonly string[];
-  readonly leaderMs: number;
+  /** All checks by default. */
+  readonly checks?: readonly Check[] | undefined;
+  /** How long to wait for a leader, before scaling by `factor`. */
+  readonly leaderMs?: number;
+  readonly stopsAtFailure?: boolean;
+  readonly onFinding?: (findings: readonly CheckFinding[]) => void;
+}
+
+export interface ExaminedApi {
+  readonly findings: readonly CheckFinding[];
+  /** The features that all nodes list in their status. */
+  readonly features: string[];
+}
+
+/** Runs API checks, and repeats them if overload may explain a failure. Resolves with undefined if aborted. */
+export function examineApi(
+  node: NodeUnderTest,
+  examination: Examination,
+  signal: AbortSignal,
+): Promise<ExaminedApi | 'overloaded' | undefined> {
+  return despiteOverload((more) =>
+    examineOnce(node, { ...examination, factor: examination.factor * more }, signal),
+  );
+}
+
+export function contractOutcome(examined: ExaminedApi | 'overloaded'): JobOutcome {
+  if (examined === 'overloaded')
+    return inconclusiveOutcome('contract', describeOverload('a check ran out of time'));
+  const { findings, features } = examined;
+  const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
+  return exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried'
+    ? inconclusiveOutcome(untried.check, untried.reason)
+    : { verdict: 'examined', checks: findings.map(resultOf), features };
 }
 
 async function examineOnce(
   node: NodeUnderTest,
-  { factor, sections, leaderMs }: Examination,
+  { factor, checks, leaderMs = defaultLimits.leaderMs, stopsAtFailure = false, onFinding }: Examination,
   signal: AbortSignal,
-): Promise<TimedAttempt<JobOutcome | undefined>> {
+): Promise<TimedAttempt<ExaminedApi | undefined>> {
   await using cleanup = new AsyncDisposableStack();
   const cluster = await clusterToExamine(cleanup, node, {
     ...gradedClusterOptions({ factor }),
+    ...(await planOptionsForAdapter(node.choice.adapter)).times,
     env: node.env,
   });
   const baseLimits = Object.entries({ ...defaultLimits, leaderMs });
   const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * factor]));
-  const checks = checksIn(sections);
   const findings: CheckFinding[] = [];
   const timeouts: Load[] = [];
   using meter = startLoadMeter(cluster);
   for await (const finding of examine(cluster, { limits, checks, signal })) {
     const load = meter.lap();
     findings.push(finding);
+    onFinding?.(findings);
     if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
+    if (stopsAtFailure && finding.outcome === 'fail') break;
   }
   if (signal.aborted) return { result: undefined, timeouts: [] };
-  const untried = findings.find((finding) => finding.outcome === 'not-tried' && finding.cause === 'lab');
-  if (exitCodeOf(findings) === 4 && untried?.outcome === 'not-tried')
-    return { result: inconclusiveOutcome(untried.check, untried.reason), timeouts: [] };
+  if (exitCodeOf(findings) === 4) return { result: { findings, features: [] }, timeouts: [] };
   const statuses = await statusesOf(cluster, factor);
   // If all status requests timed out, record a timeout, so that the grader checks whether the machine was
   // overloaded. Otherwise the node would seem to support no features, and would lose every rubric item that
@@ -82,7 +110,7 @@ async function examineOnce(
   if (statuses.every(({ outcome }) => outcome.kind === 'none' && outcome.code === 'timeout'))
     timeouts.push(meter.lap());
   const features = [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))];
-  return { result: { verdict: 'examined', checks: findings.map(resultOf), features }, timeouts };
+  return { result: { findings, features }, timeouts };
 }
 
 const serverError = 500;

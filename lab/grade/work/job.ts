@@ -65,12 +65,23 @@ const checkSchema = z.strictObject({
   seen: z.string().optional(),
   /** The human-readable report. */
   text: z.string(),
+  /** The command that replays the check, if it is a test case that failed in virtual time. */
+  replay: z.string().optional(),
   /** The details of the failure, if this is a failed check of `raft-lab doctor`. */
   failure: failureSchema.optional(),
 });
 export type CheckResult = z.infer<typeof checkSchema>;
 
+/** How the job ran for a student's raft.go, if its class is graded in virtual time. */
+const clock = {
+  /** The version of Go that compiled the simulated code. Another version gives other runs. */
+  simulatedWith: z.string().optional(),
+  /** Why the job, or some of its test cases, ran in real time instead. */
+  whyRealTime: z.string().optional(),
+};
+
 const evidence = {
+  ...clock,
   /** Why points were lost, or why the run was inconclusive. */
   findings: z.array(findingSchema),
   /** Violations that cost no points here, because another part of the rubric grades their properties. */
@@ -104,6 +115,7 @@ export const outcomeSchema = z.discriminatedUnion('verdict', [
     checks: z.array(checkSchema),
     /** The features that all nodes list in their status. */
     features: z.array(z.string()),
+    ...clock,
   }),
 ]);
 export type JobOutcome = z.infer<typeof outcomeSchema>;

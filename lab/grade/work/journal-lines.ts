@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import type { Failure } from '../../conformance/api/doctor.ts';
 import { outcomeSchema } from './job.ts';
+import { clocks } from './task.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { submissionRecordSchema } from '../submission/submission.ts';
 
@@ -28,6 +29,8 @@ export type JobLine = z.infer<typeof jobLineSchema>;
  */
 const gradedClassSchema = z.strictObject({
   cluster: z.enum(['docker', 'process']),
+  /** The time in which students' raft.go files are graded. Earlier releases always used real time. */
+  clock: z.enum(clocks).optional(),
   rubric: rubricSchema,
   submissions: z.array(submissionRecordSchema).readonly(),
 });

@@ -134,15 +134,15 @@ export class Journal implements AsyncDisposable {
     return journal;
   }
 
-  /** Records the cluster kind, rubric and submissions in the journal, unless they are unchanged. */
-  async begin({ cluster, rubric, submissions }: GradedClass): Promise<void> {
+  /** Records the cluster kind, clock, rubric and submissions in the journal, unless they are unchanged. */
+  async begin({ cluster, clock, rubric, submissions }: GradedClass): Promise<void> {
     const records = submissions.map(({ id, digest, manifest, selection }) => ({
       id,
       digest,
       manifest,
       ...(selection === undefined ? {} : { selection }),
     }));
-    const gradedClass = { cluster, rubric, submissions: records };
+    const gradedClass = { cluster, ...(clock === undefined ? {} : { clock }), rubric, submissions: records };
     if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
     await this.#append({ class: gradedClass });
     this.#gradedClass = gradedClass;

@@ -14,6 +14,7 @@ import type { JobOutcome } from './job.ts';
 import { gradedClusterOptions, gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runPlan } from './run-plan.ts';
+import { simulateCases, simulatePlan } from './simulate-job.ts';
 import type { WorkerResponse, WorkerRequest } from './task.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
 
@@ -65,10 +66,18 @@ async function outcomeOf(
   switch (task.kind) {
     case 'contract':
       return examineContract(node, widening, signal);
-    case 'rules':
-      return runConformanceJob(node, task.questions, widening, signal);
-    case 'plan':
-      return runPlan(node, task, folders.outputs, widening, signal);
+    case 'rules': {
+      const inRealTime = (names: readonly string[]) => runConformanceJob(node, names, widening, signal);
+      return task.simulation === undefined
+        ? inRealTime(task.questions)
+        : simulateCases(task.questions, { ...task.simulation, folders, signal }, inRealTime);
+    }
+    case 'plan': {
+      const inRealTime = () => runPlan(node, task, folders.outputs, widening, signal);
+      return task.simulation === undefined
+        ? inRealTime()
+        : simulatePlan(task, { ...task.simulation, folders, signal }, inRealTime);
+    }
   }
 }
 

@@ -11,6 +11,7 @@ import { contentDigest } from '../submission/content-digest.ts';
 import { submissionLimits } from '../submission/submission.ts';
 import { inconclusiveOutcome } from './job.ts';
 import { prepare } from './prepare.ts';
+import type { Task } from './task.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
@@ -25,7 +26,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-async function prepared() {
+async function prepared(more: Pick<Task, 'simulation'> = {}) {
   const folders = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
   const submission = { id: 'ada', digest: '', manifest: { name: 'Ada', course: 'src/raft1' } };
   const task = {
@@ -35,7 +36,7 @@ async function prepared() {
     cluster: 'process',
     buildSeconds: 600,
   } as const;
-  return prepare(task, folders, new AbortController().signal);
+  return prepare({ ...task, ...more }, folders, new AbortController().signal);
 }
 
 testWithGo(
@@ -70,6 +71,17 @@ testWithGo(
     const outcome = await prepared();
     expect(outcome).toMatchObject({ verdict: 'fail', findings: [{ property: 'build' }] });
     expect(JSON.stringify(outcome)).toContain(`raft.go:${line}:`);
+  },
+  600_000,
+);
+
+testWithGo(
+  'code that compiles only natively passes, and is graded in real time',
+  async () => {
+    const text = 'package raft\nimport "syscall"\nvar _ = syscall.Mlockall\n';
+    await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
+    const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+    expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.any(String) });
   },
   600_000,
 );

@@ -8,6 +8,7 @@ import { writeBridgeInto } from '../../course/write-bridge.ts';
 import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
 import { limitedCommand, whyNotStarted } from '../submission/limited-command.ts';
 import { programOnPath } from '../submission/work-folder.ts';
+import { buildModule } from './course-module.ts';
 import { noEvidence, failedOutcome, inconclusiveOutcome, type JobOutcome } from './job.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -123,7 +124,18 @@ async function prepareOnce(
       (problem) => `Its image does not build (builds have no network access): ${problem}`,
     ));
   if (failure !== undefined) return failure;
-  return tryCommand(submission, cluster, copy);
+  const outcome = await tryCommand(submission, cluster, copy);
+  if (outcome.verdict !== 'pass' || course === undefined || task.simulation === undefined) return outcome;
+  const whyRealTime = await buildModule({
+    source,
+    copy,
+    course,
+    cluster,
+    image: buildImage ?? goImage,
+    limits,
+    signal,
+  });
+  return whyRealTime === undefined ? outcome : { ...outcome, whyRealTime };
 }
 
 /**
@@ -180,7 +192,8 @@ async function tryCommand(
   );
 }
 
-function lastLines(output: string): string[] {
+/** Returns the end of the output of a build. */
+export function lastLines(output: string): string[] {
   return output
     .split('\n')
     .filter((line) => line.trim() !== '')

@@ -1,6 +1,6 @@
 /**
- * Probes whether this machine can inject power cuts and disk faults. Being root is not enough, because root
- * in a container often cannot mount.
+ * Probes whether this machine can inject power cuts and disk faults. Only a trial can tell: the recorder
+ * needs a C compiler and `ptrace`, and root in a container often cannot mount.
  */
 import type { Skip } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';

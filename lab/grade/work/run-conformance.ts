@@ -9,25 +9,37 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { renderTranscript, renderNotTestable } from '../../conformance/report/render-results.ts';
+import { renderNotTestable } from '../../conformance/report/render-results.ts';
+import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
 import { describeRule } from '../../check/invariants/catalogue.ts';
 import type { Widening } from './calibration.ts';
 import type { CheckResult, JobOutcome } from './job.ts';
 import { gradedClusterOptions, type NodeUnderTest } from './node-under-test.ts';
 
 /** Runs the conformance test cases listed in `names`. Resolves with undefined if `signal` was aborted. */
-export async function runConformanceJob(
+export function runConformanceJob(
   node: NodeUnderTest,
   names: readonly string[],
   widening: Pick<Widening, 'factor'>,
   signal: AbortSignal,
 ): Promise<JobOutcome | undefined> {
-  const chosen = allCases.filter(({ name }) => names.includes(name));
   const { readyTimeoutMs } = gradedClusterOptions(widening);
+  return checkCases(node, names, (cases) => testNode(node, { cases, signal, readyTimeoutMs }), signal);
+}
+
+type TestedNode = Pick<NodeUnderTest, 'labSyncsWrites'>;
+
+/** Like `runConformanceJob`, but `run` runs the test cases. */
+export async function checkCases(
+  node: TestedNode,
+  names: readonly string[],
+  run: (cases: readonly TestCase[]) => AsyncIterable<TestResult>,
+  signal: AbortSignal,
+): Promise<(JobOutcome & { verdict: 'examined' }) | undefined> {
+  const chosen = allCases.filter(({ name }) => names.includes(name));
   const checks: CheckResult[] = [];
   try {
-    for await (const result of testNode(node, { cases: chosen, signal, readyTimeoutMs }))
-      checks.push(toCheckResult(result, node));
+    for await (const result of run(chosen)) checks.push(toCheckResult(result, node));
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     const text = renderNotTestable(error);
@@ -41,7 +53,7 @@ export async function runConformanceJob(
   return signal.aborted ? undefined : { verdict: 'examined', checks, features: [] };
 }
 
-function toCheckResult(result: TestResult, node: NodeUnderTest): CheckResult {
+function toCheckResult(result: TestResult, node: TestedNode): CheckResult {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
@@ -83,7 +95,7 @@ function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''
  * For a student's raft.go the cause is `unexplained`, because the lab's translation of the messages may be at
  * fault. The item's plan then decides (`testFor`).
  */
-function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: NodeUnderTest): string {
+function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: TestedNode): string {
   if (wasOverloaded) return 'lab';
   return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
 }

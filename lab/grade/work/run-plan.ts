@@ -95,7 +95,7 @@ export async function runForItem(
 }
 
 /** Deletes the history, node logs and report of a passed run. Its plan and results are kept. */
-async function pruneRun(runDirectory: string): Promise<void> {
+export async function pruneRun(runDirectory: string): Promise<void> {
   for (const name of ['history.jsonl', 'nodes', 'report.html'])
     await rm(join(runDirectory, name), { recursive: true, force: true });
 }

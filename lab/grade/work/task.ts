@@ -8,6 +8,10 @@ import type { JobOutcome } from './job.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 
+/** A student's raft.go can be graded in the simulator, in virtual time. All other nodes run in real time. */
+export const clocks = ['virtual', 'real'] as const;
+export type GradingClock = (typeof clocks)[number];
+
 interface TaskBase {
   readonly submission: SubmissionRecord;
   readonly cluster: GradingCluster;
@@ -16,6 +20,13 @@ interface TaskBase {
    * machine may have to rebuild the submission's image.
    */
   readonly buildSeconds: number;
+  /** Set if the submission is graded in virtual time. */
+  readonly simulation?: {
+    /** The folder of the submitted `raft.go` on the grader's machine, which a replay will build. */
+    readonly folder: string;
+    /** The command that replays a test case, without the name of the test case. */
+    readonly replayCase: string;
+  };
 }
 
 export interface PlanTask extends TaskBase {

@@ -1,0 +1,29 @@
+/** Determines whether the raft.go files of a class are graded in virtual or in real time. */
+import { usage } from '../support/lab-error.ts';
+import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
+import { isCourse } from './disk-fault-items.ts';
+import type { GradedClass } from './work/journal-lines.ts';
+import type { GradingClock } from './work/task.ts';
+
+/**
+ * Returns the clock with which grading into `out` began, so that late submissions and resumed jobs are graded
+ * like the others. A new class gets the `wanted` clock, which is virtual by default.
+ * @throws LabError `usage` if `wanted` would change the clock of a class
+ */
+export async function classClock(
+  wanted: GradingClock | undefined,
+  { out, submissions, logLine }: ClassRubricOptions & Pick<GradedClass, 'submissions'>,
+): Promise<GradingClock> {
+  const { gradedClass, jobs } = await gradedSoFar(out);
+  const recorded = gradedClass?.clock;
+  if (jobs.length === 0) return wanted ?? recorded ?? 'virtual';
+  const clock = recorded ?? 'real';
+  if (!submissions.some(isCourse)) return clock;
+  if (wanted !== undefined && wanted !== clock)
+    throw usage(
+      `${out} was graded in ${clock} time. To grade the class in ${wanted} time, choose a new --out.`,
+    );
+  if (wanted === undefined && clock === 'real')
+    logLine(`Continuing in real time, in which ${out} was graded. A new --out would use virtual time.`);
+  return clock;
+}

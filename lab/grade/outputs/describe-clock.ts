@@ -1,0 +1,45 @@
+/** Describes whether students' raft.go files were graded in virtual or in real time. */
+import type { GradeClock } from '../score/clock.ts';
+import type { Grade } from '../score/grade.ts';
+
+const listedNamesMax = 10;
+
+export function describeClock(grade: Grade): string[] {
+  const { clock } = grade;
+  if (clock === undefined) return [];
+  const repeats =
+    clock.simulatedWith.length === 0
+      ? ''
+      : ' With that version of Go, a replay on your own folder gives the same run. The node contract was checked in real time.';
+  return [`Graded ${modeOf(clock)}.${repeats}`, ...describeFallbacks(grade)];
+}
+
+/** Returns a sentence for each reason why jobs ran in real time, although the class is graded in virtual time. */
+export function describeFallbacks({ clock }: Grade): string[] {
+  return [...Map.groupBy(clock?.fallbacks ?? [], ({ why }) => why)].map(([why, fallbacks]) => {
+    const jobs = fallbacks.map(({ job }) => job);
+    return `Real time was used${jobs.includes('prepare') ? '' : ` for ${jobs.join(', ')}`}, because ${why}.`;
+  });
+}
+
+/** Names the clock of a class. If its submissions were not all graded alike, lists who was graded how. */
+export function describeClocks(grades: readonly Grade[]): string[] {
+  const modes = grades.flatMap(({ name, clock }) =>
+    clock === undefined ? [] : { name, mode: modeOf(clock) },
+  );
+  const groups = [...Map.groupBy(modes, ({ mode }) => mode)];
+  if (groups.length <= 1) return groups.map(([mode]) => `The raft.go files were graded ${mode}.`);
+  return [
+    'Warning: the raft.go files were not all graded alike. Their pages give the reasons. To grade all alike, use one version of Go, or --clock real, with a new --out.',
+    ...groups.map(([mode, members]) => {
+      const names = members.slice(0, listedNamesMax).map(({ name }) => name);
+      return `  ${members.length} ${mode}: ${names.join(', ')}${members.length > names.length ? ', …' : ''}`;
+    }),
+  ];
+}
+
+function modeOf({ simulatedWith, fallbacks }: GradeClock): string {
+  if (simulatedWith.length === 0) return 'in real time';
+  const partly = fallbacks.length === 0 ? '' : ', and partly in real time';
+  return `in virtual time with ${simulatedWith.join(' and ')}${partly}`;
+}

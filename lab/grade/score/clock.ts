@@ -1,0 +1,19 @@
+/** Works out from a submission's jobs whether it was graded in virtual or in real time. */
+import type { SubmissionProgress } from '../work/job.ts';
+
+export interface GradeClock {
+  /** The versions of Go that compiled the simulated code. Empty if everything ran in real time. */
+  readonly simulatedWith: readonly string[];
+  /** The jobs that should have run in virtual time but did not. If `prepare` is one of them, no job did. */
+  readonly fallbacks: readonly { readonly job: string; readonly why: string }[];
+}
+
+/** Returns undefined if no plan or test case has run yet. The contract is always checked in real time. */
+export function clockOf(progress: SubmissionProgress): GradeClock | undefined {
+  if ([...progress.keys()].every((job) => job === 'prepare' || job === 'contract')) return undefined;
+  const outcomes = [...progress].map(([job, { outcome }]) => ({ job, ...outcome }));
+  return {
+    simulatedWith: [...new Set(outcomes.flatMap(({ simulatedWith }) => simulatedWith ?? []))].toSorted(),
+    fallbacks: outcomes.flatMap(({ job, whyRealTime: why }) => (why === undefined ? [] : { job, why })),
+  };
+}

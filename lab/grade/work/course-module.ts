@@ -1,0 +1,84 @@
+/** Builds a student's raft.go into the WebAssembly module that the simulator runs, and loads that module. */
+import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BuildEnd, BuildLimits } from '../../cluster/build-watch.ts';
+import { courseProgram, writeBridgeInto } from '../../course/write-bridge.ts';
+import { loadCourseProgram } from '../../sim/course/course-program.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { copySubmission, makeFoldersWritable, removeLinks } from '../submission/copy-submission.ts';
+import { limitedCommand } from '../submission/limited-command.ts';
+import type { GradingCluster, TaskFolders } from './task.ts';
+
+/** The module's path in the built copy of a submission. */
+const moduleFile = `${courseProgram}.wasm`;
+const moduleBytesMax = 256 * 2 ** 20;
+
+interface CourseBuild extends Omit<TaskFolders, 'outputs'> {
+  /** The folder of `raft.go`, relative to the submission. */
+  readonly course: string;
+  readonly cluster: GradingCluster;
+  readonly image: string;
+  readonly limits: BuildLimits;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Adds the module to the built copy of a submission. The build runs where the native build does, with the same
+ * limits, but in a second copy, because it changes the student's files in other ways.
+ * @returns why the submission cannot be simulated, or undefined if it can
+ */
+export async function buildModule(build: CourseBuild): Promise<string | undefined> {
+  const { source, copy, course, cluster, image, limits, signal } = build;
+  const directory = `${copy}.wasm`;
+  // The submission may contain a file of this name.
+  await rm(join(copy, moduleFile), { recursive: true, force: true });
+  try {
+    let line = '';
+    let end: BuildEnd | undefined;
+    await copySubmission(source, directory, async (temporary) => {
+      await removeLinks(temporary);
+      line = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process', target: 'wasm' });
+      if (cluster === 'process') end = await limitedCommand(line, temporary, limits, signal);
+    });
+    // Imported lazily, because the container engine's client is slow to load.
+    end ??= await (
+      await import('../../cluster/docker/contained-build.ts')
+    ).containedBuild({ line, directory, image, limits, signal });
+    if (end.problem !== undefined) return describeFailure(end);
+    const bytes = await readModuleFile(join(directory, courseProgram));
+    if (bytes === undefined) return `its WebAssembly build is larger than ${moduleBytesMax / 2 ** 20} MiB`;
+    if (!startsInSimulator(bytes)) return 'it does not start in the simulator';
+    await writeFile(join(copy, moduleFile), bytes, { flag: 'wx' });
+    return undefined;
+  } finally {
+    await makeFoldersWritable(directory);
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** The simulator offers less than Linux does. Code that needs more must not lose points for crashing there. */
+function startsInSimulator(bytes: Uint8Array): boolean {
+  try {
+    return loadCourseProgram(bytes).traits !== '';
+  } catch (error) {
+    if (error instanceof LabError) return false;
+    throw error;
+  }
+}
+
+function describeFailure({ problem, output }: BuildEnd): string {
+  if (/not supported on wasip1|unsupported GOOS\/GOARCH pair/.test(output)) return 'Go is older than 1.24';
+  const first = output.split('\n').find((line) => line.trim() !== '' && !line.startsWith('#'));
+  return `it cannot be built for WebAssembly (${first?.trim() ?? problem})`;
+}
+
+/** Resolves with undefined if the built copy of the submission has no module. */
+export function readModule(copy: string): Promise<Uint8Array | undefined> {
+  return readModuleFile(join(copy, moduleFile));
+}
+
+/** Reads only a regular file of bounded size, because the submission's own code can write to its copy. */
+async function readModuleFile(path: string): Promise<Uint8Array | undefined> {
+  const file = await lstat(path).catch(() => undefined);
+  return file?.isFile() === true && file.size <= moduleBytesMax ? readFile(path) : undefined;
+}
