@@ -20,9 +20,20 @@ const layers = [
 /** The parts of some layers, lowest first. Each part may import only the ones before it. */
 const sublayers = {
   formats: ['plan', 'history'],
-  conformance: ['api', 'harness', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink', 'fuzz'],
+  conformance: [
+    'api',
+    'harness',
+    'crash',
+    'cases',
+    'steps',
+    'runner',
+    'reproducer',
+    'report',
+    'shrink',
+    'fuzz',
+  ],
   results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: ['world', 'campaign', 'playground'],
+  sim: ['world', 'course', 'course-search', 'campaign', 'playground'],
 };
 
 function importsOnlyDownwards(parent, folders) {

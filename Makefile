@@ -34,22 +34,104 @@ POWER_SEEDS ?= 3
 .DEFAULT_GOAL := help
 
 # A target's help text follows "## ". A further " # " starts a comment, which the help omits.
-# A target with only such a comment is a former name, and is not listed.
+# A target with only such a comment is a former name, and is not listed. "##@ " starts a group.
 .PHONY: help
-help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## [^#]' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ sub(/ # .*/, "", $$2); printf "  %-18s %s\n", $$1, $$2 }'
+help: ## # lists the targets
+	@awk -f tools/make-help.awk $(MAKEFILE_LIST)
+
+##@ Start here
+
+.PHONY: jepsen
+jepsen: $(RUNTIME) ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT=
+	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
+
+.PHONY: test
+test: $(TOOLS) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
+	@$(JEST) $(TESTS)
+
+.PHONY: grade
+grade: $(RUNTIME) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
+	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
+
+.PHONY: playground
+playground: $(TOOLS) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
+	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
+
+.PHONY: released
+released: $(RUNTIME) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
+	@node --conditions=raft-lab:source examples/released/run.ts $(NAME) $(VERSION)
 
 .PHONY: install
 install: $(TOOLS) ## install all dependencies; every other target installs the ones that it needs
 	@echo 'Installed. Run it with ./raft-lab. To run it as raft-lab from any folder:'
 	@echo '  export PATH="$$PATH:$(CURDIR)"'
 
-.PHONY: jepsen
-jepsen: $(RUNTIME) ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT= are passed through
-	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
+##@ Development
+
+.PHONY: check
+check: $(TOOLS) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
+	tsc --noEmit -p .
+	eslint .
+	prettier --check --log-level warn .
+	depcruise checker workloads node lab --config .dependency-cruiser.cjs
+	knip --config knip.config.mjs
+	node tools/vocabulary.mjs
+	tools/lint.sh
+
+.PHONY: fmt
+fmt: $(TOOLS) ## format everything and apply the linters' fixes (needs python3 and Go)
+	prettier --write --log-level warn .
+	eslint --fix .
+	tools/lint.sh --fix
+
+.PHONY: test-long
+test-long: $(TOOLS) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
+	@$(JEST) $(or $(TESTS),.long.test)
+
+.PHONY: golden
+golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
+	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
+
+.PHONY: python
+python: ## run the tests of the Python node (needs python3); SEEDS=
+	@python3 examples/python/tests/run.py
+
+.PHONY: go
+go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ignored
+	@go vet -C lab/course/bridge ./...
+	@go test -C lab/course/bridge ./...
+
+.PHONY: java
+java: $(TOOLS) ## run the course on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
+	@RAFT_LAB_STARTERS=all $(JEST) docs/course.long.test -t 'in java'
+
+.PHONY: starters
+starters: $(TOOLS) ## run the whole course on every starter and its solution (needs Go, Rust, a JDK, python3)
+	@RAFT_LAB_STARTERS=all $(JEST) docs/course.long.test
+
+.PHONY: grade-hostile
+grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
+	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
+	@node .cache/hostile/create-odd-folders.mjs .cache/hostile
+	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
+	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml --cluster docker --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
+
+.PHONY: toxiproxy
+toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformance tests run
+	docker/offline/build-toxiproxy.sh .cache/bin
+
+.PHONY: slurm
+slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); STOP=1 stops it
+	@.ci/slurm.sh $(if $(STOP),stop)
+
+.PHONY: clean
+clean: ## remove dependencies, build output and stored runs
+	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
+
+##@ Simulator and detection rates
 
 .PHONY: sim
-sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT= are passed through
+sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT=
 	@$(RAFT_LAB) sim --seeds $(SEEDS) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 .PHONY: sim-mutants
@@ -69,82 +151,79 @@ variants: $(RUNTIME) ## check in virtual time that the conformance tests fail no
 	@$(RAFT_LAB) sim --variants --seeds $(or $(COMBINATIONS),2000) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 
 .PHONY: correct-nodes right-nodes
-correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
-	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= ONLY= CORRECT= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
+	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(ONLY),--only $(ONLY)) $(if $(CORRECT),--nodes $(CORRECT)) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
 
 .PHONY: mine
 mine: $(RUNTIME) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
 	@$(RAFT_LAB) sim --mine --time 12 --seeds $(MINE_SEEDS) $(if $(MUTANT),--mutant $(MUTANT)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
 
-.PHONY: playground
-playground: $(TOOLS) ## build docs/playground.html: the simulator as a standalone page, with guided scenarios
-	@node --conditions=raft-lab:source lab/sim/playground/main.ts docs
+##@ Benchmarks
+
+.PHONY: bench-checker
+bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
+	node --conditions=raft-lab:source bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
+
+.PHONY: fuzz-checker
+fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
+	@mkdir -p .cache/bin
+	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
+	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
+
+.PHONY: bench-node
+bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
+	node --conditions=raft-lab:source bench/node/run.ts $(if $(QUICK),--quick)
+
+.PHONY: bench-course bench-course-determinism
+bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (needs Go 1.24); FOLDERS= lists the solutions; OPTIONS=
+	node --conditions=raft-lab:source bench/course-speed.ts $(OPTIONS) $(or $(FOLDERS),examples/mit)
+bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repeat, also beside a busy loop and with prints added; OPTIONS=
+	node --conditions=raft-lab:source bench/course-determinism.ts $(OPTIONS)
+
+.PHONY: bench-disks
+bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
+	node --conditions=raft-lab:source bench/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+
+.PHONY: bench-logs
+bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
+	node --conditions=raft-lab:source bench/logs.ts
+
+.PHONY: bench-install
+bench-install: $(RUNTIME) ## compare the install times of HEAD and an earlier commit; fails unless HEAD takes at most half the time; BASE= ROUNDS=
+	node --conditions=raft-lab:source bench/install.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),3)
+
+.PHONY: bench-sim
+bench-sim: $(RUNTIME) ## compare the speed of `make sim` at HEAD and an earlier commit; fails unless HEAD is twice as fast; BASE= ROUNDS= ROUND_SEEDS=
+	node --conditions=raft-lab:source bench/sim.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),2) $(or $(ROUND_SEEDS),300)
+
+.PHONY: bench-reproducers bench-small-tests
+bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
+	node --conditions=raft-lab:source bench/reproducers.ts
+bench-small-tests: bench-reproducers ## # former name
+
+.PHONY: bench-seed-search
+bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit with sim --course (needs Go); resumes where it stopped
+	node --conditions=raft-lab:source bench/seed-search.ts
+
+.PHONY: bench-scenarios
+bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
+	node --conditions=raft-lab:source bench/scenarios.ts
+
+.PHONY: bench-storage-bugs
+bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conformance tests find (needs python3); BUGS= OPTIONS=
+	node bench/storage-bugs/run.ts $(if $(BUGS),--bugs $(BUGS)) -- $(OPTIONS)
+
+##@ Publishing
 
 .PHONY: site
 site: $(TOOLS) ## build the documentation as a static site in store/site; SITE= for another folder
 	@node --conditions=raft-lab:source docs/.vitepress/make-parts.ts
 	@vitepress build docs --outDir $(or $(SITE),store/site)
 
-.PHONY: grade
-grade: $(RUNTIME) ## grade the class in examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER= are passed through
-	@$(RAFT_LAB) grade $(or $(CLASS),examples/class) --out $(or $(OUT),store/grades) $(if $(RUBRIC),--rubric $(RUBRIC)) $(if $(JOBS),-j $(JOBS)) $(if $(filter docker process,$(CLUSTER)),--cluster $(CLUSTER))
-
-.PHONY: grade-hostile
-grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
-	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
-	@node .cache/hostile/create-odd-folders.mjs .cache/hostile
-	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
-	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml --cluster docker --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
-
-.PHONY: slurm
-slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); STOP=1 stops it
-	@.ci/slurm.sh $(if $(STOP),stop)
-
-.PHONY: released
-released: $(RUNTIME) ## reproduce a known bug of released software (needs python3 or Go); NAME= selects it, VERSION=fixed runs the fixed version; without NAME, list the bugs
-	@node --conditions=raft-lab:source examples/released/run.ts $(NAME) $(VERSION)
-
-.PHONY: test
-test: $(TOOLS) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
-	@$(JEST) $(TESTS)
-
-.PHONY: test-long
-test-long: $(TOOLS) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
-	@$(JEST) $(or $(TESTS),.long.test)
-
-.PHONY: python
-python: ## run the tests of the Python node (needs python3); SEEDS=
-	@python3 examples/python/tests/run.py
-
-.PHONY: go
-go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ignored
-	@go vet -C lab/course/bridge ./...
-	@go test -C lab/course/bridge ./...
-
-.PHONY: java
-java: $(TOOLS) ## drill the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
-	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test -t 'in java'
-
-.PHONY: starters
-starters: $(TOOLS) ## drill every starter and its solution from examples/solved (needs Go, Rust, a JDK, python3)
-	@RAFT_LAB_STARTERS=all $(JEST) lab/cli/new.long.test
-
-.PHONY: check
-check: $(TOOLS) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
-	tsc --noEmit -p .
-	eslint .
-	prettier --check --log-level warn .
-	depcruise checker workloads node lab --config .dependency-cruiser.cjs
-	knip --config knip.config.mjs
-	node tools/vocabulary.mjs
-	tools/lint.sh
-
-.PHONY: fmt
-fmt: $(TOOLS) ## format everything and apply the linters' fixes (needs python3 and Go)
-	prettier --write --log-level warn .
-	eslint --fix .
-	tools/lint.sh --fix
+.PHONY: pictures
+pictures: $(TOOLS) ## retake the README's screenshots of a failure report (needs Chromium)
+	@node --conditions=raft-lab:source docs/pictures/make-pictures.ts
 
 .PHONY: build
 build: $(RUNTIME) ## compile the published packages into dist/
@@ -163,52 +242,9 @@ checker-branch: pack ## create the branch porcupine-ts, which installs only the 
 package-branch: pack ## create the branch package, which installs the lab without a build; push it together with main
 	@tools/package-branch.sh raft-lab package
 
-.PHONY: bench-checker
-bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
-	node --conditions=raft-lab:source bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
-
-.PHONY: fuzz-checker
-fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
-	@mkdir -p .cache/bin
-	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
-	node --conditions=raft-lab:source bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
-
-.PHONY: bench-node
-bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
-	node --conditions=raft-lab:source bench/node/run.ts $(if $(QUICK),--quick)
-
-.PHONY: bench-logs
-bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
-	node --conditions=raft-lab:source bench/logs.ts
-
-.PHONY: bench-install
-bench-install: $(RUNTIME) ## compare the install times of HEAD and an earlier commit; fails unless HEAD takes at most half the time; BASE= ROUNDS=
-	node --conditions=raft-lab:source bench/install.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),3)
-
-.PHONY: bench-reproducers bench-small-tests
-bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
-	node --conditions=raft-lab:source bench/reproducers.ts
-bench-small-tests: bench-reproducers ## # former name
-
-.PHONY: bench-scenarios
-bench-scenarios: $(INSTALLED) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
-	node --conditions=raft-lab:source bench/scenarios.ts
-
-.PHONY: golden
-golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
-	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
-
 .PHONY: offered
 offered: $(TOOLS) ## add new public names to docs/released/offered.txt; names are never removed from it
 	@node --conditions=raft-lab:source docs/released/extend.ts
-
-.PHONY: toxiproxy
-toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformance tests run
-	docker/offline/build-toxiproxy.sh .cache/bin
-
-.PHONY: clean
-clean: ## remove dependencies, build output and stored runs
-	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
 
 MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard */package.json tools/*/package.json)
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and

@@ -4,13 +4,13 @@ branding: { icon: anchor, color: blue }
 
 inputs:
   run:
-    description: The arguments of raft-lab, as in a shell, such as "test --cmd ./my-node --time 30"
+    description: The arguments of raft-lab, as in a shell, such as "verify --cmd ./my-node"
     required: true
   working-directory:
     description: The folder in which the lab runs
     default: .
   sudo:
-    description: With "true", the lab runs as root, which power cuts and disk faults need
+    description: With "true", the lab runs as root, and can use loop devices for power cuts
     default: 'false'
   artifact:
     description: The name of the uploaded reports; it must be unique in the workflow run. Empty uploads nothing

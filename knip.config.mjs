@@ -18,6 +18,7 @@ export default {
         '.dependency-cruiser.cjs',
         `{bench,docker,docs,examples,lab}/${tests}`,
         'bench/**/*.ts',
+        'docs/pictures/make-pictures.ts',
         'docs/released/extend.ts',
         'docs/.vitepress/{config,make-parts,theme/index}.ts',
         'examples/ci/{jest.config.mjs,tests/*.test.ts}',
@@ -35,7 +36,18 @@ export default {
       // Only the packages in `node` and `workloads` import these. They are declared here too, because those
       // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],
-      ignoreBinaries: ['etcd', 'go', 'make', 'mkfifo', 'mount', 'openssl', 'redis-server', 'sinfo', 'umount'],
+      ignoreBinaries: [
+        'cc',
+        'etcd',
+        'go',
+        'make',
+        'mkfifo',
+        'mount',
+        'openssl',
+        'redis-server',
+        'sinfo',
+        'umount',
+      ],
     },
     tools: { entry: ['*.mjs'], ignoreBinaries: ['go'] },
     checker: { entry: ['cli/main.ts', 'workers/thread.ts', tests] },

@@ -43,16 +43,18 @@ allow_user_namespaces() {
 }
 
 # Prints the summaries that the lab wrote. Without any, as after a usage error, prints the end of its output.
+# It does the same for verify, because only some of its stages write a summary.
 summarize() {
-  local reports=$1 exit_code=$2 summaries
+  local command=$1 reports=$2 exit_code=$3 summaries
   shopt -s nullglob
   summaries=("$reports"/summary.m[d] "$reports"/*/summary.md)
-  if ((${#summaries[@]} > 0)); then
+  if [[ $command != verify ]] && ((${#summaries[@]} > 0)); then
     awk 'FNR == 1 && NR > 1 { print "" } { print }' "${summaries[@]}"
     return
   fi
   printf '## raft-lab exited with code %s\n\n' "$exit_code"
-  tail -n "$output_lines_max" "$reports/output.txt" | sed 's/^/    /'
+  # Progress lines start with an ellipsis.
+  sed '/^… /d; s/^/    /' "$reports/output.txt" | tail -n "$output_lines_max"
 }
 
 run() {
@@ -62,7 +64,7 @@ run() {
 )" || usage_error 'The input "run" must be the arguments of one command. Check its quotes.'
   eval "arguments=(${INPUT_RUN:-}
 )"
-  ((${#arguments[@]} > 0)) || usage_error 'The input "run" is empty. Set it to, for example: test --cmd ./my-node'
+  ((${#arguments[@]} > 0)) || usage_error 'The input "run" is empty. Set it to, for example: verify --cmd ./my-node'
   case ${INPUT_SUDO:-false} in
     true) as_root=(sudo -n --preserve-env env "PATH=$PATH") ;;
     false) allow_user_namespaces ;;
@@ -72,7 +74,7 @@ run() {
   reports="$(mktemp -d "$RUNNER_TEMP/raft-lab.XXXXXX")"
   # Nodes may run under other accounts, and their files are in this folder.
   chmod 755 "$reports"
-  if [[ ${arguments[0]} == test || ${arguments[0]} == rules ]]; then
+  if [[ ${arguments[0]} =~ ^(verify|test|rules)$ ]]; then
     local argument
     for argument in "${arguments[@]}"; do
       [[ $argument != --out && $argument != --out=* ]] ||
@@ -88,7 +90,7 @@ run() {
   if ((${#as_root[@]} > 0)); then sudo -n chown -R "$(id -u):$(id -g)" "$reports"; fi
   # The upload would follow this symlink, and contain the run twice.
   rm -f "$reports/latest"
-  head -c "$summary_bytes_max" <(summarize "$reports" "$exit_code") >>"$GITHUB_STEP_SUMMARY"
+  head -c "$summary_bytes_max" <(summarize "${arguments[0]}" "$reports" "$exit_code") >>"$GITHUB_STEP_SUMMARY"
   set_output exit-code "$exit_code"
   exit "$exit_code"
 }

@@ -20,6 +20,7 @@ const dataFiles = [
   'cli/start.cjs',
   'cli/start-command.cjs',
   'cli/start-node.cjs',
+  'cluster/disks/recorder',
   'course/bridge',
   'grade/outputs/page',
   'grade/outputs/page.css',

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Lints the Python, Go and shell sources (`make check`), or formats them (`make fmt`).
-# Usage: tools/lint.sh [--fix] [python] [go] [shell]; without a language, all three.
+# Lints the Python, Go, shell and C sources (`make check`), or formats them (`make fmt`).
+# Usage: tools/lint.sh [--fix] [python] [go] [shell] [c]; without a language, all four.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -42,7 +42,7 @@ install_linters() {
   if cmp -s tools/linters.txt "$linters/linters.txt" && "$linters/bin/mypy" --version &>/dev/null; then return; fi
   local remedy='Install Python 3.10 or newer with its venv module (Debian, Ubuntu: apt install python3-venv).'
   need python3 "$remedy"
-  echo "Installing ruff, mypy and shellcheck into $linters"
+  echo "Installing ruff, mypy, shellcheck and clang-format into $linters"
   python3 -m venv --clear "$linters" || fail "cannot create a virtual environment in $linters. $remedy"
   "$linters/bin/python" -m pip install --quiet --disable-pip-version-check --requirement tools/linters.txt ||
     fail 'cannot install tools/linters.txt. It needs Python 3.10 or newer, and pip must reach PyPI or your mirror.'
@@ -108,19 +108,38 @@ lint_shell() {
   run "$linters/bin/shellcheck" "${files[@]}"
 }
 
+lint_c() {
+  install_linters
+  select_files "$(sources 'lab/*.c' 'lab/*.h')"
+  local format=("$linters/bin/clang-format" '--style={ColumnLimit: 110, AllowShortIfStatementsOnASingleLine: AllIfsAndElse, AllowShortLoopsOnASingleLine: true, AllowShortCaseLabelsOnASingleLine: true}')
+  if $fix; then
+    run "${format[@]}" -i "${files[@]}"
+    return
+  fi
+  run "${format[@]}" --dry-run -Werror "${files[@]}"
+  need cc 'Install a C compiler (Debian, Ubuntu: apt install gcc).'
+  select_files "$(sources 'lab/*.c')"
+  local file
+  # Compile instead of only parsing, because several warnings need the optimizer.
+  for file in "${files[@]}"; do
+    run cc -std=gnu11 -O2 -Wall -Wextra -Wno-missing-field-initializers -Werror -c -o /dev/null "$file"
+  done
+}
+
 fix=false
 if [[ ${1:-} == --fix ]]; then
   fix=true
   shift
 fi
-[[ $# -gt 0 ]] || set -- python go shell
+[[ $# -gt 0 ]] || set -- python go shell c
 need git 'Install git.'
 for language in "$@"; do
   case $language in
     python) lint_python ;;
     go) lint_go ;;
     shell) lint_shell ;;
-    *) fail "expected python, go or shell, saw $language" ;;
+    c) lint_c ;;
+    *) fail "expected python, go, shell or c, saw $language" ;;
   esac
 done
 [[ $failed == 0 ]] || fail 'see the findings above; "make fmt" fixes those of formatting.'

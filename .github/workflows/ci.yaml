@@ -16,7 +16,7 @@ jobs:
         with: { go-version: stable, cache: false }
       # Ubuntu 24.04 denies ordinary users the namespaces that adapters need.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      # Root installs etcd, Redis, Slurm and a browser, and mounts the disks for power cuts.
+      # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
       - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run
   # This job runs without root, as the runner's user.
   jepsen:

@@ -74,14 +74,11 @@ containerCases('in a container', (echoImage) => {
     const cwd = join(directory, 'mine');
     const { stdout } = raftLab(['drill', ...inImage], { cwd });
     expect(stdout).toContain(`python3 node.py in ${image}`);
-    expect(stdout).toContain('Begin here: contract, starts');
-    expect(stdout).toMatch(/^ {2}one-leader: /m);
+    expect(stdout).toContain('one-leader');
     expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
     // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
     const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
-    expect(left.sort()).toEqual(
-      [...readdirSync(join(home, 'examples/starters/python')), 'STAGES.md', 'store'].sort(),
-    );
+    expect(left.sort()).toEqual([...readdirSync(join(home, 'examples/starters/python')), 'store'].sort());
   });
 
   test('a correct node passes and a faulty node fails', () => {

@@ -11,91 +11,135 @@ interface CommandEntry {
   readonly name: string;
   /** The arguments as the help shows them. Default: `[options]`. */
   readonly usage?: string;
+  /** The heading under which the top-level help lists the command. */
+  readonly group: string;
+  /** The command's line in the top-level help. */
+  readonly summary: string;
   readonly description: string;
   /** Set for a command's former name, which still works but is not listed in the help. */
   readonly hidden?: true;
   readonly load: () => Promise<Define>;
 }
 
+const groups = { start: 'Commands:', stage: 'One kind of test, with more options:', more: 'Other tools:' };
+
 export const commands: readonly CommandEntry[] = [
   {
+    name: 'verify',
+    usage: '[options] [folder]',
+    group: groups.start,
+    summary: 'find bugs in your Raft: build it, and run every test that applies',
+    description:
+      'build a node and test it stage by stage: API, conformance, crash points, simulation, and a cluster under faults; stops at the first failure, and tries that first in the next call',
+    load: async () => (await import('./verify-command.ts')).defineVerify,
+  },
+  {
+    name: 'new',
+    usage: '<language> <folder>',
+    group: groups.start,
+    summary: 'create a starter node in one of five languages',
+    description: 'create a starter node that serves clients but has no consensus yet',
+    load: async () => (await import('./new-command.ts')).defineNew,
+  },
+  {
     name: 'test',
+    group: groups.start,
+    summary: 'run a cluster under faults, and check that it is linearizable',
     description: 'run clients and faults against a cluster, and check the history',
     load: async () => (await import('./test-command.ts')).defineTest,
   },
   {
-    name: 'check',
-    usage: '[options] <run>',
-    description: 'check a stored run again from its history, and rewrite its reports',
-    load: async () => (await import('./check-command.ts')).defineCheck,
-  },
-  {
     name: 'replay',
     usage: '[options] <paths...>',
+    group: groups.start,
+    summary: 'repeat a failure from a stored run or a reproducer',
     description:
       'rerun a stored run with the same faults, or replay reproducer files; exits with 1 while the bug remains',
     load: async () => (await import('./replay-command.ts')).defineReplay,
   },
   {
+    name: 'grade',
+    usage: '[options] <submissions>',
+    group: groups.start,
+    summary: 'grade a class, with evidence for every lost point',
+    description: 'grade a folder of submissions by a rubric, with evidence for every lost point',
+    load: async () => (await import('./grade-command.ts')).defineGrade,
+  },
+  {
     name: 'serve',
     usage: '[options] [store]',
+    group: groups.start,
+    summary: 'show runs and their reports in a browser',
     description: 'show finished and live runs in a browser',
     load: async () => (await import('./serve-command.ts')).defineServe,
   },
   {
-    name: 'play',
-    description: 'start a cluster and inject faults from a web page; Ctrl-C stops and checks the run',
-    load: async () => (await import('./play-command.ts')).definePlay,
-  },
-  {
-    name: 'new',
-    usage: '<language> <folder>',
-    description: 'create a starter node that serves clients but has no consensus yet',
-    load: async () => (await import('./new-command.ts')).defineNew,
-  },
-  {
     name: 'doctor',
+    group: groups.stage,
+    summary: 'test the HTTP API of a node',
     description: 'test the HTTP API of a node, and list each deviation from the contract',
     load: async () => (await import('./doctor-command.ts')).defineDoctor,
   },
   {
     name: 'rules',
+    group: groups.stage,
+    summary: 'run the conformance test cases, the crash points and the fuzzer',
     description: 'run the Raft conformance tests against one node with simulated peers',
     load: async () => (await import('./rules-command.ts')).defineRules,
   },
   {
+    name: 'sim',
+    group: groups.stage,
+    summary: 'search for failing seeds in the deterministic simulator',
+    description: 'test the reference core or your raft.go in the simulator, with one run per seed',
+    load: async () => (await import('./sim-command.ts')).defineSim,
+  },
+  {
+    name: 'drill',
+    group: groups.stage,
+    summary: 'test a node by a rubric, and resume at the last failure',
+    description:
+      'run the items of a rubric on one node, stop at the first failure, and resume there next time',
+    load: async () => (await import('./drill-command.ts')).defineDrill,
+  },
+  {
     name: 'shrink',
     usage: '[options] <run>',
+    group: groups.more,
+    summary: 'shrink a failed run to a minimal reproducer',
     description: 'shrink a failed run to a minimal reproducer for one node',
     load: async () => (await import('./shrink-command.ts')).defineShrink,
   },
   {
-    name: 'again',
-    usage: '[options] <files...>',
-    description: 'the former name of replay for reproducer files',
-    hidden: true,
-    load: async () => (await import('./replay-reproducers.ts')).defineAgain,
+    name: 'check',
+    usage: '[options] <run>',
+    group: groups.more,
+    summary: 'check a stored history, without starting a node',
+    description: 'check a stored run again from its history, and rewrite its reports',
+    load: async () => (await import('./check-command.ts')).defineCheck,
   },
   {
-    name: 'drill',
-    description: 'test a node stage by stage, and stop at the first failure',
-    load: async () => (await import('./drill-command.ts')).defineDrill,
-  },
-  {
-    name: 'grade',
-    usage: '[options] <submissions>',
-    description: 'grade a folder of submissions by a rubric, with evidence for every lost point',
-    load: async () => (await import('./grade-command.ts')).defineGrade,
+    name: 'play',
+    group: groups.more,
+    summary: 'inject faults by hand from a web page',
+    description: 'start a cluster and inject faults from a web page; Ctrl-C stops and checks the run',
+    load: async () => (await import('./play-command.ts')).definePlay,
   },
   {
     name: 'worker',
+    group: groups.more,
+    summary: 'run grading jobs from a queue',
     description: 'run grading jobs from the queue of raft-lab grade --queue',
     load: async () => (await import('./worker-command.ts')).defineWorker,
   },
   {
-    name: 'sim',
-    description: 'test the reference core in the simulator, with one run under faults per seed',
-    load: async () => (await import('./sim-command.ts')).defineSim,
+    name: 'again',
+    usage: '[options] <files...>',
+    group: groups.more,
+    summary: 'replay reproducer files',
+    description: 'replay reproducer files, as replay does',
+    hidden: true,
+    load: async () => (await import('./replay-reproducers.ts')).defineAgain,
   },
 ];
 

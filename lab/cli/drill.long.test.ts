@@ -79,45 +79,51 @@ function drill(
 
 const small = ['--cmd', sharedFile, '--rubric', 'rubric.yaml'];
 
+async function resultsOf(args: readonly string[]): Promise<unknown> {
+  const { exitCode, stdout } = await drill([...args, '--json']);
+  return { ...(JSON.parse(stdout) as object), exitCode };
+}
+
+const contract = { name: 'contract', outcome: 'passed' };
+const serving = { name: 'serving', items: { quiet: 'passed' } };
+const snapshots = { name: 'snapshots', outcome: 'skipped' };
+
 test('stops at the missing leader election of the starter', async () => {
-  const { exitCode, stdout } = await drill(['--cmd', `${process.execPath} ${starter}`]);
-  expect(stdout).toContain('Begin here: contract, starts');
-  expect(stdout).toMatch(/^ {2}one-leader: /m);
-  expect(exitCode).toBe(1);
+  expect(await resultsOf(['--cmd', `${process.execPath} ${starter}`])).toMatchObject({
+    exitCode: 1,
+    stages: [{ name: 'contract', failed: 'one-leader', items: { starts: 'failed' } }],
+  });
 });
 
 test('passes correct items, skips unsupported features, stops at the first failure, and resumes there', async () => {
-  const { exitCode, stdout } = await drill(small);
-  expect(stdout).toMatch(/^ {2}quiet: Serves without faults\. \.* ok$/m);
-  expect(stdout).toMatch(/^snapshots: skipped\b.*\bsnapshot\b/m);
-  expect(stdout).toContain('Begin here: consensus, majority');
-  expect(stdout).toMatch(/report: store\/.*-consensus-majority\/report\.html/);
-  expect(exitCode).toBe(1);
-
-  const again = await drill(small);
-  expect(again.stdout).toContain('--from-start');
-  expect(again.stdout).not.toContain('serving');
-  expect(again.stdout).toContain('Begin here: consensus, majority');
+  const consensus = { name: 'consensus', items: { majority: 'failed' } };
+  const report = ['report', expect.stringMatching(/^store\/.*-consensus-majority\/report\.html$/)];
+  expect(await resultsOf(small)).toMatchObject({
+    exitCode: 1,
+    stages: [contract, serving, snapshots, consensus],
+    failure: { links: expect.arrayContaining([report]) },
+  });
+  expect(await resultsOf(small)).toMatchObject({ exitCode: 1, stages: [contract, snapshots, consensus] });
 });
 
 test('--part runs only that part, and a skipped part does not pass', async () => {
-  const serving = await drill([...small, '--part', 'serving']);
-  expect(serving.stdout).toMatch(/^ {2}quiet: .* ok$/m);
-  expect(serving.stdout).not.toContain('consensus');
-  expect(serving.exitCode).toBe(0);
-  const snapshots = await drill([...small, '--part', 'snapshots']);
-  expect(snapshots.stdout).toMatch(/^snapshots: skipped\b/m);
-  expect(snapshots.stdout).not.toContain('passed');
-  expect(snapshots.exitCode).toBe(3);
+  expect(await resultsOf([...small, '--part', 'serving'])).toMatchObject({
+    exitCode: 0,
+    stages: [contract, serving],
+  });
+  expect(await resultsOf([...small, '--part', 'snapshots'])).toMatchObject({
+    exitCode: 3,
+    stages: [contract, snapshots],
+  });
 });
 
 test('stops cleanly on SIGINT, and prints the command that resumes it', async () => {
   let isInterrupted = false;
   const { exitCode, stdout } = await drill([...small, '--from-start'], (child, printed) => {
-    if (isInterrupted || !printed.includes('quiet: ')) return;
+    if (isInterrupted || !printed.includes('starts passed')) return;
     isInterrupted = true;
     child.kill('SIGINT');
   });
-  expect(stdout).toMatch(/^Interrupted\b[^]*raft-lab drill --cmd /m);
+  expect(stdout).toMatch(/\bInterrupted\b[^]*raft-lab drill --cmd /);
   expect(exitCode).toBe(3);
 });

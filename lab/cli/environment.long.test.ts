@@ -1,8 +1,9 @@
 /** Runs of real nodes in which the environment, not the node, prevents a check. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { referenceCommand, referenceNodeDirectory } from '../cluster/reference-node.ts';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
+import { selectDisks } from '../cluster/testdata/select-disks.ts';
 import type { Results } from '../results/report/results.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 
@@ -45,12 +46,14 @@ test.each([
   expect(exitCode).toBe(4);
 });
 
-test('a node that never flushes does not pass a run that requests power cuts', async () => {
+test('without disks, a node that never flushes does not pass a run that requests power cuts', async () => {
+  using _disks = selectDisks('none');
   const cwd = await folder();
   const results = await resultsOf(cwd, '--mutant', 'never-flushes', '--time', '6', '--nemesis', 'power-cut');
-  expect(results.verdict).toBe(hasLoopDevices() ? 'fail' : 'undecided');
-  expect(results.skipped.some(({ name }) => name === 'fault:power-cut')).toBe(!hasLoopDevices());
+  expect(results.verdict).toBe('undecided');
+  expect(results.skipped.some(({ name }) => name === 'fault:power-cut')).toBe(true);
   expect(results.proxy).toMatchObject({ name: 'built-in' });
+  expect(await readFile(join(cwd, 'store/latest/junit.xml'), 'utf8')).toMatch(/<skipped [^>]*power/);
   const { verdict, skipped, proxy } = results;
   const checked = await raftLab(['check', 'store/latest', '--json'], cwd);
   expect(JSON.parse(checked.stdout)).toMatchObject({ verdict, skipped, proxy });

@@ -23,7 +23,7 @@ import { replayNotes } from './replay-notes.ts';
 import { report } from './report.ts';
 import { sameNode, type RunOptions } from './run-options.ts';
 import { openScreen } from './screen.ts';
-import { logLine } from './log-line.ts';
+import { eraseProgress, logLine } from './log-line.ts';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import {
   openExpectedFailures,
@@ -51,6 +51,8 @@ export interface ExecuteOptions extends RunOptions, ExpectedFailuresOptions {
   readonly diskFaultsOptional?: boolean;
   /** Notes for the report that are known before the run starts. */
   readonly notes?: readonly string[];
+  /** Whether the summary is left out if the run passes. */
+  readonly isQuietIfPassed?: boolean;
 }
 
 /** @returns the exit code */
@@ -81,6 +83,7 @@ export async function executeRun(options: ExecuteOptions): Promise<number> {
     {
       json,
       expected,
+      isQuietIfPassed: options.isQuietIfPassed,
       ...(options.shrink && {
         shrink: async (judgement, onError) => {
           using shrinkInterrupt = interruptSignal();
@@ -142,6 +145,7 @@ async function runWithProgress(
   // too.
   signal.addEventListener('abort', () => (progress.isInterrupted = true), { once: true });
   const beganNs = process.hrtime.bigint();
+  eraseProgress();
   const screen = openScreen({
     plan,
     title: `raft-lab  ${plan.voters.length} × ${chosen.name} in ${chosen.kind === 'docker' ? 'containers' : 'processes'}, seed ${plan.seed}  →  ${join(options.out, directory.runId)}`,

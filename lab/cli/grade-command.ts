@@ -5,15 +5,18 @@ import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
 import { defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import { rubricPoints } from '../grade/rubric/rubric.ts';
+import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
 import type { Grade } from '../grade/score/grade.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../grade/submission/class-listing.ts';
 import { readClass } from '../grade/submission/find-submissions.ts';
 import { parseShare, type Share } from '../grade/submission/share.ts';
+import { clocks, type GradingClock } from '../grade/work/task.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
+import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { numberOption } from './option-values.ts';
 import { logLine } from './log-line.ts';
@@ -22,6 +25,7 @@ interface GradeCommandOptions {
   readonly rubric: string;
   readonly out: string;
   readonly cluster: 'process' | 'docker';
+  readonly clock?: GradingClock;
   /** The number of Slurm jobs, or true to derive it from the number of submissions. */
   readonly slurm?: number | true;
   readonly slurmOptions?: string;
@@ -35,7 +39,7 @@ interface GradeCommandOptions {
 
 /**
  * The default number of submissions graded in parallel. Each keeps about two thirds of a CPU core busy
- * (docs/grading-machines.md).
+ * (docs/grading.md).
  */
 const defaultJobs = 2;
 /**
@@ -50,12 +54,11 @@ const defaultQueued = 64;
 const defaultSlurmJobsMax = 32;
 /** Maximum number of ignored files that are listed per reason before grading starts. */
 const listedNamesMax = 20;
-const inconclusiveExitCode = 3;
 const interruptedExitCode = 4;
 
 export function defineGrade(command: Command, finish: (exitCode: number) => void): void {
   command
-    .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/submissions.md)')
+    .argument('<submissions>', 'the class as it was downloaded: a folder or an archive (docs/grading.md)')
     .option('--list', "list the files selected as each student's submission, without grading")
     .addOption(
       new Option('--single', "the folder is one student's submission, as in an autograder").conflicts([
@@ -88,6 +91,12 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
       new Option('--cluster <kind>', 'the cluster for submissions that support both')
         .choices(['process', 'docker'])
         .default('process'),
+    )
+    .addOption(
+      new Option(
+        '--clock <kind>',
+        "the time in which students' raft.go files run (default: as before in --out, or else virtual)",
+      ).choices(clocks),
     )
     .addOption(
       numberOption(
@@ -132,16 +141,16 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
       'This share of the grading is empty: the submissions were split into more shares than there are submissions.',
     );
   using interrupt = interruptSignal();
-  const { out, queue, cluster, slurm, regrade } = options;
+  const { out, queue, cluster, clock, slurm, regrade } = options;
   const { signal } = interrupt;
   // Loaded lazily, because the grader is slow to load and `--list` does not need it.
   const { grade } = await import('../grade/grade.ts');
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
   const grades =
     slurm === undefined
-      ? await grade({ submissions, rubric, out, workers, queue, cluster, regrade, signal, logLine })
+      ? await grade({ submissions, rubric, out, workers, queue, cluster, clock, regrade, signal, logLine })
       : await gradeWithSlurm({
-          ...{ gradedClass: { submissions, rubric, cluster }, out, regrade, signal, logLine },
+          ...{ gradedClass: { submissions, rubric, cluster, clock }, out, regrade, signal, logLine },
           ...slurmJobs(options, directory, submissions.length, workers),
         });
   if (signal.aborted) {
@@ -199,7 +208,7 @@ function printGrades(grades: readonly Grade[], out: string): number {
     line,
     ...(grades[at]?.selection ?? []).map((note) => `    ${note}`),
   ]);
-  const lines = [...summary, '', `Class report: ${join(out, 'index.html')}`];
+  const lines = [...summary, '', ...describeClocks(grades), `Class report: ${join(out, 'index.html')}`];
   process.stdout.write(`${lines.join('\n')}\n`);
   return grades.every(isComplete) ? 0 : inconclusiveExitCode;
 }

@@ -64,9 +64,9 @@ test('grade awards no points for persistence, and a second call runs nothing', a
 });
 
 test('drill stops at the persistence part, or skips it and continues', () => {
-  const { status, stdout } = lab('drill', '--mutant', 'never-flushes');
-  expect(announced.test(stdout)).toBe(!hasDisks);
-  expect(stdout).not.toMatch(/Persists its .* ok\n/);
-  expect(/once: .* ok\n/.test(stdout)).toBe(!hasDisks);
+  const { status, stdout, stderr } = lab('drill', '--mutant', 'never-flushes', '--json');
+  expect(announced.test(stderr)).toBe(!hasDisks);
+  const skipped = [{ items: { vote: 'skipped', dark: 'skipped' } }, { items: { once: 'passed' } }];
+  expect(JSON.parse(stdout)).toMatchObject({ stages: hasDisks ? [{ items: { vote: 'failed' } }] : skipped });
   expect(status).toBe(hasDisks ? 1 : 3);
 });

@@ -5,6 +5,15 @@ import { labCommand } from '../support/lab-command.ts';
 type Example = readonly [title: string, args: string];
 
 const examples: Readonly<Record<string, readonly Example[]>> = {
+  verify: [
+    ['Test the node in this folder, or in another one:', ''],
+    ['', '~/6.5840'],
+    ['Test only the part of the course that you have finished:', '--part election'],
+    ['Test a command, a container image, or a system with its own API:', "--cmd './my-node'"],
+    ['', '--image my-node:latest'],
+    ['', '--adapter etcd --cmd etcd'],
+    ['See a failure, in a node with a deliberate bug:', '--mutant stale-reads'],
+  ],
   test: [
     ['Test the reference node for a minute, with every kind of fault:', ''],
     ['Test your node, first without faults, then with some:', "--cmd './my-node' --nemesis none --time 10"],
@@ -69,6 +78,8 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Simulate 500 runs of a minute each:', '--seeds 500'],
     ['Rerun one seed, and write its report:', '--seed 17'],
     ['Test a mutant:', '--mutant forgets-vote'],
+    ['Search for a seed that makes your raft.go fail, then replay that seed:', '--course src/raft1'],
+    ['', '--course src/raft1 --seed 17'],
   ],
 };
 
@@ -82,7 +93,9 @@ export function examplesOf(command: string): string {
 
 /** Shows choices and defaults without JSON quoting, and omits defaults that are booleans or empty. */
 export const readableOptions: HelpConfiguration = {
-  subcommandTerm: (command) => `${command.name()} ${command.usage()}`,
+  // The top-level list has no room for arguments.
+  subcommandTerm: (command) =>
+    command.parent?.parent ? `${command.name()} ${command.usage()}` : command.name(),
   optionDescription({ description, argChoices, defaultValue, defaultValueDescription }: Option): string {
     const isPrintable = typeof defaultValue === 'string' || typeof defaultValue === 'number';
     const defaultText = defaultValueDescription ?? (isPrintable ? String(defaultValue) : undefined);

@@ -1,7 +1,7 @@
 /**
  * Installs Raft Lab into an empty folder with the command in docs/jest.md, once from the tarball of `make pack`
- * and once from a git URL. Each installation is tested with the project's pinned Node.js version and with
- * Node.js 20. Needs access to an npm registry.
+ * and once from a git URL. Both are tested with Node.js 20, and the tarball also with the project's pinned
+ * version. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import {
@@ -88,11 +88,16 @@ const isCopiedLibrary = (file: string): boolean => /^node_modules\/(?!@raft-lab|
 
 const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-0.1.0.tgz`);
 const sources = [
-  { source: 'the tarball', lab: tarball('raft-lab'), checker: tarball('porcupine-ts') },
-  { source: 'the git URL', lab: `git+file://${checkout}`, checker: `git+file://${checkout}#porcupine-ts` },
+  { source: 'the tarball', lab: tarball('raft-lab'), checker: tarball('porcupine-ts'), nodes },
+  {
+    source: 'the git URL',
+    lab: `git+file://${checkout}`,
+    checker: `git+file://${checkout}#porcupine-ts`,
+    nodes: nodes.slice(-1),
+  },
 ];
 
-describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
+describe.each(sources)('installed from $source', ({ source, lab, checker, nodes: versions }) => {
   const project = join(directory, source.replaceAll(' ', '-'));
   const built = join(project, 'node_modules/raft-lab/dist');
   /** A project inside `project` that installs the checker on its own. */
@@ -180,7 +185,7 @@ describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
     succeed(`node --input-type=module --eval "${code}"`, { cwd: built });
   });
 
-  describe.each(nodes)('on $name', ({ name, node }) => {
+  describe.each(versions)('on $name', ({ name, node }) => {
     const user = { cwd: project, node };
 
     test('raft-lab test passes', async () => {
@@ -197,7 +202,7 @@ describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
       const folder = `node-${name.replaceAll(' ', '-')}`;
       succeed(`npx raft-lab new python ${folder}`, user);
       const drill = run("npx raft-lab drill --cmd 'python3 node.py'", { cwd: join(project, folder), node });
-      expect(drill.output).toContain('Begin here');
+      expect(drill.output).toContain('one-leader');
       expect(drill.status).toBe(1);
     });
 

@@ -8,13 +8,16 @@ const parentPollIntervalMs = 500;
  * removes the cluster.
  *
  * With RAFT_LAB_STOP_WITH_PARENT=1, the AbortSignal also aborts when the parent process (such as make) exits.
+ * @param action what the command does after the first signal, for the message
  */
-export function interruptSignal(): Disposable & { readonly signal: AbortSignal } {
+export function interruptSignal(
+  action = 'healing and stopping',
+): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
   const interrupt = (name: string) => {
     if (controller.signal.aborted) process.exit(130);
-    logLine(`\n${name}: healing and stopping. Press Ctrl-C again to exit immediately.`);
+    logLine(`\n${name}: ${action}. Press Ctrl-C again to exit immediately.`);
     controller.abort(name);
   };
   for (const name of names) process.on(name, interrupt);

@@ -4,7 +4,6 @@
  */
 import { describe, expect, jest, test as inTurn } from '@jest/globals';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
 import {
   caught,
   decided,
@@ -18,8 +17,6 @@ import {
 
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
-
-if (!hasLoopDevices()) process.stderr.write('SKIPPED: power cuts need root and loop devices.\n');
 
 /**
  * The tests run concurrently, because a run spends most of its time waiting. Each has its own output folder.
@@ -58,7 +55,7 @@ describe('in processes', () => {
   test.each([
     ['stale-reads', 'deposed-leader.yaml', outOfDate],
     ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
-    ...(hasLoopDevices() ? [['never-flushes', 'power-cut.yaml', showsLostWrite] as const] : []),
+    ['never-flushes', 'power-cut.yaml', showsLostWrite],
   ])('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
     const results = await caught(mutant, plan, isExpected);
     expect(results.exitCode).toBe(1);

@@ -5,16 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, jest, test as inTurn } from '@jest/globals';
-import { hasLoopDevices } from '../cluster/testdata/loop-devices.ts';
-import {
-  caught,
-  decided,
-  evidenceOf,
-  jepsen,
-  propertyOf,
-  showsLostWrite,
-  troubles,
-} from './testdata/jepsen-run.ts';
+import { caught, decided, showsLostWrite, troubles } from './testdata/jepsen-run.ts';
 
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
@@ -24,13 +15,9 @@ jest.setTimeout(600_000);
  */
 const test = inTurn.concurrent;
 
-test('the reference node passes power-cut.yaml if power cuts are available, and its history matches the results', async () => {
-  const results = await (hasLoopDevices() ? decided : jepsen)('power-cut.yaml', '--cluster', 'process');
-  if (hasLoopDevices()) expect(troubles(results)).toEqual([]);
-  else {
-    expect(propertyOf(results, 'coverage')?.verdict).toBe('undecided');
-    expect(JSON.stringify(evidenceOf(results, 'coverage'))).toContain('fault:power-cut');
-  }
+test('the reference node passes power-cut.yaml, and its history matches the results', async () => {
+  const results = await decided('power-cut.yaml', '--cluster', 'process');
+  expect(troubles(results)).toEqual([]);
   const history = await readFile(join(results.directory, 'history.jsonl'), 'utf8');
   const okCount = history.split('\n').filter((line) => line.includes('"type":"ok"')).length;
   expect(results.coverage.find(({ name }) => name === 'operations-ok')?.seen).toBe(okCount);

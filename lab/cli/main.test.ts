@@ -68,6 +68,7 @@ describe('usage', () => {
       ['drill', '--part', 'elections'],
       /"elections".*--part.*contract, election, replication, /,
     ],
+    ['an unknown stage', ['verify', '--stage', 'election'], /"election".*api, conformance, .*--part/],
     ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
   ])('%s is rejected with exit code 64', async (_name, args, data) => {
     const { exitCode, stderr } = await raftLab(args);
@@ -116,16 +117,14 @@ describe('usage', () => {
   });
 });
 
-test('doctor names the node on its first and last line, and prints a shared skip reason once', async () => {
+test('doctor names the node, explains its first failure, and gives a command that repeats it', async () => {
   const command = `${process.execPath} -e ""`;
   const { exitCode, stdout } = await raftLab(['doctor', '--cmd', command]);
-  const lines = stdout.trimEnd().split('\n');
-  expect(lines[0]).toContain(command);
-  expect(lines.at(-1)).toContain(command);
-  // Most checks are skipped because no node started. Checks with the same reason share one line.
-  const reasons = [...stdout.matchAll(/^skip .*? {2}\((.*)/gm)].map(([, reason]) => reason);
-  expect(reasons).toEqual([...new Set(reasons)]);
-  expect(stdout).toMatch(/^skip [\w-]+, [\w-]+/m);
+  expect(stdout.split('\n')[0]).toContain(command);
+  // A pipe gets a line for each check, and the totals. Most checks are skipped, because no node started.
+  const skipped = stdout.match(/^skip [\w-]+$/gm)?.length;
+  expect(stdout).toMatch(new RegExp(`\\b${skipped}\\sskipped\n\nFAIL\\sstarts:`));
+  expect(stdout).toContain(`doctor --cmd '${command}'\n`);
   expect(exitCode).toBe(1);
 });
 

@@ -8,6 +8,7 @@ import { labVersion } from '../support/lab-version.ts';
 import { labCommand, commandLineWith } from '../support/lab-command.ts';
 import { commands } from './commands.ts';
 import { examplesOf, readableOptions } from './help.ts';
+import { logLine } from './log-line.ts';
 
 const usageExitCode = 64;
 const labExitCode = 4;
@@ -17,7 +18,7 @@ const exitCodes = `
 Exit codes: 0 pass, 1 violation, 2 did not recover, 3 inconclusive,
 4 the lab or its environment failed, 64 usage error.
 
-Examples and options of a command: ${labCommand} test --help`;
+Start in the folder of your Raft with: ${labCommand} verify`;
 
 /** Builds the program. Only the command that `argv` names gets its options and its action. */
 async function buildProgram(argv: readonly string[], finish: (exitCode: number) => void): Promise<Command> {
@@ -25,12 +26,15 @@ async function buildProgram(argv: readonly string[], finish: (exitCode: number) 
     .description('Tests Raft implementations the way Jepsen tests databases.')
     .version(labVersion(), '--version', 'print the version of the lab')
     .configureHelp(readableOptions)
+    .commandsGroup(commands.at(-1)?.group ?? '')
+    .helpCommand('help [command]', 'show the options and examples of a command')
     .exitOverride()
     .showHelpAfterError(`(see ${labCommand} --help)`)
     .addHelpText('after', exitCodes);
   const called = argv.find((word) => commands.some(({ name }) => name === word));
-  for (const { name, usage = '[options]', description, hidden = false, load } of commands) {
+  for (const { name, usage = '[options]', group, summary, description, hidden = false, load } of commands) {
     const command = program.command(name, { hidden }).usage(usage).description(description);
+    command.helpGroup(group).summary(summary);
     command.addHelpText('after', examplesOf(name)).showHelpAfterError(`(see ${labCommand} ${name} --help)`);
     if (name === called) (await load())(command, finish);
   }
@@ -48,13 +52,12 @@ async function main(argv: readonly string[]): Promise<number> {
     // Commander has already printed the message. It also throws for --help and --version, with exit code 0.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usageExitCode;
     if (error instanceof LabError) {
-      process.stderr.write(`raft-lab: ${error.message}\n`);
-      if (Object.keys(error.fixedBy).length > 0)
-        process.stderr.write(`\n  ${commandLineWith(error.fixedBy)}\n\n`);
+      logLine(`raft-lab: ${error.message}`);
+      if (Object.keys(error.fixedBy).length > 0) logLine(`\n  ${commandLineWith(error.fixedBy)}\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
     }
-    process.stderr.write(
-      `raft-lab: internal error; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
+    logLine(
+      `raft-lab: internal error; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     );
     return labExitCode;
   }

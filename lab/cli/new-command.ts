@@ -1,11 +1,9 @@
 /** `raft-lab new`: copies a starter node into a new folder. */
 import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { argvOf } from '../cluster/choose-cluster.ts';
-import { imageFor } from '../cluster/docker/images/image-for.ts';
-import { labCommand, nodeFlags } from '../support/lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { messageOf, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { listed } from '../check/format.ts';
@@ -17,13 +15,6 @@ import { listed } from '../check/format.ts';
 const starters = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../examples/starters' : '../starters', import.meta.url),
 );
-const stages = 'STAGES.md';
-
-interface Manifest {
-  readonly build?: string;
-  readonly buildImage?: string;
-  readonly command: string;
-}
 
 export function defineNew(command: Command): void {
   command
@@ -41,63 +32,28 @@ async function createProject(language: string, folder: string): Promise<string> 
     .sort();
   if (!languages.includes(language))
     throw usage(
-      `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/contract.md and the table in ${stages}, which every starter includes.`,
+      `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/contract.md.`,
     );
   await createEmptyFolder(folder);
   const starter = join(starters, language);
   await cp(starter, folder, { recursive: true });
-  const manifest = JSON.parse(await readFile(join(folder, 'raft-lab.json'), 'utf8')) as Manifest;
-  const pages = [
-    [join(starter, 'README.md'), 'README.md'],
-    [join(starters, stages), stages],
-  ] as const;
-  for (const [template, name] of pages)
-    await writeFile(
-      join(folder, name),
-      adaptPage(folder, template, await readFile(template, 'utf8'), manifest),
-    );
-  const { build, node } = commandsOf(manifest);
-  const next = [
-    `cd ${shellWord(folder)}`,
-    ...(build === undefined ? [] : [build]),
-    `${labFrom(folder)} drill ${node}`,
-  ];
+  const readme = join(folder, 'README.md');
+  await writeFile(readme, adaptPage(await readFile(readme, 'utf8'), starter, folder));
   return [
     `Created ${folder}: a node that serves clients, but has no consensus yet. Next:`,
     '',
-    ...next.map((line) => `  ${line}`),
+    `  cd ${shellWord(folder)}`,
+    `  ${labFrom(folder)} verify`,
     '',
-    `The drill shows what to implement first. ${join(folder, stages)} lists the stages up to a complete Raft.`,
+    `That shows what to implement first. ${readme} links to the six labs that lead to a complete Raft.`,
   ].join('\n');
 }
 
-/**
- * Returns the build command, and the `raft-lab` flags that select the node. Unless this machine runs Linux,
- * the build and the node both run in a container.
- */
-function commandsOf({ build, buildImage, command }: Manifest) {
-  if (process.platform === 'linux') return { build, node: nodeFlags({ cmd: command }).join(' ') };
-  const inContainer = `docker run --rm -v "$PWD:/node" -w /node ${buildImage} sh -c`;
-  return {
-    build: build === undefined ? undefined : `${inContainer} ${shellWord(build)}`,
-    node: nodeFlags({ cmd: command, image: imageFor(argvOf(command)[0]) }).join(' '),
-  };
-}
-
-/**
- * Rewrites the links and commands in a starter project's Markdown page, so that they work from the new
- * `folder`. Links to STAGES.md point to the copy in that folder.
- */
-function adaptPage(folder: string, template: string, page: string, manifest: Manifest): string {
-  const { build = '', node } = commandsOf(manifest);
+/** Rewrites the links and commands of a page that was copied from `starter`, so that they work from `folder`. */
+function adaptPage(page: string, starter: string, folder: string): string {
   return page
-    .replace(/\]\((\.\.\/[^)]*)\)/g, (_, link: string) => {
-      const target = resolve(dirname(template), link);
-      return `](${target === join(starters, stages) ? stages : relative(resolve(folder), target)})`;
-    })
-    .replace(/(?:\.\.\/)+raft-lab\b/g, () => labFrom(folder))
-    .replace(/--cmd (?:'[^']*'|\S+)/, () => node)
-    .replace(manifest.build ?? '', () => build);
+    .replace(/(?<=\]\()\.\.\/[^)]*/g, (link) => relative(resolve(folder), resolve(starter, link)))
+    .replace(/(?:\.\.\/)+raft-lab(?= )/g, () => labFrom(folder));
 }
 
 /** @throws LabError `usage` if the folder cannot be created or is not empty */
@@ -112,7 +68,7 @@ async function createEmptyFolder(folder: string): Promise<void> {
 }
 
 /** Returns the command that runs the lab from within `folder`. */
-function labFrom(folder: string): string {
+export function labFrom(folder: string): string {
   const isPath = labCommand.includes('/') && !isAbsolute(labCommand);
   return isPath ? shellWord(relative(resolve(folder), resolve(labCommand))) : labCommand;
 }

@@ -1,35 +1,43 @@
-/**
- * Creates a starter project with `raft-lab new`, and runs the next steps that the command prints.
- * `new.long.test.ts` also applies the solution patches.
- */
-import { readFileSync } from 'node:fs';
+/** Tests the files and the output of `raft-lab new`. `docs/course.long.test.ts` builds and runs the starters. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { startProject, directory, create, run } from './testdata/new-project.ts';
+import { afterAll, expect, test } from '@jest/globals';
 
-test('the TypeScript starter gets its first task', async () => {
-  await startProject('typescript');
-});
+const directory = mkdtempSync(join(tmpdir(), 'raft-lab-new-'));
+symlinkSync(join(import.meta.dirname, '../../raft-lab'), join(directory, 'raft-lab'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('the links in the pages of a starter resolve', () => {
-  create('python linked');
-  const pages = ['README.md', 'STAGES.md'].map((name) =>
-    readFileSync(join(directory, 'linked', name), 'utf8'),
-  );
-  const links = pages.flatMap((page) =>
-    [...page.matchAll(/\]\((?!http)([^)#]+)/g)].map(([, link]) => link ?? ''),
-  );
+function create(language: string, folder: string) {
+  const env = { ...process.env, RAFT_LAB_COMMAND: undefined };
+  return spawnSync('sh', ['-c', `./raft-lab new ${language} ${folder}`], {
+    cwd: directory,
+    encoding: 'utf8',
+    env,
+  });
+}
+
+test('the commands and the links of a starter work from its folder', () => {
+  const { stdout } = create('python', 'a/b');
+  const verify = ['../../raft-lab', 'verify'].join(' ');
+  expect(stdout.match(/(?<=^ {2}).*/gm)).toEqual(['cd a/b', verify]);
+  const page = readFileSync(join(directory, 'a/b/README.md'), 'utf8');
+  expect(page).toContain(`\n${verify} `);
+  const links = page.match(/(?<=\]\()[^)#]+/g) ?? [];
   expect(links.length).toBeGreaterThan(2);
-  for (const link of links)
-    expect(run(`test -e '${resolve(directory, 'linked', link)}'`)).toMatchObject({ status: 0 });
+  expect(links.filter((link) => !existsSync(resolve(directory, 'a/b', link)))).toEqual([]);
 });
 
 test('rejects a non-empty folder and an unknown language', () => {
-  create('python taken');
-  expect(create('python taken')).toMatchObject({
+  create('python', 'taken');
+  expect(create('python', 'taken')).toMatchObject({
     status: 64,
     stdout: '',
     stderr: expect.stringMatching(/taken.*empty/),
   });
-  expect(create('cobol other')).toMatchObject({ status: 64, stderr: expect.stringMatching(/cobol.*python/) });
+  expect(create('cobol', 'other')).toMatchObject({
+    status: 64,
+    stderr: expect.stringMatching(/cobol.*python/),
+  });
 });

@@ -39,13 +39,10 @@ async function makeJepsen(variables: string, gid?: number): Promise<Results> {
   return JSON.parse(read('store/latest/results.json')) as Results;
 }
 
-test('make jepsen passes with processes, and reports the disk faults as skipped', async () => {
-  expect(await makeJepsen('CLUSTER=process TIME=40')).toMatchObject({
-    verdict: 'pass',
-    proxy: { name: 'built-in' },
-    skipped: expect.arrayContaining([diskSkip]),
-  });
-  expect(read('store/latest/junit.xml')).toMatch(/<skipped [^>]*power/);
+test('make jepsen passes with processes, and with disk faults', async () => {
+  const results = await makeJepsen('CLUSTER=process TIME=40');
+  expect(results).toMatchObject({ verdict: 'pass', proxy: { name: 'built-in' } });
+  expect(results.skipped).not.toContainEqual(diskSkip);
 });
 
 describeContainers('as a member of the container engine’s group', () => {

@@ -46,7 +46,8 @@ test.each(['missing.json', 'empty.json', 'bug.json'])(
 test.each(['replay', 'again'])('%s fails for each reproducer whose bug the node has', async (command) => {
   const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', `${command}.xml`];
   const { exitCode, stdout } = await raftLab([command, 'bug.json', 'bug.json', ...flags]);
-  expect(stdout.match(/^FAIL /gm)).toHaveLength(2);
+  expect(stdout.match(/^bug\.json: failed$/gm)).toHaveLength(2);
+  expect(stdout.match(/^FAIL /gm)).toHaveLength(1);
   expect(await readFile(join(directory, `${command}.xml`), 'utf8')).toContain('failures="2"');
   expect(exitCode).toBe(1);
 });

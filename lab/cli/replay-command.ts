@@ -21,6 +21,7 @@ interface ReplayOptions extends RunOptions {
   readonly cluster?: ClusterChoice;
   readonly times: number;
   readonly junit?: string;
+  readonly verbose: boolean;
 }
 
 /** `runFlags` apply only to replaying a stored run. `reproducerFlags` apply only to reproducer files. */
@@ -84,8 +85,15 @@ function rejectFlags(command: Command, flags: readonly string[], reason: string)
 
 async function replayRun(path: string, options: ReplayOptions): Promise<number> {
   const run = directoryOf(path);
+  const record = await readNodeRecord(run);
+  if (record?.simulated !== undefined && options.cluster === undefined) {
+    const { course, hint } = chosenNode(run, record, options).choice;
+    // Loaded lazily, because the simulator is slow to load.
+    const { replayCourseRun } = await import('./sim-course-run.ts');
+    if (course !== undefined) return replayCourseRun(run, { ...options, ...record.simulated, course, hint });
+  }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
-  const { choice, env } = chosenNode(run, await readNodeRecord(run), options);
+  const { choice, env } = chosenNode(run, record, options);
   return executeRun({ ...options, env, plan, choice, diskFaultsOptional, replayed: { run, pins } });
 }
 

@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as jestTest } from '@jest/globals';
-import { renderSteps } from '../conformance/report/render-reproducer.ts';
+import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { createReproducer, readReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
@@ -27,7 +27,9 @@ test(
     await writeReproducer(file, lostLog);
     const faulty = await raftLab(['replay', file, '--mutant', 'forgets-log', '--junit', junit]);
     expect(faulty).toMatchObject({ exitCode: 1 });
-    expect(faulty.stdout).toContain(`${renderSteps(lostLog)}\nFAIL  `);
+    expect(faulty.stdout).toMatch(/^FAIL /m);
+    for (const step of describeSteps(lostLog.steps))
+      expect(faulty.stdout.replaceAll(/\s+/g, ' ')).toContain(step);
     expect(await readFile(junit, 'utf8')).toMatch(/failures="1".*type="log-/s);
     const unaffected = await raftLab(['replay', file, '--mutant', 'stale-reads', '--junit', junit]);
     expect(unaffected).toMatchObject({ exitCode: 0 });

@@ -15,19 +15,22 @@ import {
   replaysToJunit,
   renderReplay,
   renderSteps,
+  replayFailure,
   type ReplayedFile,
 } from '../conformance/report/render-reproducer.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import type { CheckName } from '../conformance/harness/outcome.ts';
+import { describeInconclusive, type CheckName } from '../conformance/harness/outcome.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, numberOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
-import { logLine } from './log-line.ts';
-import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import { logLine, printLine } from './log-line.ts';
+import { printCase, printFailure, verboseOption } from './print-failure.ts';
+import { untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { compareReplays, failsAsExpected } from '../conformance/runner/expected-results.ts';
-import { comparisonLines } from '../results/report/comparison.ts';
+import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import {
   openExpectedFailures,
   updateIfRequested,
@@ -38,6 +41,7 @@ interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly times: number;
   readonly junit?: string;
+  readonly verbose: boolean;
 }
 
 /** Defines the hidden command `raft-lab again`, which is the former name of `raft-lab replay FILES`. */
@@ -61,10 +65,11 @@ export function addReproducerOptions(command: Command): Command {
         defaultReplays,
       ),
     )
-    .option('--junit <file>', 'also write the results of the reproducers as JUnit XML');
+    .option('--junit <file>', 'also write the results of the reproducers as JUnit XML')
+    .addOption(verboseOption());
 }
 
-/** Replays the files one after another, prints each result, and returns the exit code. */
+/** Replays the files one after another, prints the results, and returns the exit code. */
 export async function replayReproducers(
   files: readonly string[],
   options: ReproducerOptions,
@@ -77,23 +82,26 @@ export async function replayReproducers(
     throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
   if (junit !== undefined) await openOutputFile(junit, '--junit');
   using interrupt = interruptSignal();
-  const replays: ReplayedFile[] = [];
+  const replays: Replay[] = [];
   for (const { file, reproducer, node } of prepared) {
-    process.stdout.write(`${file}\n${renderSteps(reproducer)}\n`);
     for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
     if (node.notice !== undefined) logLine(node.notice);
     const startMs = performance.now();
     const result = await replayFile(reproducer, node, options, { signal: interrupt.signal, expected });
     const ms = performance.now() - startMs;
-    replays.push({ file, result, ms });
-    process.stdout.write(`${renderReplay(result, ms, failsAsExpected(expected, result))}\n`);
+    const isExpected = failsAsExpected(expected, result);
+    replays.push({ file, result, ms, reproducer, isExpected });
+    if (files.length > 1)
+      printCase(`${file}: ${isExpected ? 'failed as expected' : result.outcome}`, options);
     if (interrupt.signal.aborted) break;
   }
   const comparison = compareReplays(
     expected,
     replays.map(({ result }) => result),
   );
-  for (const line of comparisonLines(comparison)) process.stdout.write(`${line}\n`);
+  const failure = firstFailure(replays, comparison);
+  if (failure !== undefined) printFailure(failure);
+  else for (const text of [...replays.map(describeReplay), ...comparisonLines(comparison)]) printLine(text);
   if (junit !== undefined)
     await replaceFile(
       junit,
@@ -102,6 +110,44 @@ export async function replayReproducers(
     );
   await updateIfRequested(expected, comparison);
   return comparison?.exitCode ?? exitCodeOfReplays(replays);
+}
+
+interface Replay extends ReplayedFile {
+  readonly reproducer: Reproducer;
+  readonly isExpected: boolean;
+}
+
+function describeReplay({ file, reproducer, result, ms, isExpected }: Replay): string {
+  return [file, renderSteps(reproducer), renderReplay(result, ms, isExpected)].join('\n');
+}
+
+/** Explains the first new failure, and counts the other replays. */
+function firstFailure(
+  replays: readonly Replay[],
+  comparison: Comparison | undefined,
+): FailureScreen | undefined {
+  const [first, ...others] = replays.flatMap(({ file, reproducer, result, isExpected }) => {
+    const screen = isExpected ? undefined : replayFailure(reproducer, result, file);
+    return screen === undefined ? [] : { file, screen };
+  });
+  if (first === undefined) return undefined;
+  const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
+  const inconclusive = replays.flatMap(({ file: name, result }) =>
+    result.outcome === 'inconclusive' ? { name, reason: describeInconclusive(result) } : [],
+  );
+  const skipped = replays.flatMap(({ file: name, result }) =>
+    result.outcome === 'skipped' ? { name, reason: result.skipped.reason } : [],
+  );
+  return {
+    ...first.screen,
+    others: others.map(({ file, screen }) => `${file}: ${screen.headline}`),
+    counts: [
+      ['passed', passed === 0 ? '' : `${passed} of ${replays.length}`],
+      untestedRow('inconclusive', inconclusive),
+      untestedRow('skipped', skipped),
+    ],
+    notes: comparisonRows(comparison),
+  };
 }
 
 async function prepare(file: string, options: ReproducerOptions) {

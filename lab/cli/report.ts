@@ -24,7 +24,12 @@ import type { Judgement } from '../check/verdict.ts';
 import { nsPerMs } from '../check/format.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import type { Row } from '../results/report/failure-screen.ts';
+import { runFailure } from '../results/report/run-failure.ts';
+import type { Language } from '../results/story/text.ts';
 import { updateIfRequested } from './expected-failures.ts';
+import { logLine, printLine } from './log-line.ts';
+import { printFailure, terminalOptions } from './print-failure.ts';
 
 export interface ReportOptions {
   /** Print `results.json` instead of the summary. */
@@ -35,6 +40,10 @@ export interface ReportOptions {
    */
   readonly judgement?: Judgement;
   readonly info: UnjudgedInfo;
+  /** The totals of the runs that this run belongs to. They are printed with a failure. */
+  readonly counts?: readonly Row[];
+  /** Whether the summary is left out if the run passes. */
+  readonly isQuietIfPassed?: boolean | undefined;
   readonly expected?: ExpectedFailures | undefined;
   /**
    * Shrinks a failure to a reproducer. The reports are written before shrinking starts. Afterwards they are
@@ -47,10 +56,38 @@ export interface ReportOptions {
 }
 
 /** Checks a run, writes the reports into its folder, prints the verdict, and returns the exit code. */
-export async function report(
+export async function report(run: Run, options: ReportOptions): Promise<number> {
+  const { json, expected, counts = [], isQuietIfPassed = false } = options;
+  const { whole, judgement, info, results } = await recordVerdict(run, options);
+  const language = terminalLanguage();
+  const failure = runFailure(whole, info, language);
+  if (json) printLine(JSON.stringify(results, null, 2));
+  else if (failure !== undefined)
+    printFailure({ ...failure, counts: [...counts, ...(failure.counts ?? [])] });
+  else if (judgement.exitCode !== 0 || !isQuietIfPassed)
+    printLine(renderSummary(whole, results, info, { ...terminalOptions(), language }).trimEnd());
+  await updateIfRequested(expected, whole.comparison);
+  return judgement.exitCode;
+}
+
+export function terminalLanguage(): Language {
+  return process.env.RAFT_LAB_LANG?.startsWith('zh') === true ? 'zh' : 'en';
+}
+
+interface RecordedVerdict {
+  /** The verdict with all failures, including the expected ones. */
+  readonly whole: Judgement;
+  /** The verdict without the expected failures. */
+  readonly judgement: Judgement;
+  readonly info: RunInfo;
+  readonly results: Results;
+}
+
+/** Checks a run, shrinks its failure, and writes the reports into its folder. */
+export async function recordVerdict(
   run: Run,
-  { json, info, shrink, expected, ...given }: ReportOptions,
-): Promise<number> {
+  { info, shrink, expected, ...given }: Omit<ReportOptions, 'json'>,
+): Promise<RecordedVerdict> {
   const beganMs = performance.now();
   const whole = withExpectedFailures(given.judgement ?? (await judgeStored(run, info.directory)), expected);
   const judgement = reportedJudgement(whole);
@@ -79,20 +116,7 @@ export async function report(
     fullInfo = { ...fullInfo, notes: [...notes, ...errors], ...(reproducer && { smallTest: reproducer }) };
     results = await tryWriteReports(whole, fullInfo);
   }
-  const { columns, isTTY } = process.stdout;
-  // `hasColors` respects NO_COLOR.
-  const colour = isTTY && process.stdout.hasColors();
-  process.stdout.write(
-    json
-      ? `${JSON.stringify(results, null, 2)}\n`
-      : renderSummary(whole, results, fullInfo, {
-          colour,
-          language: process.env.RAFT_LAB_LANG?.startsWith('zh') === true ? 'zh' : 'en',
-          ...(isTTY ? { columns } : {}),
-        }),
-  );
-  await updateIfRequested(expected, whole.comparison);
-  return judgement.exitCode;
+  return { whole, judgement, info: fullInfo, results };
 }
 
 /**
@@ -104,7 +128,7 @@ async function tryWriteReports(judgement: Judgement, info: RunInfo): Promise<Res
     return await writeReports(judgement, info);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    process.stderr.write(`raft-lab: ${error.message}\n`);
+    logLine(`raft-lab: ${error.message}`);
     return renderResults(judgement, info);
   }
 }
@@ -116,9 +140,9 @@ async function tryWriteReports(judgement: Judgement, info: RunInfo): Promise<Res
 export async function storedInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
   const stored = await readStoredResults(directory);
   if (stored === undefined) return killedRunInfo(directory, history);
-  const { run: runId, cluster, node, durationsMs, replay, notes, smallTest } = stored;
+  const { run: runId, cluster, node, durationsMs, replay, notes, smallTest, source, search } = stored;
   return {
-    ...{ runId, cluster, node, directory, command: labCommand, durationsMs },
+    ...{ runId, cluster, node, directory, command: labCommand, durationsMs, source, search },
     notes: notes.filter((note) => !isPowerEstimate(note)),
     ...(replay !== null && { replay }),
     ...(smallTest !== null && { smallTest }),

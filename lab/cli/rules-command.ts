@@ -6,10 +6,9 @@ import { LabError, usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
-import { replaceFile } from '../support/replace-file.ts';
 import { withTimeLimit } from '../support/with-time-limit.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
-import { resultsPage } from '../conformance/report/html.ts';
+import { suiteFiles, writeSuiteReports } from '../conformance/report/write-suite-reports.ts';
 import { resultWithoutRun, type TestResult } from '../conformance/runner/test-result.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { nodesAtATime, testNode, clusterKindForSuite } from '../conformance/runner/test-node.ts';
@@ -18,25 +17,27 @@ import type { TestCase } from '../conformance/harness/test-case.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import {
   suiteToJson,
-  suiteToJunit,
+  countResults,
   renderSuiteResult,
   renderCaseLine,
   renderFuzzResult,
-  renderNotTestable,
   renderCaseList,
   caseToJson,
 } from '../conformance/report/render-results.ts';
 import { fuzz, summaryOf, type FuzzResult, type FuzzOptions } from '../conformance/fuzz/fuzz.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { nodeRecord } from '../results/run-store/node-record.ts';
+import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
+import { nodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
 import { requirePeerProtocol } from '../cluster/adapters/load-adapter.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption, numberOption, seedMax } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, sameNode, type NodeOptions } from './run-options.ts';
-import { logLine } from './log-line.ts';
+import { logLine, printLine } from './log-line.ts';
+import { printCase, printFailure, verboseOption } from './print-failure.ts';
+import { fuzzCaseName } from '../conformance/report/describe-failure.ts';
+import { notTestableScreen, suiteFailure, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import { compareSuite, failsAsExpected } from '../conformance/runner/expected-results.ts';
-import { suiteToMarkdown } from '../conformance/report/markdown-summary.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
 import {
   addExpectedFailuresOptions,
@@ -50,18 +51,19 @@ interface RulesOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly cluster: 'auto' | 'docker' | 'process';
   readonly only?: string;
   readonly list: boolean;
+  readonly thorough: boolean;
   readonly fuzz?: number;
   readonly seed?: number;
   readonly out: string;
   readonly json: boolean;
+  readonly verbose: boolean;
 }
-
-const resultFiles = ['rules.html', 'rules.json', 'junit.xml', 'summary.md'] as const;
 
 export function defineRules(command: Command, finish: (exitCode: number) => void): void {
   addAdapterOption(addNodeOptions(command, 'test'))
     .option('--only <which>', 'run only one section of the paper (5.4), one rule or one test case')
     .option('--list', 'list the test cases, with projects that had these bugs, and run nothing', false)
+    .option('--thorough', 'try every crash point, instead of the few that are most likely to fail', false)
     .addOption(
       durationOption('--fuzz <time>', 'after the test cases, fuzz the node for this long: 30s, 5m, 1h'),
     )
@@ -75,17 +77,17 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
     .addOption(clusterOption())
     .option('--out <directory>', 'where the reports, such as rules.html, are written', 'store/rules')
     .option('--json', 'print the results as JSON on standard output', false)
+    .addOption(verboseOption())
     .action(async (options: RulesOptions) => finish(await rules(options)));
   addExpectedFailuresOptions(command);
   addFlagAlias(command, '--fuzz', '--for');
 }
 
 async function rules(options: RulesOptions): Promise<number> {
-  const print = options.json ? logLine : (line: string) => void process.stdout.write(`${line}\n`);
   if (options.list) {
     const listed = selectCases(options.only);
     const json = (): string => JSON.stringify(listed.map(caseToJson), undefined, 2);
-    process.stdout.write(`${options.json ? json() : renderCaseList(listed)}\n`);
+    printLine(options.json ? json() : renderCaseList(listed));
     return 0;
   }
   if (options.seed !== undefined && options.fuzz === undefined)
@@ -96,7 +98,7 @@ async function rules(options: RulesOptions): Promise<number> {
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   const expected = await openExpectedFailures(options);
   await openOutput(options.out);
-  for (const name of [...resultFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
+  for (const name of [...suiteFiles, ...(options.fuzz === undefined ? [] : ['small-test.json'])])
     await openOutputFile(join(options.out, name), '--out');
   using interrupt = interruptSignal();
   const choice = { ...options, cluster: clusterKindForSuite(options.image, options.cluster) };
@@ -108,33 +110,39 @@ async function rules(options: RulesOptions): Promise<number> {
     'rules',
     ...sameNode(options, options.env),
     ...cluster,
+    ...(options.thorough ? ['--thorough'] : []),
     ...sameExpectedFailures(expected),
   ].join(' ');
   const began = performance.now();
   const node = { ...chosen, env: options.env };
   const record = nodeRecord(choice, chosen, options.env);
   const results: TestResult[] = [];
-  let isTestable = true;
+  let notTestable: NodeNotTestable | undefined;
   try {
     if (cases.length > 0)
-      for await (const result of testNode(node, { cases, signal: interrupt.signal, expected })) {
+      for await (const result of testNode(node, {
+        cases,
+        signal: interrupt.signal,
+        expected,
+        isThorough: options.thorough,
+      })) {
         results.push(result);
         // The summary lists the skipped test cases, with the reasons.
-        if (result.outcome !== 'skipped') print(renderCaseLine(result, failsAsExpected(expected, result)));
+        if (result.outcome !== 'skipped')
+          printCase(renderCaseLine(result, failsAsExpected(expected, result)), options);
       }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    print(renderNotTestable(error));
     // Write result files anyway, so that the files of an earlier run are not mistaken for this run's results.
     results.push(...notRun(cases, results, error));
-    isTestable = false;
+    notTestable = error;
   }
   if (interrupt.signal.aborted)
     throw new LabError('interrupted', 'interrupted before all test cases had run');
   // Fuzzing is left out if a test case failed unexpectedly, because it would only find the same bug again.
   const fuzzed =
     options.fuzz === undefined ||
-    !isTestable ||
+    notTestable !== undefined ||
     failedCases(results).some((result) => !failsAsExpected(expected, result))
       ? undefined
       : await fuzzFor(node, options.fuzz, {
@@ -145,30 +153,63 @@ async function rules(options: RulesOptions): Promise<number> {
         });
   const fuzzSummary = fuzzed?.summary;
   const comparison = compareSuite(expected, results, fuzzSummary);
-  const { cmd, course, image, mutant, variant } = options;
-  const files = {
-    'rules.html': resultsPage(
-      results,
-      cmd ?? course ?? image ?? mutant ?? variant ?? 'the reference node',
-      fuzzSummary,
-      comparison,
-    ),
-    'rules.json': suiteToJson(results, fuzzSummary, record, comparison),
-    'junit.xml': suiteToJunit(results, performance.now() - began, fuzzSummary, comparison),
-    'summary.md': suiteToMarkdown(results, rerunCommand, fuzzSummary, comparison),
-  };
-  for (const name of resultFiles) await replaceFile(join(options.out, name), files[name]);
+  const report = await writeSuiteReports(options.out, {
+    ...{ results, record, comparison, fuzz: fuzzSummary },
+    ...{ command: rerunCommand, ms: performance.now() - began },
+  });
   const reproducerFile = join(options.out, 'small-test.json');
   if (fuzzed?.reproducer !== undefined) await writeReproducer(reproducerFile, fuzzed.reproducer);
-  if (options.json) process.stdout.write(files['rules.json']);
-  else if (isTestable) {
-    if (results.length > 0) print(`\n${renderSuiteResult(results, rerunCommand, comparison)}`);
-    else comparisonLines(comparison).forEach((line) => print(line));
-    if (fuzzSummary !== undefined) print(`\n${renderFuzzResult(fuzzSummary, replayCommand(reproducerFile))}`);
-    print(`Report: ${join(options.out, 'rules.html')}`);
-  }
+  const replays = await saveCrashReproducers(results, options.out, record);
+  if (fuzzed?.reproducer !== undefined) replays.set(fuzzCaseName, replayCommand(reproducerFile));
+  if (options.json) {
+    if (notTestable !== undefined) logLine(notTestable.message);
+    printLine(suiteToJson(results, fuzzSummary, record, comparison).trimEnd());
+  } else
+    printOutcome(
+      { results, command: rerunCommand, report, fuzz: fuzzSummary, comparison, replays },
+      options,
+      notTestable,
+    );
   await updateIfRequested(expected, comparison);
   return comparison?.exitCode ?? exitCodeOf(results, fuzzSummary);
+}
+
+function printOutcome(
+  outcome: SuiteOutcome & { readonly report: string },
+  options: RulesOptions,
+  notTestable?: NodeNotTestable,
+): void {
+  const { results, command, report, fuzz: fuzzed, comparison } = outcome;
+  const links = [
+    ['replay', command],
+    ['report', report],
+  ] as const;
+  const failure = suiteFailure(outcome) ?? (notTestable && { ...notTestableScreen(notTestable), links });
+  if (failure !== undefined) {
+    if (results.length > 0) printCase(countResults(results, comparison), options);
+    printFailure(failure);
+    return;
+  }
+  if (results.length > 0) printLine(`\n${renderSuiteResult(results, command, comparison)}`);
+  else for (const line of comparisonLines(comparison)) printLine(line);
+  if (fuzzed !== undefined) printLine(`\n${renderFuzzResult(fuzzed)}`);
+  printLine(`Report: ${report}`);
+}
+
+/** Saves a reproducer for each failed crash point. Returns the commands that replay them, by test case. */
+async function saveCrashReproducers(
+  results: readonly TestResult[],
+  folder: string,
+  node: NodeRecord,
+): Promise<Map<string, string>> {
+  const commands = new Map<string, string>();
+  for (const { testCase, seen, crash } of failedCases(results)) {
+    if (crash === undefined) continue;
+    const file = join(folder, `${testCase.name}.json`);
+    await writeReproducer(file, reproducerOfCase(testCase.name, seen, node, crash.point));
+    commands.set(testCase.name, replayCommand(file));
+  }
+  return commands;
 }
 
 /**

@@ -2,8 +2,9 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { renderSteps } from '../conformance/report/render-reproducer.ts';
-import { renderNotTestable } from '../conformance/report/render-results.ts';
+import { describeSteps } from '../conformance/report/describe-steps.ts';
+import { notTestableScreen } from '../conformance/report/suite-failure.ts';
+import { numberedSteps } from '../results/report/failure-screen.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import type { SingleNode } from '../conformance/runner/node-launcher.ts';
@@ -28,12 +29,14 @@ import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
+import { crashPointSchema } from '../conformance/steps/steps.ts';
 import { chosenNode, type NamedNode } from './chosen-node.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterOption, durationOption } from './option-values.ts';
 import { addNodeOptions, addAdapterOption, type NodeOptions } from './run-options.ts';
 import { logLine } from './log-line.ts';
+import { printFailure } from './print-failure.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 
@@ -90,6 +93,7 @@ const suiteSchema = z.object({
       isAdvice: z.boolean(),
       rule: checkNameSchema.optional(),
       seen: z.string().default(''),
+      crash: z.object({ point: crashPointSchema }).optional(),
     }),
   ),
   /** The unexpected failures, clearest first. Missing in the files of earlier releases. */
@@ -117,13 +121,16 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );
     return report(
-      { reproducer: reproducerOfCase(first.name, first.seen, undefined), runSteps: undefined },
+      {
+        reproducer: reproducerOfCase(first.name, first.seen, undefined, first.crash?.point),
+        runSteps: undefined,
+      },
       options,
     );
   }
   // Put each failed test case in a group of its own. The search tries the groups in order, so the first test
   // case that fails reliably becomes the reproducer.
-  const groups = failed.map(({ name }) => [scenarioOfCase(caseNamed(name))]);
+  const groups = failed.map(({ name, crash }) => [scenarioOfCase(caseNamed(name), crash?.point)]);
   const violations = failed.map(({ name, rule }) => rule ?? caseNamed(name).rule);
   return searchWith(chosenNode(folder, record, options), options, (node, limits) =>
     shrinkCandidates(groups, violations, node, limits),
@@ -151,7 +158,7 @@ async function searchWith(
     );
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
-    logLine(renderNotTestable(error));
+    printFailure(notTestableScreen(error));
     return noReproducerExitCode;
   }
 }
@@ -164,12 +171,15 @@ async function report(outcome: Shrunk | NoReproducer, { out }: ShrinkOptions): P
   }
   const { reproducer, runSteps } = outcome;
   await writeReproducer(out, reproducer);
-  const title =
+  const found =
     runSteps === undefined
-      ? 'A conformance test case reproduces the failure:'
-      : `Shrunk from ${runSteps} steps to ${reproducer.steps.length}:`;
-  process.stdout.write(
-    `${title}\n${renderSteps(reproducer)}\n${reproducer.seen}\n\n  ${replayCommand(out)}\n`,
-  );
+      ? 'A conformance test case reproduces the failure.'
+      : `Shrunk from ${runSteps} steps to ${reproducer.steps.length}.`;
+  printFailure({
+    headline: reproducer.seen,
+    steps: numberedSteps(describeSteps(reproducer.steps)),
+    facts: [['reproducer', found]],
+    links: [['replay', replayCommand(out)]],
+  });
   return 0;
 }

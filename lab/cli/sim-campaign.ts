@@ -20,7 +20,10 @@ import { describeTally, exitCodeOfTally, type VariantTally } from '../sim/campai
 import type { CampaignOptions } from '../sim/campaign/workers.ts';
 import { interruptSignal } from './interrupt.ts';
 import { readResults } from './read-results.ts';
-import { logLine } from './log-line.ts';
+import { logLine, printLine } from './log-line.ts';
+import { printCase } from './print-failure.ts';
+import { replay } from './sim-replay.ts';
+import { listNames } from '../conformance/report/describe-failure.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */
@@ -49,14 +52,26 @@ export async function campaign(options: SimCommandOptions): Promise<number> {
   return await manySeeds(runs, options);
 }
 
-/** Runs each seed, and writes the combined results to `sim-latest.json`. */
+/** Runs each seed, and writes the combined results to `sim-latest.json`. Reports the first seed that failed. */
 async function manySeeds(runs: CampaignOptions, options: SimCommandOptions): Promise<number> {
   await openOutput(options.out);
-  const result = await runCampaign(runs, (seed) => replayCommand(options, seed));
+  const showSeed = (line: string): void => printCase(line, { verbose: options.verbose, json: true });
+  const result = await runCampaign({ ...runs, logLine: showSeed }, (seed) => replayCommand(options, seed));
   const { exitCode, ...stored } = result;
   await replaceFile(join(options.out, 'sim-latest.json'), jsonOf(stored));
-  process.stdout.write(options.json ? jsonOf(stored) : summary(result));
+  const [first] = result.failures;
+  if (options.json || first === undefined)
+    printLine((options.json ? jsonOf(stored) : summary(result)).trimEnd());
+  else {
+    printCase(summary(result).trimEnd(), options);
+    await replay(options, first.seed, [['seeds', describeSeeds(result)]]);
+  }
   return exitCode;
+}
+
+function describeSeeds({ runs, failed, undecided, failures }: CampaignResult): string {
+  const seeds = listNames(failures.map(({ seed }) => String(seed)));
+  return `${runs} runs: ${runs - failed - undecided} passed, ${undecided} inconclusive, ${failed} failed (${seeds})`;
 }
 
 function summary(result: CampaignResult): string {
@@ -69,7 +84,7 @@ function summary(result: CampaignResult): string {
     ...counterLines,
     '',
     `${runs} runs, ${failed} failed, ${undecided} inconclusive; ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${runsPerMinute} runs per minute.`,
-    ...failures.slice(0, 10).map(({ property, replay }) => `${property}: ${replay}`),
+    ...failures.slice(0, 10).map(({ property, replay: command }) => `${property}: ${command}`),
     ...(neverSeen.length === 0
       ? []
       : [`These situations occurred in none of the runs: ${neverSeen.join(', ')}. Try more seeds.`]),

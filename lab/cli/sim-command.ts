@@ -1,9 +1,10 @@
-/** `raft-lab sim`: tests the reference core in the deterministic simulator, with one run per seed. */
+/** `raft-lab sim`: tests the reference core or a student's code in the deterministic simulator. */
 import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
-import { numberOption, rateOption, seedMax } from './option-values.ts';
+import { durationOption, nemesisList, numberOption, rateOption, seedMax } from './option-values.ts';
+import { verboseOption } from './print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
 export function defineSim(command: Command, finish: (exitCode: number) => void): void {
@@ -20,7 +21,11 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       false,
     )
     .option('--power', 'measure which mutants a default black-box run catches, with --seeds runs each', false)
-    .option('--rules', 'run the conformance tests against every mutant, or --mutant (docs/rules.md)', false)
+    .option(
+      '--rules',
+      'run the conformance tests against every mutant, --mutant or --course (docs/rules.md)',
+      false,
+    )
     .option(
       '--variants',
       'run the conformance tests against --seeds random combinations of variants, or against --variant',
@@ -33,7 +38,10 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
         [1, 10_000],
       ),
     )
-    .option('--only <name>', 'with --variants: run only this test case, or "steps" for the generated steps')
+    .option(
+      '--only <name>',
+      'with --variants or --course --rules: run only this test case ("steps": the generated steps)',
+    )
     .option(
       '--mine',
       'search --seeds runs for faults that make the bug of --mutant visible to clients',
@@ -59,14 +67,89 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     )
     .option('--out <directory>', 'where results are stored', 'store')
     .option('--json', 'print the results on standard output, and progress on standard error', false)
-    .action(async (options: SimCommandOptions) => finish(await sim(options)));
+    .addOption(verboseOption())
+    .optionsGroup(courseGroup)
+    .option('--course <folder>', 'search for a seed that makes the raft.go in this folder fail')
+    .addOption(
+      durationOption('--for <duration>', 'how long to search (default: 60s, unless --seeds is given)'),
+    )
+    .addOption(new Option('--nemesis <kinds>', 'the faults, as for raft-lab test').argParser(nemesisList))
+    .option('--plan <file>', 'run this plan once instead of searching')
+    .addOption(
+      new Option(
+        '--reliable',
+        'with --plan: no stalls, and no faults but those of the plan, as in grading',
+      ).implies({ stalls: false }),
+    )
+    .option('--hint <file>', 'a file that explains your RPC fields, if the lab cannot infer them')
+    .option('--go-test <pattern>', "run the course's own tests that match, such as 3C, with each seed")
+    .option('--no-stalls', 'never hold a goroutine')
+    .option('--no-shrink', 'do not search for the stalls that a failure needs')
+    .action(async (options: SimCommandOptions) => finish(await sim(options, command)));
 }
 
-async function sim(options: SimCommandOptions): Promise<number> {
-  rejectUnusedFlags(options);
+const courseGroup = 'Options for your raft.go (defaults: 3 nodes, 20 s, 10 operations per second):';
+/** The flags that apply to both the reference core and a student's code. */
+const sharedFlags = [
+  '--seeds',
+  '--first-seed',
+  '--seed',
+  '--nodes',
+  '--time',
+  '--rate',
+  '--workers',
+  '--out',
+  '--json',
+  '--verbose',
+  '--rules',
+  '--only',
+];
+
+async function sim(options: SimCommandOptions, command: Command): Promise<number> {
+  const { course } = options;
+  const given = command.options.filter(
+    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  const misplaced = given.find(
+    ({ long = '', helpGroupHeading }) =>
+      !sharedFlags.includes(long) && (helpGroupHeading === courseGroup) !== (course !== undefined),
+  );
+  if (misplaced !== undefined)
+    throw usage(
+      course === undefined
+        ? `${misplaced.long} needs --course with the folder of your raft.go.`
+        : `${misplaced.long} applies only to the reference node. Omit it or --course.`,
+    );
   // Loaded lazily, because the simulator is slow to load.
+  if (course !== undefined)
+    return simOfCourse({ ...options, course }, new Set(given.map(({ long }) => long)));
+  rejectUnusedFlags(options);
   if (options.seed !== undefined) return (await import('./sim-replay.ts')).replay(options, options.seed);
   return (await import('./sim-campaign.ts')).campaign(options);
+}
+
+async function simOfCourse(
+  options: SimCommandOptions & { readonly course: string },
+  given: ReadonlySet<string | undefined>,
+): Promise<number> {
+  const { goTest, rules, only } = options;
+  const allowOnly = (mode: string, ...flags: string[]): void => {
+    const other = [...given].find(
+      (flag) => !['--course', '--json', '--verbose', mode, ...flags].includes(flag ?? ''),
+    );
+    if (other !== undefined) throw usage(`${other} has no effect with ${mode}. Omit one of them.`);
+  };
+  if (goTest !== undefined) {
+    const seeds = given.has('--seed') ? ['--seed'] : ['--seeds', '--first-seed', '--workers'];
+    allowOnly('--go-test', '--no-stalls', ...seeds);
+    return (await import('./go-test-command.ts')).goTest({ ...options, goTest });
+  }
+  if (rules) {
+    allowOnly('--rules', '--only', '--hint');
+    return (await import('./sim-course-rules.ts')).simCourseRules(options);
+  }
+  if (only !== undefined) throw usage('With --course, --only needs --rules.');
+  return (await import('./sim-course.ts')).simCourse(options, given);
 }
 
 /** Rejects flags that the chosen mode would silently ignore. */

@@ -1,4 +1,5 @@
 /** The options of `raft-lab sim`. */
+import type { FaultKind } from '../formats/plan/plan.ts';
 import { simDefaults, type SimRunOptions } from '../sim/sim-plan.ts';
 import { labCommand } from '../support/lab-command.ts';
 
@@ -24,6 +25,17 @@ export interface SimCommandOptions {
   readonly workers: number;
   readonly out: string;
   readonly json: boolean;
+  readonly verbose: boolean;
+  readonly course?: string;
+  readonly hint?: string;
+  /** The duration of a search, in milliseconds. */
+  readonly for?: number;
+  readonly nemesis?: readonly FaultKind[];
+  readonly plan?: string;
+  readonly reliable?: boolean;
+  readonly goTest?: string;
+  readonly stalls: boolean;
+  readonly shrink: boolean;
 }
 
 export const msPerSecond = 1_000;

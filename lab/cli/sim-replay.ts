@@ -3,13 +3,22 @@ import { changedNode } from '../sim/changed-node.ts';
 import { SimMessageCapture } from '../sim/sim-message-capture.ts';
 import { simulate } from '../sim/sim-run.ts';
 import { labCommand } from '../support/lab-command.ts';
+import type { Row } from '../results/report/failure-screen.ts';
+import { logLine } from './log-line.ts';
 import { report } from './report.ts';
 import { msPerSecond, replayCommand, runOptions, type SimCommandOptions } from './sim-options.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { createRunDirectory } from '../results/run-store/run-directory.ts';
 
-/** Simulates one seed, and stores and reports it like a run of a real cluster. */
-export async function replay(options: SimCommandOptions, seed: number): Promise<number> {
+/**
+ * Simulates one seed, and stores and reports it like a run of a real cluster.
+ * @param counts the totals of the campaign in which this seed failed
+ */
+export async function replay(
+  options: SimCommandOptions,
+  seed: number,
+  counts: readonly Row[] = [],
+): Promise<number> {
   const mutant = changedNode(options);
   const capture = new SimMessageCapture();
   const outcome = await simulate({ seed, ...runOptions(options) }, mutant, (cluster) =>
@@ -24,11 +33,14 @@ export async function replay(options: SimCommandOptions, seed: number): Promise<
     join(directory.path, 'history.jsonl'),
     history.map((event) => `${JSON.stringify(event)}\n`).join(''),
   );
+  const verdict = finding === undefined ? 'pass' : `${finding.property}: ${finding.message}`;
+  logLine(`seed ${seed}, digest ${digest}: ${verdict}`, 'progress');
   await report(
     { plan, history },
     {
       json: options.json,
       judgement,
+      counts,
       info: {
         runId: directory.runId,
         cluster: 'sim',
@@ -45,7 +57,5 @@ export async function replay(options: SimCommandOptions, seed: number): Promise<
       },
     },
   );
-  const verdict = finding === undefined ? 'pass' : `${finding.property}: ${finding.message}`;
-  process.stderr.write(`seed ${seed}, digest ${digest}: ${verdict}\n`);
   return outcome.exitCode;
 }

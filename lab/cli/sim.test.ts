@@ -42,16 +42,18 @@ test(
     const { seed, property, message, digest, replay } = failure;
     expect(replay).toBe(`raft-lab sim --seed ${seed} --mutant commits-what-anyone-holds --time 12 --rate 40`);
     expect(campaign.stderr).toContain(`${replay}\n`);
+    expect(campaign.stdout).toMatch(new RegExp(`^FAIL [^]* ${replay}\n[^]*report\\.html\n$`, 'm'));
 
     const again = await raftLab(replay.split(' ').slice(1));
     expect(again.exitCode).toBe(1);
     expect(again.stderr).toContain(`seed ${seed}, digest ${digest}: ${property}: ${message}\n`);
-    // Only the violated invariant is reported. The resulting exit of the node is not a second failure.
-    expect(again.stdout.match(/✗ \S+/g)).toEqual([`✗ ${property}`]);
     const results = JSON.parse(await readFile(join(directory, 'store/latest/results.json'), 'utf8')) as {
       readonly properties: readonly { readonly name: string; readonly verdict: string }[];
     };
-    expect(results.properties[0]).toMatchObject({ name: property, verdict: 'fail' });
+    // Only the violated invariant is reported. The resulting exit of the node is not a second failure.
+    expect(results.properties.filter(({ verdict }) => verdict === 'fail')).toMatchObject([
+      { name: property },
+    ]);
   },
   limitMs,
 );

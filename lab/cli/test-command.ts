@@ -75,14 +75,17 @@ async function test(options: TestOptions): Promise<number> {
     logLine(`Run ${run} of ${runs}`);
     const seed = (firstSeed + run - 1) % (seedMax + 1);
     // Open the browser only once. The page of the first run links to the others.
-    const exitCode = await testOnce({ ...options, seed, open: options.open && run === 1 });
+    const open = options.open && run === 1;
+    // On a terminal, the summaries of passed runs would push a later failure off the screen.
+    const isQuietIfPassed = process.stdout.isTTY && run < runs;
+    const exitCode = await testOnce({ ...options, seed, open, isQuietIfPassed });
     if (exitCode !== 0) return exitCode;
   }
   logLine(`${runs} runs passed. In our measurements (docs/power.md), further runs rarely find more bugs.`);
   return 0;
 }
 
-async function testOnce(options: TestOptions): Promise<number> {
+async function testOnce(options: TestOptions & { readonly isQuietIfPassed?: boolean }): Promise<number> {
   const { nodes, rate, concurrency, nemesis, plan: file, seed = randomSeed() } = options;
   const isDefaultPlan = nemesis === generatedKinds && file === undefined;
   const leftOut = isDefaultPlan ? await unsupportedFaultsOf(options.adapter) : [];

@@ -13,7 +13,7 @@ interface WorkerCommandOptions {
 
 /**
  * The default number of parallel grading jobs. Each keeps about two thirds of a CPU core busy
- * (docs/grading-machines.md).
+ * (docs/grading.md).
  */
 const defaultJobs = 2;
 

@@ -7,9 +7,10 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chooseNode } from '../../course/choose-node.ts';
+import { usage } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { casesOf } from '../../sim/campaign/variant-campaign.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
@@ -38,8 +39,7 @@ interface CorrectNode {
   readonly cmd?: string;
   readonly course?: string;
   readonly variant?: string;
-  /** All test cases by default. */
-  readonly cases?: readonly TestCase[];
+  readonly cases: readonly TestCase[];
 }
 
 const root = join(import.meta.dirname, '../../..');
@@ -48,7 +48,7 @@ const busyLoops = 2;
 /** A script that loads one CPU. It exits after ten minutes, in case this process dies without killing it. */
 const busyLoop = 'const end = Date.now() + 600_000; while (Date.now() < end);';
 
-const otherDesign = (variant: string): CorrectNode => ({
+const otherDesign = (variant: string): Omit<CorrectNode, 'cases'> => ({
   name: `other-design ${variant}`.trimEnd(),
   cmd: `python3 ${join(root, 'lab/conformance/testdata/other-design.py')} ${variant}`,
 });
@@ -59,15 +59,19 @@ const { values } = parseArgs({
     combinations: { type: 'string', default: '20' },
     'first-seed': { type: 'string', default: '1' },
     sample: { type: 'string' },
+    only: { type: 'string' },
+    nodes: { type: 'string' },
     resume: { type: 'boolean', default: false },
   },
 });
 const rounds = Number(values.rounds);
+const selected = selectCases(values.only);
 const combinations = Array.from({ length: Number(values.combinations) }, (_, at) => {
   const seed = Number(values['first-seed']) + at;
   const variant = randomVariants(seed).join(',');
   const caseNames = casesOf(seed, { sample: Number(values.sample ?? Infinity) });
-  const cases = allCases.filter(({ name }) => caseNames.includes(name));
+  const cases =
+    values.only === undefined ? selected.filter(({ name }) => caseNames.includes(name)) : selected;
   return { name: `variants ${variant}`, variant, cases, rounds: 1 };
 });
 const nodes = [
@@ -76,7 +80,13 @@ const nodes = [
   { name: 'course', course: join(root, 'examples/mit') },
   { name: 'python', cmd: `python3 ${join(root, 'examples/python/node.py')}` },
   ...combinations,
-].map((node) => ({ rounds, ...node }));
+]
+  .map((node) => ({ rounds, cases: selected, ...node }))
+  .filter(({ name }) => values.nodes?.split(',').includes(name.split(' ')[0] ?? '') ?? true);
+if (nodes.length === 0)
+  throw usage(
+    `No node is named "${values.nodes}". Choose from reference, other-design, course, python and variants.`,
+  );
 
 using interrupt = interruptSignal();
 const isInterrupted = (): boolean => interrupt.signal.aborted;

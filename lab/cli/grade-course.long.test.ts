@@ -1,0 +1,120 @@
+/** Grades variations of the sample solution for MIT's course, in virtual and in real time. */
+import { spawnSync } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { parse } from 'csv-parse/sync';
+import { bugs } from '../../examples/mit/bugs.ts';
+import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { readGradedFolder } from '../grade/merge/gather.ts';
+import { writeClass } from '../grade/testdata/write-class.ts';
+import { directory, raftLab } from './testdata/command-line.ts';
+
+const hasGo = spawnSync('go', ['version']).status === 0;
+if (!hasGo)
+  process.stderr.write('\nSKIPPED: the tests of grading course code did not run. They need Go.\n\n');
+jest.setTimeout(900_000);
+
+const rubric = `version: 1
+title: Small course
+parts:
+  - name: saved
+    says: Remembers.
+    items:
+      - { name: vote, points: 1, says: Remembers., rules: [vote-survives-restart] }
+      - { name: once, points: 4, says: Votes once., rules: [one-vote] }
+  - name: restarts
+    says: Restarts.
+    items:
+      - { name: kill, points: 2, says: Restarts., plan: quiet.yaml, seeds: [1] }
+`;
+const plan = `electionMs: [500, 1000]
+recoverWithinMs: 10000
+requestTimeoutMs: 1500
+durationMs: 5000
+snapshotEntries: 10
+workload: { name: registers, rate: 30, concurrency: 3, keys: 2, retries: false }
+schedule:
+  - { id: dark, afterMs: 3000, fault: { kind: kill, target: all }, forMs: 400 }
+`;
+
+(hasGo ? describe : describe.skip)('with Go', () => {
+  const at = (...path: string[]) => join(directory, ...path);
+  beforeAll(async () => {
+    process.env.XDG_STATE_HOME = directory;
+    await writeClass(directory, {}, rubric, plan);
+    await writeSolution(at('class/right'));
+    await writeWrongSolution(at('class/wrong'));
+    await writeWrongSolution(at('alone/wrong'));
+    const native = await writeSolution(at('class/native'));
+    await writeFile(
+      join(native, 'thread.go'),
+      'package raft\n\nimport "syscall"\n\nvar _ = syscall.Gettid\n',
+    );
+  });
+
+  async function grade(submissions: string, out: string, ...more: string[]) {
+    const output = await raftLab([
+      'grade',
+      submissions,
+      '--rubric',
+      'rubric.yaml',
+      '--out',
+      out,
+      '-j',
+      '1',
+      ...more,
+    ]);
+    expect(output).toMatchObject({ exitCode: 0 });
+    const rows = parse<Record<string, string>>(await readFile(at(out, 'grades.csv')), { columns: true });
+    const { gradedClass, jobs } = await readGradedFolder(at(out), () => undefined);
+    const runs = jobs.filter(({ job }) => job !== 'prepare' && job !== 'contract');
+    const outcomes = new Map(runs.map((line) => [`${line.submission} ${line.job}`, line.outcome]));
+    const scores = Object.fromEntries(rows.map(({ submission = '', score }) => [submission, Number(score)]));
+    return { ...output, clock: gradedClass.clock, scores, outcomes };
+  }
+
+  test('virtual time is the default, an exception is reported, and each failure replays exactly', async () => {
+    const { clock, scores, outcomes, stdout } = await grade('class', 'grades');
+    expect({ clock, scores }).toEqual({ clock: 'virtual', scores: { native: 7, right: 7, wrong: 4 } });
+    for (const [job, { simulatedWith }] of outcomes)
+      expect([job, simulatedWith]).toEqual([
+        job,
+        job.startsWith('native') ? undefined : expect.stringMatching(/^go1/),
+      ]);
+    expect(stdout).toMatch(/real.*native/);
+
+    const report = await readFile(at('grades/submissions/wrong/results.json'), 'utf8');
+    const [replayCase = [], replayRun = []] = [...report.matchAll(/replay: raft-lab (.*?)(?:\\n|")/g)].map(
+      ([, command = '']) => command.split(' '),
+    );
+    // The student's folder is somewhere else than the graded one.
+    const own = ['--course', await writeWrongSolution(at('own'))];
+    const cases = outcomes.get('wrong rules');
+    const seen = cases?.verdict === 'examined' ? cases.checks.flatMap((check) => check.seen ?? []) : [];
+    const testCase = await raftLab([...replayCase, ...own, '--json']);
+    expect(testCase.exitCode).toBe(1);
+    expect(JSON.parse(testCase.stdout)).toMatchObject({ answers: seen.map((text) => ({ seen: text })) });
+
+    expect(await raftLab([...replayRun, ...own])).toMatchObject({ exitCode: 1 });
+    const messagesIn = (run: string) => readFile(at(run, 'nodes/messages.jsonl'), 'utf8');
+    expect(await messagesIn('store/latest')).toBe(
+      await messagesIn('grades/submissions/wrong/runs/restarts-kill-1'),
+    );
+  });
+
+  test('--clock real simulates nothing, and deducts the same points', async () => {
+    const { clock, scores, outcomes } = await grade('alone', 'real', '--clock', 'real');
+    expect({ clock, scores }).toEqual({ clock: 'real', scores: { wrong: 4 } });
+    expect([...outcomes.values()].map(({ simulatedWith }) => simulatedWith)).toEqual([undefined, undefined]);
+  });
+});
+
+/** Writes a solution that forgets its vote, and panics when it restarts from a snapshot. */
+async function writeWrongSolution(folder: string): Promise<string> {
+  const raft = await writeSolution(folder, { bug: 'applies-from-zero' });
+  const { file, changes } = bugs['vote-not-saved'];
+  const [[from, to]] = changes;
+  await writeFile(join(raft, file), (await readFile(join(raft, file), 'utf8')).replace(from, to));
+  return raft;
+}
