@@ -78,6 +78,13 @@ test('a failing run fails the job, and its summary has the steps', async () => {
   expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');
 });
 
+test('verify stores its files with the reports, and its summary has the failure', async () => {
+  const { exitCode, outputs, summary } = await runAction({ run: 'verify --stage api --cmd false' });
+  expect(exitCode).toBe(1);
+  expect(summary).toMatch(/^ +FAIL /m);
+  expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual(['drill-mistakes', 'output.txt']);
+});
+
 test('an error of the lab goes to the summary', async () => {
   const { exitCode, summary } = await runAction({ run: 'test --no-such-flag' });
   expect({ exitCode, summary }).toEqual({ exitCode: 64, summary: expect.stringContaining('--no-such-flag') });

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
+import { selectDisks } from '../lab/cluster/testdata/select-disks.ts';
 import { retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 
@@ -83,7 +84,11 @@ function runSuite(
 ): (outcome: string) => StoredResult[] {
   const out = join(store, 'rules');
   const args = ['rules', '--adapter', adapter, '--cmd', cmd, '--out', out, ...more];
-  const { stdout } = spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' });
+  const { stdout } = spawnSync(join(root, 'raft-lab'), args, {
+    cwd: ownApi,
+    encoding: 'utf8',
+    env: process.env,
+  });
   const json = JSON.parse(readFileSync(join(out, 'rules.json'), 'utf8')) as {
     readonly answers: readonly StoredResult[];
   };
@@ -183,18 +188,20 @@ testWith('go')('the expected failures do not hide a bug in the service', () => {
 testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
   const service = join(store, 'service');
   expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const page = readFileSync(join(root, 'docs/reproducer-examples.md'), 'utf8').replaceAll(/^> ?/gm, '');
+  const page = readFileSync(join(root, 'docs/reproducers.md'), 'utf8');
   const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
   const file = join(store, 'stuck.json');
   writeFileSync(file, reproducer);
   const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
   expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/FAIL {2}.*\bn1\b.*\bentry \d+/),
+    stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
   });
 });
 
 testWith('etcd')('etcd passes the conformance tests, and fails them without fsync', async () => {
+  // Loop devices skip the crash-point test cases, which take minutes with etcd's slow start.
+  using _disks = selectDisks('loop');
   const withOutcome = runSuite('etcd', 'etcd');
   expect(withOutcome('kept').length).toBeGreaterThan(100);
   expect(withOutcome('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);

@@ -1,5 +1,5 @@
 /**
- * Checks that each known bug in a released Raft library has a fault plan and a description.
+ * Checks that each known bug in a released Raft library has a description, and that its plan is valid.
  * `released.long.test.ts` reproduces one of the bugs.
  */
 import { join } from 'node:path';
@@ -10,11 +10,13 @@ import { faultKinds } from '../lab/formats/plan/plan.ts';
 import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
 import { releasedBugs } from './released/bugs.ts';
 
-describe.each(releasedBugs)('$name', ({ name, plan }) => {
+describe.each(releasedBugs.filter((bug) => 'plan' in bug))('$name', ({ plan }) => {
   test('has a valid plan', async () => {
     const defaults = generatePlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: faultKinds, rate: 400 });
     expect((await readPlanFile(join(import.meta.dirname, 'released', plan), defaults)).nodes).toHaveLength(3);
   });
-
-  test('has a section in docs/found.md', () => expect(anchorsIn('found.md')).toContain(name));
 });
+
+test.each(releasedBugs)('$name has a section in docs/found.md', ({ name }) =>
+  expect(anchorsIn('found.md')).toContain(name),
+);

@@ -68,17 +68,19 @@ async function runSuite(folder: string, ...args: readonly string[]) {
 }
 
 describe.each(skeletonYears)('the skeleton of %i', (year) => {
+  // The skeletons differ in how they persist state and deliver snapshots, so only the latest runs all test cases.
+  const [selection, passedMin] = year === skeletonYears.at(-1) ? [[], 95] : [['--only', '7'], 10];
   testWithGo('passes a run and the conformance tests', async () => {
     const folder = await writeSolution(join(directory, String(year)), { year });
     expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
-    const { code, results } = await runSuite(folder);
+    const { code, results } = await runSuite(folder, ...selection);
     // Advisory test cases are reported as hints, and do not fail the suite.
     const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
     expect({ code, failed }).toEqual({
       code: 0,
       failed: [],
     });
-    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(95);
+    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(passedMin);
   });
 });
 
@@ -86,6 +88,15 @@ describe('a correct solution', () => {
   testWithGo('with unusual fields and files passes without hints', async () => {
     const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
     for (const name of ['one-vote', 'acknowledges-what-came', 'snapshot-brings-state'])
+      expect(await runSuite(folder, '--only', name)).toMatchObject({
+        code: 0,
+        results: [{ outcome: 'kept' }],
+      });
+  });
+
+  testWithGo('with its own conventions and Persister method passes', async () => {
+    const folder = await writeSolution(join(directory, 'conventions'), { quirk: 'own-conventions' });
+    for (const name of ['log-survives-restart', 'followers-at-snapshot-end-go-on'])
       expect(await runSuite(folder, '--only', name)).toMatchObject({
         code: 0,
         results: [{ outcome: 'kept' }],

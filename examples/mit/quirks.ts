@@ -143,6 +143,109 @@ func init() {
     },
     { file: 'raft.go', changes: [['\telectionAfter  = ', '\t_ = ']] },
   ],
+  /** The lab learns these conventions from the messages, and keeps the student's addition to `Persister`. */
+  'own-conventions': [
+    // A heartbeat carries a placeholder entry, without which the follower panics.
+    {
+      file: 'replication.go',
+      changes: [
+        [
+          '\trf.followNewerTerm(args.Term)\n',
+          '\trf.followNewerTerm(args.Term)\n\tif args.Entries[0].Term < 0 {\n\t\targs.Entries = nil\n\t}\n',
+        ],
+        [
+          'entries, rf.commitIndex}\n',
+          'entries, rf.commitIndex}\n\tif len(entries) == 0 {\n\t\targs.Entries = []Entry{{-1, -1}}\n\t}\n',
+        ],
+      ],
+    },
+    // The leader responds to a hint below its snapshot with that snapshot, and never lowers nextIndex for it.
+    {
+      file: 'replication.go',
+      changes: [
+        [
+          '\t} else if rf.nextIndex[peer] == next',
+          `	} else if reply.ConflictIndex <= rf.snapshotIndex {
+		go rf.sendSnapshot(peer, InstallSnapshotArgs{term, rf.me, rf.snapshotIndex, rf.log[0].Term, rf.snapshot})
+	} else if rf.nextIndex[peer] == next`,
+        ],
+        [
+          'rf.nextIndex[peer] = index, index+1\n',
+          'rf.nextIndex[peer] = index, max(index+1, rf.nextIndex[peer])\n',
+        ],
+      ],
+    },
+    // The dummy entry has term 1, and the state is saved through a method that the course does not have.
+    {
+      file: 'raft.go',
+      changes: [
+        ['log: make([]Entry, 1)', 'currentTerm: 1, log: []Entry{{Term: 1}}'],
+        ['rf.persister.Save(', 'rf.persister.Store('],
+      ],
+    },
+    {
+      file: '../tester1/persister.go',
+      changes: [
+        [
+          '',
+          `package tester
+
+import "sync"
+
+type Persister struct {
+	mu                  sync.Mutex
+	raftstate, snapshot []byte
+}
+
+func (ps *Persister) Store(raftstate, snapshot []byte) {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.raftstate, ps.snapshot = raftstate, snapshot
+}
+`,
+        ],
+      ],
+    },
+  ],
+  /**
+   * After a restart, the entries that were applied before are not delivered again. The course's tests allowed
+   * that until 2021. The lab cannot rebuild its state machine then, so it skips what needs a restart.
+   */
+  'persists-last-applied': [
+    {
+      file: 'raft.go',
+      changes: [
+        ['\tencoder.Encode(rf.log)\n', '\tencoder.Encode(rf.log)\n\tencoder.Encode(rf.lastApplied)\n'],
+        ['&rf.log}', '&rf.log, &rf.lastApplied}'],
+        [
+          'rf.commitIndex, rf.lastApplied = rf.snapshotIndex, rf.snapshotIndex',
+          'if rf.lastApplied < rf.snapshotIndex {\n\t\trf.lastApplied = rf.snapshotIndex\n\t}\n\trf.commitIndex = rf.lastApplied',
+        ],
+        ['\t\trf.mu.Unlock()\n\t\tapplyCh <-', '\t\trf.persist()\n\t\trf.mu.Unlock()\n\t\tapplyCh <-'],
+      ],
+    },
+  ],
+  /**
+   * A new term is persisted only just before a message is sent in it, which is all that Figure 2 requires. A
+   * candidate waits before it sends its requests, so `GetState` often returns a term that a crash would lose.
+   */
+  'persists-before-sending': [
+    {
+      file: 'election.go',
+      changes: [
+        ['nobody, follower\n\t\trf.persist()\n', 'nobody, follower\n'],
+        ['candidate, rf.me\n\trf.persist()\n', 'candidate, rf.me\n'],
+        [
+          '\treply := RequestVoteReply{}\n',
+          '\ttime.Sleep(2 * heartbeatEvery)\n\trf.mu.Lock()\n\trf.persist()\n\trf.mu.Unlock()\n\treply := RequestVoteReply{}\n',
+        ],
+      ],
+    },
+    ...['election.go', 'replication.go', 'snapshot.go'].map((file): Patch => ({
+      file,
+      changes: [['\trf.followNewerTerm(args.Term)\n', '\trf.followNewerTerm(args.Term)\n\trf.persist()\n']],
+    })),
+  ],
   /** The lab cannot fill in this field, so it cannot send snapshots. */
   'snapshot-with-checksum': [
     {

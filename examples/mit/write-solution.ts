@@ -1,7 +1,7 @@
 /** Writes the sample solution into a folder in the layout of a given course year, optionally with a bug or quirk. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { bugs } from './bugs.ts';
+import { bugs, rareBugs, type RareBugName } from './bugs.ts';
 import { quirks, type Patch } from './quirks.ts';
 
 /**
@@ -13,7 +13,7 @@ export const skeletonYears = [2018, 2021, 2025] as const;
 
 interface SolutionOptions {
   readonly year?: (typeof skeletonYears)[number];
-  readonly bug?: keyof typeof bugs;
+  readonly bug?: keyof typeof bugs | RareBugName;
   readonly quirk?: keyof typeof quirks;
 }
 
@@ -46,7 +46,7 @@ export async function writeSolution(
 ): Promise<string> {
   const files = new Map<string, string>();
   for (const name of parts) files.set(name, await readFile(join(import.meta.dirname, name), 'utf8'));
-  if (bug !== undefined) applyPatch(bugs[bug], files);
+  if (bug !== undefined) applyPatch({ ...bugs, ...rareBugs }[bug], files);
   for (const patch of quirk === undefined ? [] : quirks[quirk]) applyPatch(patch, files);
 
   const raft = year === 2025 ? 'src/raft1' : 'src/raft';

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"log"
 	"net"
@@ -50,6 +51,9 @@ func startRaft(config *raft.Config, data, listen, peers string, joins bool, stor
 	if err != nil {
 		return nil, err
 	}
+	if err := flushDirectories(filepath.Join(data, "snapshots"), data); err != nil {
+		return nil, err
+	}
 	var all raft.Configuration
 	var advertised net.Addr
 	for _, peer := range strings.Split(peers, ",") {
@@ -73,4 +77,19 @@ func startRaft(config *raft.Config, data, listen, peers string, joins bool, stor
 		}
 	}
 	return raft.NewRaft(config, store, logs, logs, snapshots, transport)
+}
+
+// flushDirectories makes the names in these directories durable. The log store does not flush the name of its
+// file, and an earlier process may have been killed before it flushed the name of a snapshot.
+func flushDirectories(paths ...string) error {
+	for _, path := range paths {
+		directory, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(directory.Sync(), directory.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

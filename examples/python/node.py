@@ -15,9 +15,9 @@ from settings import SettingsError, read_settings  # noqa: E402
 from storage import Storage, StorageError  # noqa: E402
 
 
-async def run() -> None:
+async def run(storage_class: type[Storage]) -> None:
     settings = read_settings()
-    storage = Storage(settings.data)
+    storage = storage_class(settings.data)
     recovered = storage.recover(settings.voters)
     print(f"{settings.id} starts in term {recovered.term} with {len(recovered.entries)} entries", flush=True)
     # Every acknowledged write is on disk already, so a node can stop at any moment.
@@ -28,8 +28,12 @@ async def run() -> None:
     await asyncio.Event().wait()
 
 
-if __name__ == "__main__":
+def main(storage_class: type[Storage]) -> None:
     try:
-        asyncio.run(run())
+        asyncio.run(run(storage_class))
     except (SettingsError, StorageError, OSError) as error:
         sys.exit(f"{error}")
+
+
+if __name__ == "__main__":
+    main(Storage)

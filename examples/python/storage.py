@@ -4,9 +4,9 @@ A record consists of a length, a CRC-32 and a JSON body. The body is ["state", t
 or ["entry", index, term, data]. If an entry's index is already in the log, the new entry replaces
 the old one and all later ones.
 
-An incomplete last record is dropped: a crash interrupted the write, so the record was never
-acknowledged. A complete record with a wrong checksum could have been acknowledged, so the node
-refuses to start.
+A crash can interrupt the last write. The file then ends early, or some sectors of that write read
+as zeros. The write was never acknowledged, so the log ends at the first such record. Any other
+record with a wrong checksum could have been acknowledged, so the node refuses to start.
 """
 
 import fcntl
@@ -22,6 +22,7 @@ HEAD = struct.Struct(">II")
 # A log record that claims to be longer than this is corrupt. An entry holds at most two 64 KiB
 # values, which stay far below this limit even if fully escaped.
 RECORD_BYTES_MAX = 2**26
+SECTOR_BYTES = 512  # the unit that a disk writes atomically
 
 
 class StorageError(Exception):
@@ -57,13 +58,11 @@ class Storage:
                     ["entry", 1, 0, {"do": "config", "voters": sorted(first_voters), "learners": [], "outgoing": []}]
                 )
             self.begin_log(first)
-        snapshot = None
-        if os.path.exists(self.snapshot_path):
-            (snapshot,) = read_records(self.snapshot_path)
-        recovered = recovered_from(read_records(self.log_path), snapshot)
+        recovered = recovered_from(read_records(self.log_path), read_snapshot(self.snapshot_path))
         # Rewrite the log file, because after a crash the file can end before the snapshot's last
         # index. Appending to such a file would leave a gap in the indexes, and the entries after
-        # the gap would be lost at the next start.
+        # the gap would be lost at the next start. The rewrite also makes the recovered state
+        # durable: a process that was killed before its flush leaves data only in the page cache.
         entries = [["entry", *entry] for entry in recovered.entries]
         self.begin_log([["state", recovered.term, recovered.vote, recovered.commit], *entries])
         return recovered
@@ -85,18 +84,26 @@ class Storage:
 
     def replace(self, path: str, records: list[Any]) -> None:
         temporary = path + ".new"
-        file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
-        try:
-            write_whole(file, b"".join(encoded(record) for record in records))
-            os.fsync(file)
-        finally:
-            os.close(file)
+        write_file(temporary, records)
         os.rename(temporary, path)
-        directory = os.open(self.directory, os.O_RDONLY)
-        try:
-            os.fsync(directory)
-        finally:
-            os.close(directory)
+        flush_directory(os.path.dirname(path))
+
+
+def write_file(path: str, records: list[Any]) -> None:
+    file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
+    try:
+        write_whole(file, b"".join(encoded(record) for record in records))
+        os.fsync(file)
+    finally:
+        os.close(file)
+
+
+def flush_directory(path: str) -> None:
+    directory = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(directory)
+    finally:
+        os.close(directory)
 
 
 def encoded(record: Any) -> bytes:
@@ -126,10 +133,30 @@ def read_records(path: str) -> list[Any]:
             break
         body = data[at + HEAD.size : end]
         if length == 0 or zlib.crc32(body) != checksum:
+            # JSON never ends with a zero. After a short write, the zeros can start inside a sector.
+            if not any(data[end - 1 :]) or has_missing_sector(data, at, end):
+                break
             raise StorageError(f"{path}: the record at byte {at} has a wrong checksum; the file was damaged")
         records.append(json.loads(body))
         at = end
     return records
+
+
+def has_missing_sector(data: bytes, start: int, end: int) -> bool:
+    """Whether the record between these offsets includes a sector that reads as zeros. Bytes before
+    `start` are not checked, because they can belong to an earlier write.
+    """
+    sectors = range(start - start % SECTOR_BYTES, end, SECTOR_BYTES)
+    return any(not any(data[max(sector, start) : sector + SECTOR_BYTES]) for sector in sectors)
+
+
+def read_snapshot(path: str) -> Optional[dict[str, Any]]:
+    if not os.path.exists(path):
+        return None
+    records = read_records(path)
+    if len(records) != 1:
+        raise StorageError(f"{path}: expected one complete record, saw {len(records)}; the file was damaged")
+    return records[0]
 
 
 def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> Recovered:

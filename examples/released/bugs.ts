@@ -1,8 +1,16 @@
 /**
- * Known bugs in released Raft libraries and systems. Each has a fault plan that reproduces it, and a fixed
- * version or setting that passes the same plan.
+ * Known bugs in released Raft libraries and systems. Each has a fault plan, a test case or a program that
+ * reproduces it, and a fixed version or setting that passes.
  */
-import { etcd, hashicorpRaft, natsServer, pysyncobj, type Install } from './install.ts';
+import {
+  etcd,
+  etcd34,
+  etcdFromSource,
+  hashicorpRaft,
+  natsServer,
+  pysyncobj,
+  type Install,
+} from './install.ts';
 
 export interface Variant {
   readonly label: string;
@@ -13,10 +21,16 @@ export interface Variant {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-export interface ReleasedBug {
+interface Bug {
   /** The name for `make released NAME=`; its section in `docs/found.md` has the same name. */
   readonly name: string;
   readonly summary: string;
+  readonly buggy: Variant;
+  readonly fixed: Variant;
+}
+
+/** A bug that `raft-lab test` reproduces. */
+export interface BugWithPlan extends Bug {
   /** The path of the plan, relative to this file. */
   readonly plan: string;
   /**
@@ -24,9 +38,23 @@ export interface ReleasedBug {
    * least one of them fails.
    */
   readonly breaks: readonly string[];
-  readonly buggy: Variant;
-  readonly fixed: Variant;
 }
+
+/** A bug that a Python program reproduces without the lab. */
+export interface BugWithProgram extends Bug {
+  /**
+   * The path of the program, relative to this file. Its argument is the node's command, with `--control` for
+   * the fixed variant. It exits with 10 if the bug appeared, and with 0 if the node behaved correctly.
+   */
+  readonly program: string;
+}
+
+/** A bug that `raft-lab rules` reproduces. */
+export interface BugWithTestCase extends Bug {
+  readonly testCase: string;
+}
+
+export type ReleasedBug = BugWithPlan | BugWithTestCase | BugWithProgram;
 
 export const releasedBugs: readonly ReleasedBug[] = [
   {
@@ -88,6 +116,20 @@ export const releasedBugs: readonly ReleasedBug[] = [
     breaks: ['linearizable'],
     buggy: { label: 'NATS JetStream 2.9.10', install: natsServer('v2.9.10'), adapter: 'nats' },
     fixed: { label: 'NATS JetStream 2.10.29', install: natsServer('v2.10.29'), adapter: 'nats' },
+  },
+  {
+    name: 'etcd-empty-after-snapshot',
+    summary: 'the keys of an installed snapshot are missing after a power cut',
+    testCase: 'crash-in-snapshot-install',
+    buggy: { label: 'etcd 3.6.17', install: etcdFromSource('v3.6.17'), adapter: 'etcd' },
+    fixed: { label: 'etcd 3.4', install: etcd34, adapter: 'etcd' },
+  },
+  {
+    name: 'etcd-unflushed-entry',
+    summary: 'an acknowledged write is lost after a kill and a power cut',
+    program: 'etcd/unflushed_entry.py',
+    buggy: { label: 'etcd 3.5.1', install: etcd },
+    fixed: { label: 'etcd 3.5.1 with its log flushed before the restart', install: etcd },
   },
   {
     name: 'etcd-serializable',

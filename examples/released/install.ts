@@ -1,6 +1,6 @@
 /** Installs released software into `.cache/released` with pip or go. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 /** A node that can be started from the root of the repository. */
@@ -33,6 +33,29 @@ export const etcd: Install = () => {
   chmodSync(program, 0o755);
   return { command: program, env: {} };
 };
+
+/** Uses the etcd on the PATH, which must be a release of 3.4. */
+export const etcd34: Install = () => {
+  const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
+  if (error !== undefined || !stdout.includes('etcd Version: 3.4.'))
+    throw new Error('etcd 3.4 is needed on the PATH. Debian 12 has it in the package etcd-server.');
+  return { command: 'etcd', env: {} };
+};
+
+/** Builds an etcd release. `go install` refuses etcd's module, so a module in the cache depends on it. */
+export function etcdFromSource(version: string): Install {
+  return () => {
+    const folder = resolve(cache, `etcd-${version}`);
+    const program = join(folder, 'etcd');
+    if (!existsSync(program)) {
+      const server = 'go.etcd.io/etcd/server/v3';
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, 'go.mod'), `module released\n\nrequire ${server} ${version}\n`);
+      run('go', ['build', '-C', folder, '-mod=mod', '-o', program, server]);
+    }
+    return { command: program, env: {} };
+  };
+}
 
 export function natsServer(version: string): Install {
   return () => {

@@ -1,6 +1,6 @@
 /**
- * Implements `make released`: runs the plan of a known bug against the buggy or the fixed variant, and
- * reports whether the result was as expected. Without a name it lists the bugs.
+ * Implements `make released`: runs the plan, test case or program of a known bug against the buggy or the
+ * fixed variant, and reports whether the result was as expected. Without a name it lists the bugs.
  *
  * Exit codes: 0 as expected, 1 not as expected, 64 usage error.
  */
@@ -10,7 +10,19 @@ import { join, resolve } from 'node:path';
 import { messageOf } from '../../lab/support/lab-error.ts';
 import type { Results } from '../../lab/results/report/results.ts';
 import { shellWord } from '../../lab/support/shell-word.ts';
-import { releasedBugs, type ReleasedBug } from './bugs.ts';
+import {
+  releasedBugs,
+  type BugWithPlan,
+  type BugWithProgram,
+  type BugWithTestCase,
+  type ReleasedBug,
+} from './bugs.ts';
+
+interface Outcome {
+  readonly verdict: Results['verdict'];
+  /** What shows the known bug, or undefined if that bug did not appear. */
+  readonly evidence: string | undefined;
+}
 
 process.chdir(resolve(import.meta.dirname, '../..'));
 try {
@@ -40,7 +52,12 @@ function list(): string {
 
 function show(bug: ReleasedBug, version: 'buggy' | 'fixed'): number {
   const { label } = bug[version];
-  const { verdict, properties } = test(bug, version);
+  const { verdict, evidence } =
+    'plan' in bug
+      ? test(bug, version)
+      : 'testCase' in bug
+        ? runTestCase(bug, version)
+        : runProgram(bug, version);
   if (verdict === 'error') {
     print(`The run did not finish, which is not the fault of ${label}. Run it again.`);
     return 1;
@@ -51,12 +68,11 @@ function show(bug: ReleasedBug, version: 'buggy' | 'fixed'): number {
     );
     return verdict === 'pass' ? 0 : 1;
   }
-  const failed = properties.find((found) => found.verdict === 'fail' && bug.breaks.includes(found.name));
-  if (failed === undefined) {
-    print(`${label} did not show its bug this time (${bug.breaks.join(' or ')} did not fail). Run it again.`);
+  if (evidence === undefined) {
+    print(`${label} did not show its bug this time. Run it again.`);
     return 1;
   }
-  print(`As expected, ${label} fails: ${bug.summary}.\n${failed.evidence[0]?.summary ?? failed.name}`);
+  print(`As expected, ${label} fails: ${bug.summary}.\n${evidence}`);
   print(`Details: docs/found.md#${bug.name}\nFixed variant: make released NAME=${bug.name} VERSION=fixed`);
   return 0;
 }
@@ -65,26 +81,47 @@ function print(text: string): void {
   process.stdout.write(`\n${text}\n`);
 }
 
-/**
- * Runs `raft-lab test` with its output on the terminal, and returns the results that it wrote under
- * `store/released`.
- */
-function test({ name, plan, ...variants }: ReleasedBug, version: 'buggy' | 'fixed'): Results {
-  const { install, env, adapter } = variants[version];
+function runProgram(bug: BugWithProgram, version: 'buggy' | 'fixed'): Outcome {
+  const control = version === 'fixed' ? ['--control'] : [];
+  const args = [join('examples/released', bug.program), ...control, bug[version].install().command];
+  print(`python3 ${args.map(shellWord).join(' ')}`);
+  const { status } = spawnSync('python3', args, { stdio: 'inherit' });
+  if (status === 10) return { verdict: 'fail', evidence: 'The steps are listed above.' };
+  return { verdict: status === 0 ? 'pass' : 'error', evidence: undefined };
+}
+
+/** Runs `raft-lab test`, and reads its results under `store/released`. */
+function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
+  const latest = join(outOf(bug), 'latest');
+  rmSync(latest, { force: true }); // never read the results of an earlier run
+  runLab(['test', '--plan', join('examples/released', bug.plan)], bug, version);
+  const { verdict, properties } = JSON.parse(readFileSync(join(latest, 'results.json'), 'utf8')) as Results;
+  const failed = properties.find((found) => found.verdict === 'fail' && bug.breaks.includes(found.name));
+  return { verdict, evidence: failed?.evidence[0]?.summary ?? failed?.name };
+}
+
+function runTestCase(bug: BugWithTestCase, version: 'buggy' | 'fixed'): Outcome {
+  const status = runLab(['rules', '--only', bug.testCase], bug, version);
+  if (status === 1) return { verdict: 'fail', evidence: 'The file operations are listed above.' };
+  return { verdict: status === 0 ? 'pass' : 'error', evidence: undefined };
+}
+
+function outOf({ name }: ReleasedBug): string {
+  return join('store/released', name);
+}
+
+/** Runs a command of the lab against the variant, with its output on the terminal. Returns its exit code. */
+function runLab(command: readonly string[], bug: ReleasedBug, version: 'buggy' | 'fixed'): number | null {
+  const { install, env, adapter } = bug[version];
   const node = install();
-  const out = join('store/released', name);
   const settings = Object.entries({ ...node.env, ...env }).map(([key, value]) => `${key}=${value}`);
   const args = [
-    'test',
-    ...['--cluster', 'process', '--out', out],
-    ...['--plan', join('examples/released', plan)],
+    ...command,
+    ...['--cluster', 'process', '--out', outOf(bug)],
     ...['--cmd', node.command],
     ...(adapter === undefined ? [] : ['--adapter', adapter]),
     ...settings.flatMap((setting) => ['--env', setting]),
   ];
   print(`./raft-lab ${args.map(shellWord).join(' ')}`);
-  const latest = join(out, 'latest');
-  rmSync(latest, { force: true }); // never read the results of an earlier run
-  spawnSync(resolve('raft-lab'), args, { stdio: 'inherit' });
-  return JSON.parse(readFileSync(join(latest, 'results.json'), 'utf8')) as Results;
+  return spawnSync(resolve('raft-lab'), args, { stdio: 'inherit' }).status;
 }

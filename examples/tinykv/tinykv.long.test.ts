@@ -5,11 +5,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildCourse } from '../../lab/course/build-course.ts';
+import { buildCourseWasm, canSimulate } from '../../lab/course/build-wasm.ts';
 import { runConformanceTests, runWorkload, startCluster } from '../../lab/jest/index.ts';
+import { generateCoursePlan } from '../../lab/sim/course/course-plan.ts';
+import { loadCourseProgram } from '../../lab/sim/course/course-program.ts';
+import { simulateCourse } from '../../lab/sim/course/simulate-course.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
+const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
+const hasGo = goMinor !== undefined;
 if (!hasGo) process.stderr.write('\nSKIPPED: the tests of examples/tinykv did not run. They need Go.\n\n');
 const testWithGo = hasGo ? test : test.skip;
+const hasSimulator = canSimulate(Number(goMinor));
+if (!hasSimulator)
+  process.stderr.write('\nSKIPPED: examples/tinykv was not simulated. That needs Go 1.24.\n\n');
+const testWithSimulator = hasSimulator ? test : test.skip;
 const course = import.meta.dirname;
 const timeoutMs = 5 * 60_000;
 
@@ -107,6 +116,26 @@ const quirks = [
     'if m.MsgType != pb.MessageType_MsgSnapshot {\n\t\t\tr.send(response)\n\t\t}',
     '7',
   ],
+  [
+    'a heartbeat response has the last index of the follower, and is ignored if that is outdated',
+    'isOld := m.Term < r.Term',
+    `isOld := m.Term < r.Term
+    if m.MsgType == pb.MessageType_MsgHeartbeat {
+      defer func() { r.msgs[len(r.msgs)-1].Index = r.RaftLog.LastIndex() }()
+    } else if m.MsgType == pb.MessageType_MsgHeartbeatResponse && m.Term == r.Term && m.Index < r.Prs[m.From].Match {
+      return nil
+    }`,
+    'lost-entries-sent-again',
+  ],
+  [
+    'the leader relies on the store to keep the last applied entry',
+    'r.elapsed++',
+    `r.elapsed++
+    if first, _ := r.RaftLog.storage.FirstIndex(); r.State == StateLeader && first > r.RaftLog.LastIndex() {
+      panic("the whole log is compacted")
+    }`,
+    'lagging-follower-brought-back',
+  ],
 ] as const;
 
 describe.each(quirks)('%s', (name, from, to, only) => {
@@ -129,6 +158,26 @@ testWithGo(
       status: 1,
       results: [{ outcome: 'broken', rule: 'votes-remembered' }],
     });
+  },
+  timeoutMs,
+);
+
+testWithSimulator(
+  'the simulator passes the solution, repeats a seed exactly, and fails a commit without a quorum',
+  async () => {
+    const load = async (folder: string) => loadCourseProgram(await buildCourseWasm(folder));
+    const plan = generateCoursePlan({ seed: 1 });
+    const program = await load(course);
+    const [first, second] = [
+      await simulateCourse(program, { plan }),
+      await simulateCourse(program, { plan }),
+    ];
+    expect(first.judgement.verdict).toBe('pass');
+    expect(second.digest).toBe(first.digest);
+    const wrong = await load(
+      await changed('commits-alone', 'matches[(len(matches)-1)/2]', 'matches[len(matches)-1]'),
+    );
+    expect((await simulateCourse(wrong, { plan })).judgement.verdict).toBe('fail');
   },
   timeoutMs,
 );

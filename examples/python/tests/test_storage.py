@@ -70,6 +70,23 @@ class Disk(unittest.TestCase):
                 self.close(storage)
                 os.remove(path)
 
+    def test_a_write_with_parts_that_read_as_zeros_is_dropped(self) -> None:
+        large = ["entry", 2, 1, {"do": "write", "value": "x" * 2000}]
+        for start, end in ((0, 512), (512, 1024), (0, 4096), (1024, 4096), (2100, 2300)):
+            with self.subTest(start=start, end=end):
+                self.setUp()
+                storage = self.open()
+                storage.append([entry(1, 1)])
+                flushed = os.path.getsize(storage.log_path)
+                storage.append([large, entry(3, 1)])
+                with open(storage.log_path, "r+b") as file:
+                    file.write(bytes(end - file.seek(max(start, flushed))))
+                storage = self.reopen(storage)
+                self.assertEqual(self.positions(), [(1, 1)])
+                storage.append([entry(2, 5)])
+                self.reopen(storage)
+                self.assertEqual(self.positions(), [(1, 1), (2, 5)])
+
     def test_a_damaged_record_is_refused(self) -> None:
         storage = self.open()
         storage.append([entry(1, 1), entry(2, 1)])

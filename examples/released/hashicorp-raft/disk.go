@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"time"
@@ -25,5 +26,23 @@ func openDisk(folder string) (*boltdb.BoltStore, raft.SnapshotStore, error) {
 		return nil, nil, err
 	}
 	snapshots, err := raft.NewFileSnapshotStore(folder, snapshotsKept, os.Stderr)
-	return log, snapshots, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return log, snapshots, flushDirectories(filepath.Join(folder, "snapshots"), folder)
+}
+
+// flushDirectories makes the names in these directories durable. The log store does not flush the name of its
+// file, and an earlier process may have been killed before it flushed the name of a snapshot.
+func flushDirectories(paths ...string) error {
+	for _, path := range paths {
+		directory, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(directory.Sync(), directory.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

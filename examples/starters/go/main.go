@@ -5,7 +5,7 @@
 package main
 
 import (
-	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -245,27 +245,32 @@ func mustMarshal(value any) []byte {
 // Disk is a file with one JSON value per line.
 type Disk struct{ file *os.File }
 
-// OpenDisk opens the file and returns its lines. It drops a last line without a newline, whose write a crash
-// interrupted.
+// OpenDisk opens the file and returns its lines, once they are on disk.
 func OpenDisk(name string) (disk *Disk, lines [][]byte, err error) {
 	file, err := os.OpenFile(filepath.Join(data, name), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, nil, err
 	}
-	length := int64(0)
-	for reader := bufio.NewReader(file); ; {
-		line, err := reader.ReadBytes('\n')
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-		lines = append(lines, line)
-		length += int64(len(line))
+	content, err := os.ReadFile(file.Name())
+	if err != nil {
+		return nil, nil, err
 	}
-	_, err = file.Seek(length, io.SeekStart)
-	return &Disk{file}, lines, errors.Join(err, file.Truncate(length))
+	// Drop a write that a crash interrupted: its last line has no newline, or parts of it read as zeros. It was
+	// never acknowledged.
+	content, _, _ = bytes.Cut(content, []byte{0})
+	content = content[:bytes.LastIndexByte(content, '\n')+1]
+	// Write the remaining lines again, and flush them. If the last process was killed before its flush, or that
+	// flush failed, they can be read but are not on disk.
+	if _, err := file.Write(content); err != nil {
+		return nil, nil, err
+	}
+	folder, err := os.Open(data) // flush the directory too, or a new file may be lost
+	if err != nil {
+		return nil, nil, err
+	}
+	defer folder.Close()
+	lines = bytes.Split(content, []byte{'\n'})
+	return &Disk{file}, lines[:len(lines)-1], errors.Join(file.Truncate(int64(len(content))), file.Sync(), folder.Sync())
 }
 
 // Append returns once the values are on disk. After an error the file's contents are unknown, so exit the
@@ -328,7 +333,7 @@ func status() any {
 // ---- Chapter 8: the persistent log (Raft, figure 2). Your task.
 //
 // Write entries to a Disk before acknowledging them, and reload them at startup. Then implement the optional
-// features in the order of STAGES.md.
+// features in the order of the labs.
 
 func main() {
 	go serveCalls(listenPeer, map[string]func([]byte) (any, error){

@@ -268,21 +268,30 @@ public final class Node {
   // ---- Chapter 7: the persistent state (Raft, figure 2). Your task.
   //
   // Write entries to the Disk below before acknowledging them, and reload them at startup. Then implement the
-  // optional features in the order of STAGES.md.
+  // optional features in the order of the labs.
 
   /** An append-only file with one JSON value per line. */
   static final class Disk {
     private final Path path;
     private final FileChannel file;
 
-    /** Opens the file, and drops a last line whose write a crash interrupted. It was never acknowledged. */
+    /** Opens the file, and returns once its lines are on disk. */
     Disk(Path path) throws IOException {
       this.path = path;
       file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       byte[] bytes = Files.readAllBytes(path);
-      int end = bytes.length;
+      // Drop a write that a crash interrupted: its last line has no newline, or parts of it read as zeros. It was
+      // never acknowledged.
+      int end = 0;
+      while (end < bytes.length && bytes[end] != 0) end++;
       while (end > 0 && bytes[end - 1] != '\n') end--;
-      file.truncate(end).position(end);
+      // Write the remaining lines again, and flush them. If the last process was killed before its flush, or that
+      // flush failed, they can be read but are not on disk.
+      file.truncate(end);
+      writeAndFlush(ByteBuffer.wrap(bytes, 0, end));
+      try (var folder = FileChannel.open(path.getParent())) {
+        folder.force(true); // flush the directory too, or a new file may be lost
+      }
     }
 
     List<Object> read() throws IOException {
@@ -291,10 +300,13 @@ public final class Node {
       return values;
     }
 
-    /** Appends the value, and returns once it is flushed to disk. */
+    /** Appends the value, and returns once it is on disk. After an error the contents are unknown: exit the node. */
     void append(Object value) throws IOException {
-      var line = ByteBuffer.wrap((Json.write(value) + "\n").getBytes(StandardCharsets.UTF_8));
-      while (line.hasRemaining()) file.write(line);
+      writeAndFlush(ByteBuffer.wrap((Json.write(value) + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void writeAndFlush(ByteBuffer bytes) throws IOException {
+      while (bytes.hasRemaining()) file.write(bytes);
       file.force(false);
     }
   }

@@ -2,7 +2,7 @@
 """A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
 
 Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you
-write chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
+write chapters 5 to 7. README.md links to the labs, each with a command that checks it.
 """
 
 import json
@@ -186,25 +186,32 @@ class Journal:
 
     def __init__(self, path: str) -> None:
         os.makedirs(os.path.dirname(path), exist_ok=True)
-        self.file = open(path, "ab+")
+        self.file = open(os.open(path, os.O_RDWR | os.O_CREAT, 0o644), "rb+")
+        # Drop a write that a crash interrupted: its last line has no newline, or parts of it read
+        # as zeros. It was never acknowledged.
+        content = self.file.read().partition(b"\0")[0]
+        content = content[: content.rfind(b"\n") + 1]
+        self.records = [json.loads(line) for line in content.splitlines()]
+        # Write the remaining lines again, and flush them. If the last process was killed before its
+        # flush, or that flush failed, they can be read but are not on disk.
+        self.file.truncate(len(content))
         self.file.seek(0)
-        lines = self.file.read().split(b"\n")
-        self.records = [json.loads(line) for line in lines[:-1]]
-        # Drop a last line without a newline. A crash interrupted its write, so it was never
-        # acknowledged.
-        self.file.truncate(self.file.tell() - len(lines[-1]))
-        self.flush()
+        self.write_and_flush(content)
         folder = os.open(os.path.dirname(path), os.O_RDONLY)
         os.fsync(folder)  # flush the directory too, or a new file may be lost
         os.close(folder)
 
     def append(self, *records: Any) -> None:
-        self.file.write(b"".join(json.dumps(record).encode() + b"\n" for record in records))
-        self.flush()
+        self.write_and_flush(b"".join(json.dumps(record).encode() + b"\n" for record in records))
 
-    def flush(self) -> None:
-        self.file.flush()
-        os.fsync(self.file.fileno())
+    def write_and_flush(self, content: bytes) -> None:
+        try:
+            self.file.write(content)
+            self.file.flush()
+            os.fsync(self.file.fileno())
+        except OSError as error:
+            print(f"cannot write the journal: {error}", flush=True)
+            os._exit(1)  # the contents of the file are now unknown
 
 
 # journal = Journal(os.path.join(DATA, "journal"))
@@ -256,7 +263,7 @@ def status() -> Json:
 # A leader may have been deposed without knowing it. The simplest correct solution is to put reads
 # into the log too.
 
-# Next, implement the optional features in the order of STAGES.md, and list each in status().
+# Next, implement the optional features in the order of the labs, and list each in status().
 
 
 class Server(ThreadingHTTPServer):

@@ -2,9 +2,9 @@
  * A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
  *
  * Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you write
- * chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
+ * chapters 5 to 7. README.md links to the labs, each with a command that checks it.
  */
-import { appendFileSync, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
+import { constants, fsyncSync, ftruncateSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { type Calls, Peer, serveCalls } from './calls.ts';
@@ -187,20 +187,32 @@ class Journal {
   readonly #file: number;
 
   constructor(name: string) {
-    this.#file = openSync(join(data, name), 'a+');
-    const bytes = readFileSync(this.#file);
-    // Drop a last line without a newline. A crash interrupted its write, so it was never acknowledged.
-    const end = bytes.lastIndexOf('\n') + 1;
-    ftruncateSync(this.#file, end);
-    const lines = bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
+    this.#file = openSync(join(data, name), constants.O_RDWR | constants.O_CREAT);
+    // Drop a write that a crash interrupted: its last line has no newline, or parts of it read as zeros. It
+    // was never acknowledged.
+    const [text = ''] = readFileSync(join(data, name), 'utf8').split('\0', 1);
+    const content = text.slice(0, text.lastIndexOf('\n') + 1);
+    const lines = content.split('\n').slice(0, -1);
     this.records = lines.map((line): unknown => JSON.parse(line));
-    fsyncSync(this.#file);
+    // Write the remaining lines again, and flush them. If the last process was killed before its flush, or
+    // that flush failed, they can be read but are not on disk.
+    ftruncateSync(this.#file, Buffer.byteLength(content));
+    this.#writeAndFlush(content);
     fsyncSync(openSync(data, 'r')); // flush the directory too, or a new file may be lost
   }
 
   append(...records: readonly object[]): void {
-    appendFileSync(this.#file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
-    fsyncSync(this.#file);
+    this.#writeAndFlush(records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  }
+
+  #writeAndFlush(content: string): void {
+    try {
+      writeFileSync(this.#file, content); // writes at the current position
+      fsyncSync(this.#file);
+    } catch (error) {
+      console.error('cannot write the journal:', error);
+      process.exit(1); // the contents of the file are now unknown
+    }
   }
 }
 
@@ -250,7 +262,7 @@ function status(): object {
 // A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
 // log too.
 
-// Next, implement the optional features in the order of STAGES.md, and list each in status().
+// Next, implement the optional features in the order of the labs, and list each in status().
 
 // Node enables keep-alive and TCP_NODELAY by default. The long timeout leaves it to clients to close idle
 // connections.

@@ -1,7 +1,7 @@
 //! A starter node. It implements the HTTP API (docs/contract.md), but no consensus yet.
 //!
 //! Each node has its own map, so the nodes disagree with each other. Chapters 1 to 4 are done, and you write
-//! chapters 5 to 7. STAGES.md lists the steps in order, each with a command that checks it.
+//! chapters 5 to 7. README.md links to the labs, each with a command that checks it.
 
 #![allow(dead_code)] // Some code is unused until you write your chapters.
 
@@ -265,11 +265,15 @@ struct Journal(File);
 impl Journal {
     /// Opens the journal, and returns it with its existing records.
     fn open(path: &Path) -> io::Result<(Journal, Vec<Value>)> {
-        let mut file = File::options().read(true).append(true).create(true).open(path)?;
-        let mut bytes = Vec::new();
-        file.read_to_end(&mut bytes)?;
-        // Drop a last line without a newline. A crash interrupted its write, so it was never acknowledged.
-        let end = bytes.iter().rposition(|&byte| byte == b'\n').map_or(0, |at| at + 1);
+        let mut file = File::options().write(true).create(true).truncate(false).open(path)?;
+        let bytes = std::fs::read(path)?;
+        // Drop a write that a crash interrupted: its last line has no newline, or parts of it read as zeros. It
+        // was never acknowledged.
+        let end = bytes.iter().position(|&byte| byte == 0).unwrap_or(bytes.len());
+        let end = bytes[..end].iter().rposition(|&byte| byte == b'\n').map_or(0, |at| at + 1);
+        // Write the remaining lines again, and flush them. If the last process was killed before its flush, or
+        // that flush failed, they can be read but are not on disk.
+        file.write_all(&bytes[..end])?;
         file.set_len(end as u64)?;
         file.sync_all()?;
         File::open(path.parent().unwrap_or(path))?.sync_all()?; // flush the directory too, or a new file may be lost
@@ -278,6 +282,7 @@ impl Journal {
         Ok((Journal(file), records))
     }
 
+    /// After an error the file's contents are unknown, so exit the node.
     fn append(&mut self, records: &[Value]) -> io::Result<()> {
         let lines: String = records.iter().map(|record| format!("{record}\n")).collect();
         self.0.write_all(lines.as_bytes())?;
@@ -331,7 +336,7 @@ fn status() -> Value {
 // A leader may have been deposed without knowing it. The simplest correct solution is to put reads into the
 // log too.
 
-// Next, implement the optional features in the order of STAGES.md, and list each in status().
+// Next, implement the optional features in the order of the labs, and list each in status().
 
 fn main() -> io::Result<()> {
     calls::serve(&SETTINGS.listen_peer, calls::Handlers { request_vote, append_entries })?;
