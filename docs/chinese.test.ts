@@ -4,7 +4,10 @@ import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { fencesIn, linksIn } from './testing/markdown.ts';
 
-const pages = readdirSync(join(import.meta.dirname, 'course')).map((name) => `course/${name}`);
+const pages = [
+  'students.md',
+  ...readdirSync(join(import.meta.dirname, 'course')).map((name) => `course/${name}`),
+];
 
 const partsOf = (page: string): string[] =>
   readFileSync(join(import.meta.dirname, page), 'utf8')
@@ -13,11 +16,12 @@ const partsOf = (page: string): string[] =>
 
 /**
  * Returns the targets of a page's links, as paths relative to the folder `home`. Omits the link to the same
- * page in the other language.
+ * page in the other language, and the anchors in translated pages, whose headings differ.
  */
 function linksFrom(page: string, home: string): string[] {
   return linksIn(page)
     .map((link) => (/^[a-z]+:/.test(link) ? link : relative(home, join(dirname(page), link))))
+    .map((link) => pages.find((translated) => link.startsWith(`${translated}#`)) ?? link)
     .filter((link) => !link.endsWith(page.startsWith('zh/') ? page.slice(3) : `zh/${page}`))
     .toSorted();
 }

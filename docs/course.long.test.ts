@@ -1,35 +1,211 @@
 /**
- * Each lab assignment of the course shows the output of `raft-lab drill` for an example bug. Checks that the
- * command really prints that output.
+ * Follows the course as a student does, in every language: creates a starter, verifies it, applies the solution
+ * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages.
+ *
+ * The commands that test a starter's own code (its HTTP API and its journal) run in every language. Each of the
+ * others runs in one language, because all combinations would take too long. `make starters` runs them all.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
+import { defaultRubric, readRubric } from '../lab/grade/rubric/read-rubric.ts';
+import { retryTest } from '../lab/support/testing/retry-test.ts';
 import { matches, stepsIn } from './testing/console.ts';
-import { fencesIn } from './testing/markdown.ts';
+import { commandsIn, fencesIn } from './testing/markdown.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'raft-lab-course-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const home = join(import.meta.dirname, '..');
+const isThorough = process.env.RAFT_LAB_STARTERS === 'all';
+const attemptsMax = 3;
 
-const steps = readdirSync(join(import.meta.dirname, 'course'))
-  .flatMap((page) => fencesIn(`course/${page}`))
-  .filter(({ language, marks }) => language === 'console' && marks.includes('lab'))
-  .flatMap(({ file, text }) => stepsIn(text).map((step) => ({ file, ...step })));
+const shellBlocksIn = (page: string): string[][] =>
+  fencesIn(page)
+    .filter(({ language }) => language === 'sh')
+    .map(commandsIn);
 
-test('each of the six labs shows an example bug', () => expect(steps).toHaveLength(6));
+/** The commands of the student guide that create a node and test it for the first time. */
+const firstSteps = shellBlocksIn('students.md').find(([first]) => first?.includes(' new ')) ?? [];
+const [create = '', changeFolder = '', firstRun = ''] = firstSteps;
 
-test.each(steps)('$file: $command', ({ command, output }) => {
-  const [program, ...args] = command.split(' ');
-  // The course assumes that the reader is in the node's folder, inside the checkout.
-  expect(program).toBe('../raft-lab');
-  const lab = join(import.meta.dirname, '../raft-lab');
-  const { stdout } = spawnSync(lab, [...args, '--cluster', 'process'], {
-    cwd: directory,
-    encoding: 'utf8',
+const labs = globSync('course/[0-9]*.md', { cwd: import.meta.dirname })
+  .toSorted()
+  .map((page) => ({
+    commands: shellBlocksIn(page).flat(),
+    examples: fencesIn(page)
+      .filter(({ marks }) => marks.includes('lab'))
+      .flatMap(({ text }) => stepsIn(text)),
+  }));
+/** The patches in `examples/solved` solve this many labs. */
+const solvedLabs = 4;
+
+const compilers: Readonly<Record<string, string>> = {
+  go: 'go',
+  java: 'javac',
+  python: 'python3',
+  rust: 'cargo',
+};
+const languages = readdirSync(join(home, 'examples/starters')).toSorted();
+const installed = languages.filter(
+  (language) => spawnSync('sh', ['-c', `command -v ${compilers[language] ?? 'true'}`]).status === 0,
+);
+for (const language of languages.filter((each) => !installed.includes(each)))
+  process.stderr.write(`SKIPPED: the course in ${language} needs ${compilers[language]}.\n`);
+
+/** Returns the language in which all commands of a lab run. TypeScript needs no compiler, so it is the default. */
+function languageOfLab(position: number): string {
+  const preferred = ['python', 'go', 'rust'][position];
+  return installed.find((language) => language === preferred) ?? 'typescript';
+}
+
+const isCrashTest = (command: string): boolean => command.endsWith(' crash-points');
+const testsStarterCode = (command: string): boolean => command.endsWith(' contract') || isCrashTest(command);
+
+/** Stands for the checkout. Each node gets a folder in it, as in the guide. */
+const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-student-'));
+symlinkSync(join(home, 'raft-lab'), join(checkout, 'raft-lab'));
+afterAll(() => rmSync(checkout, { recursive: true, force: true }));
+
+function run(command: string, cwd: string) {
+  const env = { ...process.env, RAFT_LAB_COMMAND: undefined };
+  const { status, stdout, stderr } = spawnSync('sh', ['-ec', command], { cwd, encoding: 'utf8', env });
+  return { status, stdout, stderr };
+}
+
+interface Verification {
+  readonly exitCode: number;
+  readonly stages: readonly { readonly outcome: string; readonly failed?: string }[];
+  readonly failure?: unknown;
+}
+
+/** Runs a `verify` command with `--json`. Retries if there is no verdict, which can happen on a busy machine. */
+function verify(command: string, cwd: string): Promise<Verification> {
+  return retryTest(attemptsMax, () => {
+    const { status, stdout, stderr } = run(`${command} --json`, cwd);
+    if (stdout === '') throw new Error(`exit code ${status}\n${stderr}`);
+    const result = JSON.parse(stdout) as Verification;
+    if (result.stages.some(({ outcome }) => outcome === 'inconclusive'))
+      throw new Error(`inconclusive\n${stdout}`);
+    expect(status).toBe(result.exitCode);
+    return Promise.resolve(result);
   });
-  const printedLines = stdout.split('\n').map((line) => line.trim());
-  for (const shown of output.split('\n').map((line) => line.trim()))
-    expect(printedLines).toContainEqual(expect.stringMatching(matches(shown)));
+}
+
+/** The crash-point test cases that apply to a node without snapshots and membership changes. */
+const crashCases = [
+  ...['crash-in-first-start', 'crash-in-vote', 'crash-in-append', 'crash-in-truncation', 'kill-before-flush'],
+  ...['one-write-fails', 'one-write-fails-part-way', 'one-write-is-short', 'one-flush-fails'],
+];
+
+async function expectPass(command: string, cwd: string): Promise<void> {
+  const { exitCode, stages, failure } = await verify(command, cwd);
+  expect(failure).toBeUndefined();
+  expect(stages.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  expect(exitCode).toBe(0);
+  if (!isCrashTest(command)) return;
+  // The stage also passes if some of its test cases were skipped.
+  const { answers } = JSON.parse(readFileSync(join(cwd, 'store/crash-points/rules.json'), 'utf8')) as {
+    readonly answers: readonly { readonly name: string; readonly outcome: string }[];
+  };
+  const passed = answers.filter(({ outcome }) => outcome === 'kept').map(({ name }) => name);
+  expect(passed).toEqual(expect.arrayContaining(crashCases));
+}
+
+test('the guide has the first steps, and each of the six labs has a command and an example bug', () => {
+  expect(firstSteps).toHaveLength(3);
+  expect(labs.map(({ examples }) => examples.length)).toEqual([1, 1, 1, 1, 1, 1]);
+  expect(labs.filter(({ commands }) => commands.length === 0)).toEqual([]);
+});
+
+for (const language of languages) {
+  (installed.includes(language) ? describe : describe.skip)(`in ${language}`, () => {
+    const folder = join(checkout, changeFolder.replace(/^cd /, ''));
+    const runsWholeLab = (position: number): boolean => isThorough || languageOfLab(position) === language;
+    const commandsOfLabs = labs.map(({ commands }, position) =>
+      commands.filter((command) => runsWholeLab(position) || testsStarterCode(command)),
+    );
+    let created: ReturnType<typeof run>;
+    beforeAll(() => void (created = run(create.replace('python', language), checkout)));
+    afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+    test('the output of new and the README of the starter have the commands of the guide', () => {
+      expect(created).toMatchObject({ status: 0, stderr: '' });
+      expect(created.stdout.match(/(?<=^ {2}).*/gm)).toEqual([changeFolder, firstRun]);
+      expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(`\n${firstRun} `);
+    });
+
+    const firstOfCourse = runsWholeLab(0) ? labs.flatMap(({ commands }) => commands).slice(0, 1) : [];
+    test.each([firstRun, ...firstOfCourse])('the starter has no leader for %s', async (command) => {
+      const { exitCode, stages } = await verify(command, folder);
+      expect(stages).toMatchObject([{ failed: 'one-leader' }]);
+      expect(exitCode).toBe(1);
+    });
+
+    describe('the solution', () => {
+      beforeAll(() => {
+        const patch = join(home, `examples/solved/${language}.patch`);
+        expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
+      });
+
+      for (const command of commandsOfLabs.slice(0, solvedLabs).flat())
+        test(`passes ${command}`, () => expectPass(command, folder));
+
+      for (const command of commandsOfLabs.slice(solvedLabs).flat())
+        test(`lacks the feature for ${command}`, async () => {
+          const { exitCode, stages } = await verify(command, folder);
+          expect(stages.at(-1)).toMatchObject({ outcome: 'skipped' });
+          expect(exitCode).toBe(inconclusiveExitCode);
+        });
+    });
+  });
+}
+
+if (isThorough && installed.includes('python'))
+  describe('the complete Python node', () => {
+    const folder = join(checkout, 'complete');
+    beforeAll(() => cpSync(join(home, 'examples/python'), folder, { recursive: true }));
+    test.each(labs.slice(solvedLabs).flatMap(({ commands }) => commands))('passes %s', (command) =>
+      expectPass(command, folder),
+    );
+  });
+
+const rubric = await readRubric(defaultRubric);
+const flagValue = (flag: string, command: string): string | undefined =>
+  new RegExp(` ${flag} (\\S+)`).exec(command)?.[1];
+
+/** Returns the names of the conformance test cases that a command with `--part` runs. */
+function casesOf(command: string): string[] {
+  const names = flagValue('--part', command)?.split(',') ?? [];
+  return rubric.parts
+    .filter(({ name }) => names.includes(name))
+    .flatMap(({ items }) => items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])));
+}
+
+describe('the example bug', () => {
+  const newFolder = (): string => mkdtempSync(join(checkout, 'example-'));
+
+  for (const { commands, examples } of labs)
+    for (const { command, output } of examples) {
+      const mutant = flagValue('--mutant', command);
+
+      test(`${mutant} gives the output that its page shows`, () =>
+        retryTest(attemptsMax, () => {
+          const { status, stdout } = run(command, newFolder());
+          for (const shown of output.split('\n'))
+            expect(stdout.split('\n')).toContainEqual(expect.stringMatching(matches(shown)));
+          expect(status).toBe(1);
+          return Promise.resolve();
+        }));
+
+      // The lab's own command must find the bug too. If it runs the example's test case, the test above shows that.
+      if (!commands.flatMap(casesOf).includes(flagValue('--only', command) ?? ''))
+        test(`${mutant} fails the command of its lab`, () =>
+          retryTest(attemptsMax, () => {
+            const { stdout } = run(`${commands[0]} --mutant ${mutant} --json`, newFolder());
+            const { stages } = JSON.parse(stdout) as Verification;
+            expect(stages).toMatchObject([{ outcome: 'passed' }, { outcome: 'failed' }]);
+            return Promise.resolve();
+          }));
+    }
 });

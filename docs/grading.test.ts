@@ -1,4 +1,4 @@
-/** Checks the examples and the table of points in the grading pages against the code. */
+/** Checks the examples and the table of points in grading.md against the code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -8,9 +8,8 @@ import { pointsOf, rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
 import { manifestSchema } from '../lab/grade/submission/submission.ts';
 import { fencesIn } from './testing/markdown.ts';
 
-const pages = ['grading.md', 'grading-reference.md'];
-const page = pages.map((name) => readFileSync(new URL(name, import.meta.url), 'utf8')).join('\n');
-const fences = (language: string) => pages.flatMap(fencesIn).filter((fence) => fence.language === language);
+const page = readFileSync(new URL('grading.md', import.meta.url), 'utf8');
+const fences = (language: string) => fencesIn('grading.md').filter((fence) => fence.language === language);
 
 test('the example raft-lab.json is valid, and every field is documented', () => {
   for (const { text } of fences('json'))

@@ -1,11 +1,15 @@
-/** Checks that every example in history.md is a valid event, and that every kind of event has an example. */
+/**
+ * Checks that every example in history.md is a valid event, and that every kind of event is documented. The
+ * lines of all faults have one format, so history.md refers to plan.md for the kinds of fault.
+ */
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import {
   historyEventSchema,
   observerEventSchema,
   operatorEventSchema,
 } from '../lab/formats/history/history.ts';
-import { faultSchema } from '../lab/formats/plan/plan.ts';
+import { faultKinds } from '../lab/formats/plan/plan.ts';
 import { fencesIn } from './testing/markdown.ts';
 
 const lines = fencesIn('history.md')
@@ -24,9 +28,17 @@ test('the examples have consecutive indices and ascending times', () => {
 });
 
 test('every kind of line has an example', () => {
-  const shown = new Set(lines.map((line) => (JSON.parse(line) as { f: string }).f));
+  const events = lines.map((line) => JSON.parse(line) as { process: unknown; f: string });
+  const shown = new Set(events.map(({ process, f }) => (process === 'nemesis' ? process : f)));
   const observed = observerEventSchema.options.flatMap((option) => [...option.shape.f.values]);
   const requested = operatorEventSchema.options.flatMap((option) => [...option.shape.f.values]);
-  const faults = faultSchema.options.flatMap((option) => [...option.shape.kind.values]);
-  expect([...shown].sort()).toEqual(['read', 'write', 'cas', ...observed, ...requested, ...faults].sort());
+  expect([...shown].sort()).toEqual(['read', 'write', 'cas', ...observed, ...requested, 'nemesis'].sort());
+});
+
+test('plan.md lists every kind of fault', () => {
+  const page = readFileSync(new URL('plan.md', import.meta.url), 'utf8');
+  const [table = ''] = page.slice(page.indexOf('\n| `kind` ')).split('\n\n');
+  const firstColumn = table.split('\n').map((row) => row.split('|')[1] ?? '');
+  const [, ...kinds] = [...firstColumn.join().matchAll(/`([\w-]+)`/g)].map(([, kind]) => kind);
+  expect(kinds.sort()).toEqual(faultKinds.toSorted());
 });

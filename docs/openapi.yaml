@@ -335,6 +335,7 @@ components:
         id: { $ref: '#/components/schemas/NodeName' }
         role: { enum: [leader, follower, candidate, learner, idle] }
         term: { $ref: '#/components/schemas/Index' }
+        persistedTerm: { $ref: '#/components/schemas/Index' }
         leader:
           oneOf:
             - $ref: '#/components/schemas/NodeName'

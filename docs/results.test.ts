@@ -1,13 +1,11 @@
-/** Checks that the results pages list every property, every field of results.json and every exit code. */
+/** Checks that results.md lists every property, every field of results.json and every exit code. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { renderResults } from '../lab/results/report/results.ts';
 import { judge } from '../lab/check/verdict.ts';
 
-const page = ['results.md', 'results-reference.md']
-  .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
-  .join('\n');
+const page = readFileSync(new URL('results.md', import.meta.url), 'utf8');
 
 /** Returns the names in the first column of the table below a heading, without the header rows. */
 function firstColumnUnder(heading: string): string[] {

@@ -24,6 +24,8 @@ import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
 
 const home = join(import.meta.dirname, '..');
 const interruptAfterSeconds = 8;
+/** The time for a command whose output file a later command needs. */
+const finishWithinSeconds = 180;
 const killAfterSeconds = 180;
 const interruptedExitCode = 124;
 /** The exit codes that report a verdict. All other codes mean an error in the lab or in the command. */
@@ -37,6 +39,8 @@ const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/released.long.test.ts': /^make released /,
   'examples/own-api.long.test.ts': / --adapter |^go build /,
   'lab/cli/installed.long.test.ts': /^npm install --save-dev "\$LAB" |^npx raft-lab-exec /,
+  'lab/cli/go-test.long.test.ts': / --go-test /,
+  'docs/course.long.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/slurm.long.test.ts': / --slurm /,
   'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.long.test.ts': / --image /,
@@ -70,11 +74,8 @@ function isRunElsewhere(command: string): boolean {
 }
 
 const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
-/** Input files that the docs assume: a history recorded by another tool, and a reproducer. */
-const history = [
-  { process: 0, type: 'invoke', f: 'write', value: 1 },
-  { process: 0, type: 'ok', f: 'write', value: 1 },
-];
+/** Input files that the docs assume: a stored run, and a reproducer. */
+const finishedRun = join(home, 'docs/released/testdata/6d462f2c/runs/reference-messages');
 const reproducer = {
   ...{ format: 'raft-lab small test', version: 1, mistake: 'answers', seen: 'stale read on key x' },
   ...{ voters: 3, snapshotEntries: 8, steps: [{ do: 'write', key: 'x' }] },
@@ -99,25 +100,21 @@ beforeAll(async () => {
     cpSync(join(home, 'examples/python'), join(parent, 'submissions/ann'), { recursive: true });
     cpSync(join(home, 'lab/grade/rubric/default'), parent, { recursive: true });
     renameSync(join(parent, 'rubric.yaml'), join(parent, 'my-rubric.yaml'));
+    writeScript(join(parent, 'my-node'), node);
   }
-  writeScript(join(readerFolder, 'node'), node);
-  writeFileSync(
-    join(checkout, 'history.jsonl'),
-    history.map((event) => `${JSON.stringify(event)}\n`).join(''),
-  );
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
   await writeSolution(join(readerFolder, '6.5840'));
   cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
   // A fake for the desktop's file opener, which only checks that the file exists.
   writeScript(join(readerFolder, 'xdg-open'), 'test -e "$1"');
 });
-// Recreate the script `my-node` before each test, because the commands on one page replace it with a folder
-// of the same name.
+// Each block starts with one finished run in `store`, so it does not depend on the moment at which an earlier
+// block was interrupted.
 beforeEach(() => {
-  for (const myNode of [join(checkout, 'my-node'), join(readerFolder, 'my-node')]) {
-    rmSync(myNode, { recursive: true, force: true });
-    writeScript(myNode, node);
-  }
+  const store = join(checkout, 'store');
+  rmSync(store, { recursive: true, force: true });
+  cpSync(finishedRun, join(store, 'finished'), { recursive: true });
+  symlinkSync('finished', join(store, 'latest'));
 });
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
@@ -126,8 +123,12 @@ function writeScript(path: string, line: string): void {
   chmodSync(path, 0o755);
 }
 
-/** Runs the commands in order. A `cd` applies to the commands after it. */
-function runCommands(commands: readonly string[], settings: NodeJS.ProcessEnv = {}): void {
+/**
+ * Runs the commands in order. A `cd` applies to the commands after it. A command may be rejected because an
+ * earlier one was interrupted before it wrote a file. In that case, all of them run again with time to finish.
+ */
+function runCommands(commands: readonly string[], settings = {}, seconds = interruptAfterSeconds): void {
+  let wasInterrupted = false;
   let cwd = commands.some((command) => /^(?:make|\.\/raft-lab) /.test(command)) ? checkout : readerFolder;
   const baseEnv = { ...process.env, PATH: `${readerFolder}:${process.env.PATH}`, ...settings };
   for (const command of commands) {
@@ -138,24 +139,22 @@ function runCommands(commands: readonly string[], settings: NodeJS.ProcessEnv = 
     // `raft-lab new` expects that its folder does not exist yet.
     const [, made] = /raft-lab new \S+ (\S+)/.exec(command) ?? [];
     if (made !== undefined) rmSync(join(cwd, made), { recursive: true, force: true });
-    const args = [
-      '--signal=INT',
-      `--kill-after=${killAfterSeconds}`,
-      String(interruptAfterSeconds),
-      'bash',
-      '-c',
-      command,
-    ];
+    const args = ['--signal=INT', `--kill-after=${killAfterSeconds}`, String(seconds), 'bash', '-c', command];
     const env = command.includes('~/') ? { ...baseEnv, HOME: readerFolder } : baseEnv;
     const { status, stdout, stderr } = spawnSync('timeout', args, { cwd, encoding: 'utf8', env });
     const acceptedExitCodes = [interruptedExitCode, ...(command.startsWith('make ') ? [0] : verdicts)];
-    if (!acceptedExitCodes.includes(status ?? -1))
-      throw new Error(`${command}\nexited with ${status} and printed:\n${stdout}\n${stderr}`);
+    if (!acceptedExitCodes.includes(status ?? -1)) {
+      if (!wasInterrupted || seconds === finishWithinSeconds)
+        throw new Error(`${command}\nexited with ${status} and printed:\n${stdout}\n${stderr}`);
+      runCommands(commands, settings, finishWithinSeconds);
+      return;
+    }
+    wasInterrupted ||= status === interruptedExitCode;
   }
 }
 
 const limitMs = (commands: readonly string[]) =>
-  commands.length * (interruptAfterSeconds + killAfterSeconds) * 1_000;
+  commands.length * (finishWithinSeconds + killAfterSeconds) * 1_000;
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 if (!hasPython)

@@ -7,7 +7,8 @@ import { sidebar } from './navigation.ts';
 
 const zh: DefaultTheme.Config = {
   nav: [
-    { text: '课程', link: '/docs/zh/course/' },
+    { text: '学生', link: '/docs/zh/students' },
+    { text: '教师', link: '/docs/zh/instructors' },
     { text: '模拟器', link: '/docs/playground/index.html', target: '_self' },
   ],
   sidebar: sidebar('zh'),
@@ -33,7 +34,7 @@ const css =
 
 const config = defineConfig({
   title: 'Raft Lab',
-  description: 'Tests Raft implementations the way Jepsen tests databases',
+  description: 'Jepsen-style fault injection for Raft',
   base,
   head: [
     // An empty icon prevents the browser from requesting a favicon.
@@ -46,7 +47,7 @@ const config = defineConfig({
   cacheDir: '../.cache/vitepress',
   vite: { ...anyPrefix, publicDir: '.cache/site/files', build: { target: 'es2022' } },
   markdown: {
-    theme: { light: 'github-light-high-contrast', dark: 'github-dark' },
+    theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
     languageAlias: { jsonlines: 'jsonl' },
     anchor: { slugify: anchorOf },
     config: rewriteRepositoryLinks,
@@ -67,11 +68,11 @@ const config = defineConfig({
     // Switching the language opens that language's home page, because not every page is translated.
     i18nRouting: false,
     nav: [
-      { text: 'Students', link: '/docs/course/' },
-      { text: 'Instructors', link: '/docs/course/instructor' },
-      { text: 'Engineers', link: '/docs/jest' },
+      { text: 'Students', link: '/docs/students' },
+      { text: 'Instructors', link: '/docs/instructors' },
+      { text: 'Engineers', link: '/docs/engineers' },
+      { text: 'Reference', link: '/docs/' },
       { text: 'Playground', link: '/docs/playground/index.html', target: '_self' },
-      { text: 'Known bugs', link: '/docs/reports' },
     ],
     sidebar: sidebar('en'),
   },

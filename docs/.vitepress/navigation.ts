@@ -1,6 +1,6 @@
 /**
- * The site's sidebar, grouped by audience. Each page is listed under the text of its main heading. The
- * Chinese sidebar lists only translated pages.
+ * The site's sidebar: the guides, and then the reference by topic, as in docs/README.md. Each page is listed
+ * under the text of its main heading. The Chinese sidebar lists only translated pages.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,71 +12,51 @@ const root = resolve(import.meta.dirname, '../..');
 
 const groups: readonly (Readonly<Record<Language, string>> & { readonly pages: readonly string[] })[] = [
   {
-    en: 'Getting started',
-    zh: '开始',
-    pages: ['README.md', 'docs/{systems,trouble,variables}.md'],
+    en: 'Guides',
+    zh: '指南',
+    pages: ['README.md', 'docs/students.md', 'docs/instructors.md', 'docs/engineers.md'],
+  },
+  { en: 'Setup', zh: '安装', pages: ['docs/{systems,trouble,variables}.md', 'docker/README.md'] },
+  {
+    en: 'Learning Raft',
+    zh: '学习 Raft',
+    pages: ['docs/course/*.md', 'docs/{playground,raft}.md'],
   },
   {
-    en: 'Students',
-    zh: '学生',
-    pages: [
-      'docs/course/README.md',
-      'docs/course/[0-9]*.md',
-      'docs/course/mit.md',
-      'docs/playground.md',
-      'docs/trace.md',
-      'docs/raft.md',
-      'examples/starters/STAGES.md',
-      'examples/starters/*/README.md',
-      'examples/{mit,python}/README.md',
-    ],
+    en: 'Connecting a node',
+    zh: '接入节点',
+    pages: ['docs/{contract,rpc,trace}.md', 'docs/adapter.md'],
   },
   {
-    en: 'Instructors',
-    zh: '教师',
+    en: 'Testing',
+    zh: '测试',
     pages: [
-      'docs/course/instructor.md',
-      'docs/grading.md',
-      'docs/submissions.md',
-      'docs/grading-{machines,reference}.md',
-      'docs/serve.md',
-      'examples/{class*,hostile}/README.md',
-    ],
-  },
-  {
-    en: 'Engineers',
-    zh: '工程师',
-    pages: [
-      'docs/contract.md',
-      'docs/adapter.md',
-      'docs/hashicorp-raft.md',
-      'examples/own-api/README.md',
+      'docs/verify.md',
       'docs/rules.md',
-      'docs/reproducers.md',
-      'docs/reproducer-examples.md',
-      'docs/reproducer-format.md',
-      'docs/rpc.md',
-      'docs/ci.md',
-      'docs/expected-failures.md',
+      'docs/{crash-points,plan}.md',
       'docs/jest.md',
-      'examples/ci/README.md',
-      'docs/plan.md',
-      'examples/plans/README.md',
-      'docs/found.md',
-      'docs/reports.md',
-      'docs/{results,results-reference,history}.md',
-      'docker/README.md',
+      'docs/grading.md',
     ],
   },
   {
-    en: 'Measurements',
-    zh: '测量',
-    pages: ['docs/{power,rules-power,mutants,variants}.md', 'bench/results/checker.md'],
+    en: 'Results',
+    zh: '结果',
+    pages: ['docs/results.md', 'docs/{reports,reproducers}.md', 'docs/{expected-failures,history}.md'],
+  },
+  {
+    en: 'What the lab finds',
+    zh: '检测能力',
+    pages: ['docs/{found,mutants,power,rules-power,variants}.md'],
+  },
+  {
+    en: 'Examples',
+    zh: '示例',
+    pages: ['examples/*/README.md', 'examples/starters/*/README.md'],
   },
   {
     en: 'The checker',
     zh: '检查器',
-    pages: ['checker/README.md', 'checker/docs/*.md'],
+    pages: ['checker/README.md', 'checker/docs/*.md', 'bench/results/checker.md'],
   },
   {
     en: 'The project',

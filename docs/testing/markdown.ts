@@ -66,8 +66,9 @@ export function pathsIn(file: string): string[] {
   return named.map(([, path = '']) => path);
 }
 
-/** Returns the targets of a page's links, ignoring code blocks and inline code. */
+/** Returns the targets of a page's links and pictures, ignoring code blocks and inline code. */
 export function linksIn(file: string): string[] {
   const prose = withoutFences(readPage(file)).replaceAll(/`[^`\n]*`/g, '');
-  return [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target);
+  const links = prose.matchAll(/\]\(([^)\s]+)\)| src(?:set)?="([^"]+)"/g);
+  return [...links].map(([, link, picture = '']) => link ?? picture);
 }

@@ -1,5 +1,5 @@
 /**
- * Checks the reproducers in reproducer-examples.md. Each must fail against the mutant that has its bug, and
+ * Checks the reproducers in reproducers.md. Each must fail against the mutant that has its bug, and
  * pass against the other mutants and the reference node.
  */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -18,8 +18,8 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 test('each example reproduces its own violation and no other', async () => {
-  const page = await readFile(join(import.meta.dirname, 'reproducer-examples.md'), 'utf8');
-  const files = [...page.replaceAll(/^> ?/gm, '').matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
+  const page = await readFile(join(import.meta.dirname, 'reproducers.md'), 'utf8');
+  const files = [...page.matchAll(/^```json\n(.*?)^```/gms)].map(([, text]) => text);
   const found: string[] = [];
   for (const text of files) {
     const file = join(folder, 'reproducer.json');

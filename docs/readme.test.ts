@@ -1,0 +1,51 @@
+/** Checks the README's figures and its transcript against the lab, and the Chinese README against the English. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { suiteFailure } from '../lab/conformance/report/suite-failure.ts';
+import { caseNamed } from '../lab/conformance/reproducer/replay-case.ts';
+import { savedReproducerFile } from '../lab/grade/drill/saved-reproducers.ts';
+import { renderFailure } from '../lab/results/report/render-failure.ts';
+import { runCasesInVirtualTime } from '../lab/sim/conformance.ts';
+import { mutantNamed } from '../lab/support/mutants.ts';
+import { stepsIn } from './testing/console.ts';
+import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
+
+const read = (page: string): string => readFileSync(join(import.meta.dirname, page), 'utf8');
+const numbersIn = (text = ''): string[] => (text.match(/\d+/g) ?? []).toSorted();
+
+test.each([
+  ['rules-power.md', /\d+ of \d+/],
+  ['rules.md', /\d+ of the \d+/],
+])('both READMEs quote the detection figure of %s', (page, figure) => {
+  const measured = numbersIn(figure.exec(read(page))?.[0]);
+  expect(measured).toHaveLength(2);
+  const link = new RegExp(String.raw`\[([^\]]*\d[^\]]*)\]\([\w./]*/${page}\)`);
+  for (const readme of ['../README.md', 'zh/README.md'])
+    expect(numbersIn(link.exec(read(readme))?.[1])).toEqual(measured);
+});
+
+const withoutTimes = (text: string): string => text.replaceAll(/^ +[\d.]+ s /gm, '');
+
+test("the failure in the README's transcript is the one that its mutant has in virtual time", async () => {
+  const [fence] = fencesIn('../README.md').filter(({ language }) => language === 'console');
+  const [{ command, output } = { command: '', output: '' }] = stepsIn(fence?.text ?? '');
+  const [, mutant = ''] = /--mutant (\S+)/.exec(command) ?? [];
+  const [, name = ''] = /test case (\S+)/.exec(output) ?? [];
+  const cases = [caseNamed(name)];
+  const screen = suiteFailure({
+    results: await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed(mutant), cases }),
+    command,
+    report: 'store/conformance/rules.html',
+    replays: new Map([[name, `./raft-lab replay ${savedReproducerFile('store', 'conformance')}`]]),
+  });
+  const printed = withoutTimes(screen === undefined ? '' : renderFailure(screen));
+  const shown = withoutTimes(output.slice(output.indexOf('\n\n')).trim());
+  // A line with only an ellipsis stands for the lines that the README leaves out.
+  for (const part of shown.split('  …\n')) expect(printed).toContain(part);
+});
+
+test('the Chinese README shows the same commands and output', () => {
+  const shown = (page: string) => [...fencesIn(page), ...commandCellsIn(page)].map(commandsIn);
+  expect(shown('zh/README.md')).toEqual(shown('../README.md'));
+});
