@@ -124,6 +124,21 @@ describe('with a real directory', () => {
     expect(fs.readFileSync(join(data, 'sub/log'), 'utf8')).toBe('mine');
   });
 
+  test('an interrupted call is undone although another dying thread began a call after it', async () => {
+    apply(event('begin', 0, 'sub/log'), event('begin', 0, 'other'));
+    fs.appendFileSync(join(data, 'sub/log'), ' and half of a wri');
+    await directory.endIncarnation();
+    await directory.verified();
+    expect(fs.readFileSync(join(data, 'sub/log'), 'utf8')).toBe('mine');
+  });
+
+  test('an interrupted call is not undone if the node kept running, and so may have seen its effects', async () => {
+    apply(event('begin', 0, 'sub/log'), event('begin', 0, 'other'), event('end', 0, ''));
+    fs.appendFileSync(join(data, 'sub/log'), ' and half of a wri');
+    await directory.endIncarnation();
+    await expect(directory.verified()).rejects.toBeInstanceOf(IncompleteRecord);
+  });
+
   test('an interrupted call does not explain a change of another file', async () => {
     apply(event('begin', 0, 'other'));
     fs.appendFileSync(join(data, 'sub/log'), '!');

@@ -65,7 +65,7 @@ export class RecordedDirectory {
   /** Accounts for what a node that has exited did without an event: its last stores, and an interrupted call. */
   async endIncarnation(): Promise<void> {
     const { interrupted, mapped } = this.#interpreter;
-    if (interrupted.length > 0 || mapped.size > 0) await this.#reconcile();
+    if (interrupted.size > 0 || mapped.size > 0) await this.#reconcile();
     this.#interpreter.endIncarnation();
   }
 
@@ -90,7 +90,7 @@ export class RecordedDirectory {
     try {
       let mustUndo = false;
       for (const { path, contents } of differencesOf(log.current(), (await readState(this.#path)).state)) {
-        if (interrupted.some((changed) => `${path}/`.startsWith(`${changed}/`))) mustUndo = true;
+        if ([...interrupted].some((changed) => `${path}/`.startsWith(`${changed}/`))) mustUndo = true;
         else if (contents !== undefined && mapped.has(contents.recorded.id))
           for (const page of contents.pages) {
             const offset = page * pageBytes;

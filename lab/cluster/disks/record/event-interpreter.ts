@@ -27,8 +27,11 @@ export class EventInterpreter {
   inodes: Inodes;
   /** The path of each file that the running node has mapped for writing. */
   readonly mapped = new Map<FileId, string>();
-  /** The paths of a call that has begun and not ended. If the node is down, it was killed during that call. */
-  interrupted: readonly string[] = [];
+  /**
+   * The paths of the calls that have begun since a call last ended. If the node is down, it was killed during
+   * these calls. There can be several, because the threads of a killed process exit one after another.
+   */
+  readonly interrupted = new Set<string>();
   /** The entries of each directory, as the node sees them. */
   readonly #entries = new Map<FileId, Map<string, FileId>>();
   readonly #unnamed = new Set<FileId>();
@@ -48,8 +51,8 @@ export class EventInterpreter {
   /** Throws if the event does not fit the earlier ones. The error's message says what the node did. */
   apply(event: RecorderEvent): void {
     const { kind, first, path, data } = event;
-    if (kind === 'begin') this.interrupted = [path, data.toString()];
-    else if (kind === 'end') this.interrupted = [];
+    if (kind === 'begin') this.interrupted.add(path).add(data.toString());
+    else if (kind === 'end') this.interrupted.clear();
     else if (kind === 'begin-flush') this.#flushes.set(first, this.log.position);
     else if (kind === 'flush') this.#flush(event);
     else if (kind === 'create') this.#create(event);
@@ -77,8 +80,8 @@ export class EventInterpreter {
 
   /** Forgets what ended with the node's processes. */
   endIncarnation(): void {
-    this.interrupted = [];
-    for (const collection of [this.mapped, this.#unnamed, this.#flushes]) collection.clear();
+    for (const collection of [this.interrupted, this.mapped, this.#unnamed, this.#flushes])
+      collection.clear();
   }
 
   /** Merges the durable operations into the base, and forgets the files that are gone. */
