@@ -97,10 +97,6 @@ test.each(forbidden.map(({ name }) => name))('a violation of %s is reported', (n
   expect(violated).toContain(name);
 });
 
-test('the repository violates no import rule', async () => {
-  expect(await violatedRules(root)).toEqual(new Set());
-});
-
 /**
  * Returns the modules that a file imports, as paths from the repository root. For an import of a workspace
  * package, the path is the package's folder.

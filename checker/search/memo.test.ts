@@ -79,13 +79,11 @@ describe('the memo', () => {
     const memo = new Memo(numbers, bags, 16);
     const one = bags.add(emptyBag, 1);
     const large = 2 ** 31 - 1;
-    for (let number = 0; number < 20_000; number++) {
-      expect(visit(memo, number, large - number, number, 0, one)).toBe(true);
-      expect(visit(memo, large - number, number, number % 7, 0, one)).toBe(true);
-    }
-    for (let number = 0; number < 20_000; number++) {
-      expect(visit(memo, number, large - number, number, 0, one)).toBe(false);
-      expect(visit(memo, large - number, number, number % 7, 0, emptyBag)).toBe(true);
-    }
+    const all = Array.from({ length: 20_000 }, (_, number) => number);
+    const addRising = (number: number) => visit(memo, number, large - number, number, 0, one);
+    const addFalling = (number: number, bag: typeof one) =>
+      visit(memo, large - number, number, number % 7, 0, bag);
+    expect(all.filter((number) => !addRising(number) || !addFalling(number, one))).toEqual([]);
+    expect(all.filter((number) => addRising(number) || !addFalling(number, emptyBag))).toEqual([]);
   });
 });

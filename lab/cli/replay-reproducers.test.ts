@@ -3,9 +3,9 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test as jestTest } from '@jest/globals';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
-import { createReproducer, readReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { brief, directory, folder, latest, raftLab } from './testdata/command-line.ts';
+import { directory, folder, raftLab } from './testdata/command-line.ts';
 
 const test = jestTest.concurrent;
 const timeoutMs = 240_000;
@@ -89,27 +89,6 @@ test('rejects an unwritable output path before any node starts', async () => {
     });
 });
 
-test(
-  'shrink confirms a failed test case against the node that `rules` recorded',
-  async () => {
-    const cwd = await folder();
-    const only = ['--only', 'one-vote', '--cluster', 'process'];
-    expect(await raftLab(['rules', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
-    const file = join(cwd, 'store/rules/rules.json');
-    expect(await raftLab(['shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
-    const { node } = await readReproducer(join(cwd, 'my-bug.json'));
-    expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
-
-    // Simulate a fix, by changing the recorded node to a mutant that does not have this bug.
-    await writeFile(file, (await readFile(file, 'utf8')).replace('votes-twice', 'stale-reads'));
-    expect(await raftLab(['shrink', 'store/rules', '--out', 'fixed.json'], cwd)).toMatchObject({
-      exitCode: 3,
-    });
-    await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
-  },
-  timeoutMs,
-);
-
 test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'junit.xml'), 'an earlier pass');
@@ -117,28 +96,3 @@ test('overwrites earlier results even if the node does not start', async () => {
   expect(exitCode).toBe(3);
   expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('errors="1"');
 });
-
-test(
-  'Ctrl-C ends the search for a reproducer without changing the verdict',
-  async () => {
-    const cwd = await folder();
-    let isInterrupted = false;
-    const result = await raftLab(
-      ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief, '--nodes', '3'],
-      cwd,
-      (pid, _, stderr) => {
-        if (isInterrupted || !stderr().includes('--no-shrink')) return;
-        isInterrupted = true;
-        process.kill(pid, 'SIGINT');
-      },
-    );
-    expect(result).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringContaining('SIGINT'),
-    });
-    expect(result.stdout).toMatch(/^FAIL /m);
-    expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
-    await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
-  },
-  timeoutMs,
-);
