@@ -65,6 +65,9 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
         await page.emulateMedia({ colorScheme });
         expect(await barriersOn(page)).toEqual([]);
       }
+      // At this width the timeline's first node names are scrolled out of view.
+      await page.setViewportSize({ width: 1_000, height: 800 });
+      await page.locator('.end-label').first().waitFor();
       await page.setViewportSize({ width: 390, height: 800 });
       expect(await isWithin(390)).toBe(true);
       // The focus is now on the button that heals the partition, so Enter presses it.

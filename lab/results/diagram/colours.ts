@@ -53,8 +53,8 @@ export const diagramCss = [
   '.diagram .lane.pre-candidate{stroke-dasharray:1 4}',
   '.diagram .lane.down{stroke:var(--line);stroke-width:1.5;stroke-dasharray:1 5}',
   '.diagram .lane.paused{opacity:.35}',
-  // A second set of node names, at the right edge of the space-time diagram. It is shown only on narrow
-  // screens, where the left edge is scrolled out of view.
+  // A second set of node names, at the right edge of the space-time diagram. It is shown only if the
+  // left edge is scrolled out of view.
   '.diagram .end-label{display:none}',
   '.diagram .lost{stroke-dasharray:2 3}',
   '.diagram .now{stroke:var(--text);stroke-width:1}',
