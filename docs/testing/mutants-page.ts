@@ -12,16 +12,11 @@ export interface Catch {
   readonly mutant: string;
   readonly property: string;
   readonly seed: number;
-  /** Virtual time until the mutant was detected. */
-  readonly seconds: number;
 }
 
 export const rows = [
-  ...caught.matchAll(/^\| `([\w-]+)` .*\| ([\w-]+) +\| \[(\d+)\]\(\S+\) +\| ([\d.]+) +\|$/gm),
-].map(([, mutant = '', property = '', seed = '', seconds = '']): Catch => ({
-  ...{ mutant, property },
-  ...{ seed: Number(seed), seconds: Number(seconds) },
-}));
+  ...caught.matchAll(/^\| `([\w-]+)` .*\| ([\w-]+) +\| \[(\d+)\]\(\S+\) +\| [\d.]+ +\|$/gm),
+].map(([, mutant = '', property = '', seed = '']): Catch => ({ mutant, property, seed: Number(seed) }));
 export const misses = [...missed.matchAll(/^\| `([\w-]+)` /gm)].map(([, mutant = '']) => mutant);
 
 /**
