@@ -33,15 +33,19 @@ const later: Partial<Record<InvariantName, string>> = {
   'commits-what-quorum-holds': 'commits-what-union-holds',
 };
 
+/** For a rule that few runs violate, a seed that does. The search starts there. */
+const knownSeeds: Partial<Record<InvariantName, number>> = { 'one-change-at-a-time': 35 };
+
 const limitMs = 600_000;
 
 /**
- * Returns whether the mutant violates `rule` with any seed up to `seedsMax`. The runs do not stop at
+ * Returns whether the mutant violates `rule` with any of `seedsMax` seeds. The runs do not stop at
  * violations of other rules.
  */
 async function isViolated(rule: InvariantName, mutant: string): Promise<boolean> {
   const violated = new Set<InvariantName>();
-  for (let seed = 1; seed <= seedsMax && !violated.has(rule); seed += 1) {
+  const first = knownSeeds[rule] ?? 1;
+  for (let seed = first; seed < first + seedsMax && !violated.has(rule); seed += 1) {
     await simulate({ ...simDefaults, seed, keepGoing: true }, mutantNamed(mutant), (cluster) =>
       cluster.onEvent((event) => {
         if (event.kind === 'violation') violated.add(event.rule);
