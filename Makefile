@@ -103,11 +103,11 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 
 .PHONY: java
 java: $(TOOLS) ## run the course on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
-	@RAFT_LAB_STARTERS=all $(JEST) docs/course.long.test -t 'in java'
+	@$(JEST) docs/course.long.test -t 'in java'
 
 .PHONY: starters
 starters: $(TOOLS) ## run the whole course on every starter and its solution (needs Go, Rust, a JDK, python3)
-	@RAFT_LAB_STARTERS=all $(JEST) docs/course.long.test
+	@$(JEST) docs/course.long.test
 
 .PHONY: grade-hostile
 grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=

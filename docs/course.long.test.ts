@@ -1,9 +1,6 @@
 /**
  * Follows the course as a student does, in every language: creates a starter, verifies it, applies the solution
  * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages.
- *
- * The commands that test a starter's own code (its HTTP API and its journal) run in every language. Each of the
- * others runs in one language, because all combinations would take too long. `make starters` runs them all.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -17,7 +14,6 @@ import { matches, stepsIn } from './testing/console.ts';
 import { commandsIn, fencesIn } from './testing/markdown.ts';
 
 const home = join(import.meta.dirname, '..');
-const isThorough = process.env.RAFT_LAB_STARTERS === 'all';
 const attemptsMax = 3;
 
 const shellBlocksIn = (page: string): string[][] =>
@@ -39,6 +35,8 @@ const labs = globSync('course/[0-9]*.md', { cwd: import.meta.dirname })
   }));
 /** The patches in `examples/solved` solve this many labs. */
 const solvedLabs = 4;
+const solvedCommands = labs.slice(0, solvedLabs).flatMap(({ commands }) => commands);
+const laterCommands = labs.slice(solvedLabs).flatMap(({ commands }) => commands);
 
 const compilers: Readonly<Record<string, string>> = {
   go: 'go',
@@ -53,14 +51,7 @@ const installed = languages.filter(
 for (const language of languages.filter((each) => !installed.includes(each)))
   process.stderr.write(`SKIPPED: the course in ${language} needs ${compilers[language]}.\n`);
 
-/** Returns the language in which all commands of a lab run. TypeScript needs no compiler, so it is the default. */
-function languageOfLab(position: number): string {
-  const preferred = ['python', 'go', 'rust'][position];
-  return installed.find((language) => language === preferred) ?? 'typescript';
-}
-
 const isCrashTest = (command: string): boolean => command.endsWith(' crash-points');
-const testsStarterCode = (command: string): boolean => command.endsWith(' contract') || isCrashTest(command);
 
 /** Stands for the checkout. Each node gets a folder in it, as in the guide. */
 const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-student-'));
@@ -121,10 +112,6 @@ test('the guide has the first steps, and each of the six labs has a command and 
 for (const language of languages) {
   (installed.includes(language) ? describe : describe.skip)(`in ${language}`, () => {
     const folder = join(checkout, changeFolder.replace(/^cd /, ''));
-    const runsWholeLab = (position: number): boolean => isThorough || languageOfLab(position) === language;
-    const commandsOfLabs = labs.map(({ commands }, position) =>
-      commands.filter((command) => runsWholeLab(position) || testsStarterCode(command)),
-    );
     let created: ReturnType<typeof run>;
     beforeAll(() => void (created = run(create.replace('python', language), checkout)));
     afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -135,12 +122,14 @@ for (const language of languages) {
       expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(`\n${firstRun} `);
     });
 
-    const firstOfCourse = runsWholeLab(0) ? labs.flatMap(({ commands }) => commands).slice(0, 1) : [];
-    test.each([firstRun, ...firstOfCourse])('the starter has no leader for %s', async (command) => {
-      const { exitCode, stages } = await verify(command, folder);
-      expect(stages).toMatchObject([{ failed: 'one-leader' }]);
-      expect(exitCode).toBe(1);
-    });
+    test.each([firstRun, ...solvedCommands.slice(0, 1)])(
+      'the starter has no leader for %s',
+      async (command) => {
+        const { exitCode, stages } = await verify(command, folder);
+        expect(stages).toMatchObject([{ failed: 'one-leader' }]);
+        expect(exitCode).toBe(1);
+      },
+    );
 
     describe('the solution', () => {
       beforeAll(() => {
@@ -148,10 +137,9 @@ for (const language of languages) {
         expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
       });
 
-      for (const command of commandsOfLabs.slice(0, solvedLabs).flat())
-        test(`passes ${command}`, () => expectPass(command, folder));
+      for (const command of solvedCommands) test(`passes ${command}`, () => expectPass(command, folder));
 
-      for (const command of commandsOfLabs.slice(solvedLabs).flat())
+      for (const command of laterCommands)
         test(`lacks the feature for ${command}`, async () => {
           const { exitCode, stages } = await verify(command, folder);
           expect(stages.at(-1)).toMatchObject({ outcome: 'skipped' });
@@ -161,13 +149,11 @@ for (const language of languages) {
   });
 }
 
-if (isThorough && installed.includes('python'))
+if (installed.includes('python'))
   describe('the complete Python node', () => {
     const folder = join(checkout, 'complete');
     beforeAll(() => cpSync(join(home, 'examples/python'), folder, { recursive: true }));
-    test.each(labs.slice(solvedLabs).flatMap(({ commands }) => commands))('passes %s', (command) =>
-      expectPass(command, folder),
-    );
+    test.each(laterCommands)('passes %s', (command) => expectPass(command, folder));
   });
 
 const rubric = await readRubric(defaultRubric);

@@ -33,17 +33,6 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v6
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
-  # The long tests run each lab of the course in one language. This job runs each in all five.
-  starters:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
-      - uses: actions/setup-go@v6
-        with: { go-version: stable, cache: false }
-      - run: make starters
   action:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
