@@ -27,5 +27,5 @@ function wrapLine(line: string, columns: number): string[] {
     hard: true,
     trim: false,
   }).split('\n');
-  return [line.slice(0, indent) + first, ...rest.map((part) => ' '.repeat(indent) + part.trim())];
+  return [line.slice(0, indent) + first.trimEnd(), ...rest.map((part) => ' '.repeat(indent) + part.trim())];
 }

@@ -27,12 +27,15 @@ export async function runClusterStage(
   firstSeed = randomSeed(),
 ): Promise<StageResult> {
   const runs = context.isThorough ? worthwhileRuns() : 1;
+  let expectedFailures = 0;
   for (let run = 1; ; run += 1) {
     const label = runs === 1 ? '' : `run ${run} of ${runs}: `;
     const seed = run === 1 ? firstSeed : randomSeed();
     const result = await runOnce(context, seed, (text) => showProgress(`${label}${text}`));
     if (result.outcome !== 'passed' || runs === 1 || context.signal.aborted) return result;
-    if (run === runs) return { ...result, summary: `${runs} runs passed; the last: ${result.summary}` };
+    expectedFailures += result.expectedFailures ?? 0;
+    if (run === runs)
+      return { ...result, expectedFailures, summary: `${runs} runs passed; the last: ${result.summary}` };
   }
 }
 
@@ -98,6 +101,7 @@ async function runOnce(
     outcome: 'passed',
     exitCode: 0,
     summary: `${countOf(progress.counts.ok, 'operation')} on ${plan.voters.length} nodes under ${countOf(faults, 'fault')}`,
+    expectedFailures: judgement.comparison?.expected.length,
     notTested: [
       ...leftOut.map((what) => ({ what, ...unsupported })),
       ...judgement.skipped.map(({ name, ...skip }) => ({ what: name, ...skip })),

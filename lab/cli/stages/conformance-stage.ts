@@ -149,23 +149,27 @@ async function conclude(
   const [skip] = notTested;
   if (skip !== undefined && results.every(({ outcome }) => outcome === 'skipped'))
     return { ...skippedStage(name, skip), notTested };
-  const summary = countResults(results, isVirtual);
+  const counts = {
+    summary: countResults(results, isVirtual),
+    expectedFailures: failedCases(results).length,
+    notTested,
+  };
   const open = results.filter((result) => result.outcome === 'inconclusive');
-  if (open.length === 0) return { outcome: 'passed', exitCode: 0, summary, notTested };
+  if (open.length === 0) return { outcome: 'passed', exitCode: 0, ...counts };
   const reasons = open.map((result) => ({
     name: result.testCase.name,
     reason: describeInconclusive(result),
   }));
   const screen: FailureScreen = {
     verdict: 'undecided',
-    headline: `No stage found a bug, but ${countOf(open.length, 'test case')} proved nothing.`,
+    headline: `No stage failed, but ${countOf(open.length, 'test case')} proved nothing.`,
     facts: [untestedRow('inconclusive', reasons)],
     links: [
       ['replay', `${command} --only ${open[0]?.testCase.name}`],
       ['report', report],
     ],
   };
-  return { outcome: 'inconclusive', exitCode: 3, summary, screen, notTested };
+  return { outcome: 'inconclusive', exitCode: 3, screen, ...counts };
 }
 
 /** Returns the start of a command that runs the lab in the node's folder, which is where `--cmd` starts it. */
@@ -187,12 +191,10 @@ function leftOutCrashPoints(result: TestResult): boolean {
 function countResults(results: readonly TestResult[], isVirtual: boolean): string {
   const count = (outcome: TestResult['outcome']): number =>
     results.filter((result) => result.outcome === outcome).length;
-  const accepted = failedCases(results).length;
-  const hints = count('failed') - accepted;
+  const hints = count('failed') - failedCases(results).length;
   return [
     `${countOf(count('passed'), 'test case')} passed${isVirtual ? ' in virtual time' : ''}`,
     ...(count('inconclusive') > 0 ? [`${count('inconclusive')} proved nothing`] : []),
-    ...(accepted > 0 ? [`${accepted} failed as expected`] : []),
     ...(hints > 0 ? [`${countOf(hints, 'hint')} in the report`] : []),
   ].join(', ');
 }

@@ -84,6 +84,14 @@ test('a pass lists what was not tested', async () => {
   );
 });
 
+test('a pass does not hide the failures that were expected', async () => {
+  expect(await run([{ ...passed, expectedFailures: 2 }, passed])).toEqual([0, 2]);
+  expectGolden(
+    stripVTControlCharacters(printed),
+    new URL('../testdata/stages-expected.golden.txt', import.meta.url),
+  );
+});
+
 test('a run that failed is repeated first with its seed, until it passes', async () => {
   const out = await mkdtemp(join(tmpdir(), 'raft-lab-reruns-'));
   const { signal } = new AbortController();

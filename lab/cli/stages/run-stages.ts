@@ -65,7 +65,7 @@ export async function runStages(stages: readonly Stage[], options: RunnerOptions
       links: [['rerun', rerun]],
     });
   else if (screen !== undefined) printFailure(screen);
-  else print(['', verdictLine(exitCode), ...notTestedLines(ended), ...notes, ...afterPass].join('\n'));
+  else print(['', verdictLine(exitCode, ended), ...notTestedLines(ended), ...notes, ...afterPass].join('\n'));
   return { exitCode, isComplete: worst === undefined && !signal.aborted };
 }
 
@@ -96,8 +96,8 @@ async function runStage(stage: Stage, signal: AbortSignal): Promise<EndedStage |
 }
 
 function toJson(exitCode: number, ended: readonly EndedStage[], failure: FailureScreen | undefined): string {
-  const stages = ended.map(({ name, outcome, summary, failed, items, notTested }) => ({
-    ...{ name, outcome, summary, failed, items, notTested },
+  const stages = ended.map(({ name, outcome, summary, failed, expectedFailures, items, notTested }) => ({
+    ...{ name, outcome, summary, failed, expectedFailures, items, notTested },
   }));
   return JSON.stringify({ exitCode, stages, failure }, undefined, 2);
 }

@@ -1,6 +1,6 @@
 /** Formats the line of a stage, and the end of a command in which no stage failed. */
 import { styleText } from 'node:util';
-import type { StageOutcome, StageResult } from './stage.ts';
+import { countOf, type StageOutcome, type StageResult } from './stage.ts';
 
 export interface EndedStage extends StageResult {
   readonly name: string;
@@ -19,23 +19,30 @@ const timeWidth = 5;
 /** Longer summaries are cut, so that a stage takes one line. The text below the stages has the rest. */
 const summaryMax = 77;
 
-interface StageLine extends Pick<EndedStage, 'name' | 'summary' | 'ms'> {
+interface StageLine extends Pick<EndedStage, 'name' | 'summary' | 'ms' | 'expectedFailures'> {
   readonly outcome: StageOutcome | 'running';
 }
 
-export function stageLine({ name, outcome, summary, ms }: StageLine): string {
+export function stageLine({ name, outcome, summary, ms, expectedFailures = 0 }: StageLine): string {
   const [style, mark] = marks[outcome];
   const time = `${Math.round(ms / 1_000)} s`.padStart(timeWidth);
   const [first = ''] = summary.split('\n');
-  const text = outcome === 'skipped' || outcome === 'inconclusive' ? `${outcome}: ${first}` : first;
+  const prefix = outcome === 'skipped' || outcome === 'inconclusive' ? `${outcome}: ` : '';
+  const suffix = expectedFailures === 0 ? '' : `, ${countOf(expectedFailures, 'expected failure')}`;
+  const text = prefix + first + suffix;
   const shown = text.length > summaryMax ? `${text.slice(0, summaryMax - 1)}…` : text;
   return `${styleText(style, mark)} ${name.padEnd(nameWidth)}${styleText('dim', time)}  ${shown}`.trimEnd();
 }
 
-export function verdictLine(exitCode: number): string {
+export function verdictLine(exitCode: number, stages: readonly EndedStage[]): string {
+  const expected = stages.reduce((sum, { expectedFailures = 0 }) => sum + expectedFailures, 0);
+  const found =
+    expected === 0
+      ? 'No stage found a bug'
+      : `No stage found a bug besides ${countOf(expected, 'expected failure')}`;
   return exitCode === 0
-    ? `${styleText(['bold', 'green'], 'PASS')}  No stage found a bug.`
-    : `${styleText(['bold', 'yellow'], 'UNDECIDED')}  No stage found a bug, but some that you asked for were skipped.`;
+    ? `${styleText(['bold', 'green'], 'PASS')}  ${found}.`
+    : `${styleText(['bold', 'yellow'], 'UNDECIDED')}  ${found}, but some stages that you asked for were skipped.`;
 }
 
 const namesMax = 3;

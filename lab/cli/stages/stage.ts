@@ -51,6 +51,8 @@ export interface StageResult {
   /** The text of the stage's line. */
   readonly summary: string;
   readonly notTested: readonly NotTested[];
+  /** The number of failures that the user's file of expected failures lists. They do not fail the stage. */
+  readonly expectedFailures?: number | undefined;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** The name of the check, test case or property that failed. */
