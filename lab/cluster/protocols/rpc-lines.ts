@@ -14,9 +14,10 @@ function readMapped(text: string): RpcLine {
   return readRpcLine(text);
 }
 
-function openConnection({ from }: Ends): ConnectionCodec {
+/** Returns a parser for one direction of a connection, which yields the lines that each chunk completes. */
+function lineReader(): (bytes: Buffer) => (RpcLine & { readonly bytes: Buffer })[] {
   const splitter = new LineSplitter();
-  const linesIn = (bytes: Buffer): (RpcLine & { readonly bytes: Buffer })[] => {
+  return (bytes) => {
     const first = bytes.find((byte) => byte > space) ?? brace;
     if (splitter.partialBytes === 0 && first !== brace)
       throw new Error('the nodes do not use the protocol of docs/rpc.md');
@@ -24,16 +25,20 @@ function openConnection({ from }: Ends): ConnectionCodec {
     if (splitter.partialBytes > lineBytesMax) throw new Error(`a line is longer than ${lineBytesMax} bytes`);
     return lines;
   };
+}
+
+function openConnection({ from }: Ends): ConnectionCodec {
+  const [requestsIn, responsesIn] = [lineReader(), lineReader()];
   const written = (line: object): Buffer => Buffer.from(`${JSON.stringify(line)}\n`);
   return {
     readCalls: (bytes) =>
-      linesIn(bytes).flatMap((line) => {
+      requestsIn(bytes).flatMap((line) => {
         if (line.kind === 'answer')
           throw new Error('a response arrived on a connection that the node dialled');
         return line.kind === 'call' ? [line] : [];
       }),
     readResponses: (bytes) =>
-      linesIn(bytes).map((line) => {
+      responsesIn(bytes).map((line) => {
         if (line.kind !== 'answer')
           throw new Error('a request arrived on a connection that the node accepted');
         return { re: line.re, response: line.answer };

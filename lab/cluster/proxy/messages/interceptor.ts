@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import type { Flow } from '../../network/links.ts';
+import { LineSplitter } from '../../protocols/line-splitter.ts';
 import { parseAddress } from '../address.ts';
 import type { Outlet } from '../toxic-stage.ts';
 import type { MessageFault } from './message-fault.ts';
@@ -73,7 +74,12 @@ export abstract class Interceptor implements Outlet {
     const limit = setTimeout(() => socket.destroy(), responseTimeoutMs);
     // Ignore connection errors, because the receiving node may be down by now.
     socket.on('error', () => undefined).once('close', () => clearTimeout(limit));
-    socket.on('data', (bytes) => this.options.connection.capture('repeat-response', bytes, true));
+    // All duplicates of a connection share one parser, so their lines must not interleave. Only the protocol
+    // of docs/rpc.md has such a parser.
+    const lines = new LineSplitter();
+    socket.on('data', (bytes: Buffer) => {
+      for (const line of lines.push(bytes)) this.options.connection.capture('repeat-response', line, true);
+    });
     socket.write(request);
   }
 }
