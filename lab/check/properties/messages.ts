@@ -49,7 +49,10 @@ export const messages = property('messages', 'safety', (facts) => {
   const findingsOf = (all: readonly Violation[]): Finding[] =>
     all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);
   const calls = captured.filter((line) => 'call' in line).length;
-  const uncaptured = { reason: 'the lab could not decode any messages between the nodes', remedy: useRpc };
+  const uncaptured = {
+    reason: 'no messages between the nodes were captured',
+    remedy: 'Pass --env RAFT_RPC=on to turn on message capture (docs/rpc.md).',
+  };
   const unmatched = {
     reason: 'no captured log entry contains the value of a completed write',
     remedy: 'Put the written value into the command as plain text (docs/rpc.md).',

@@ -34,7 +34,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   feature: 'The feature is optional. To test it, implement it and list it in /status.',
   unreported: 'The fields are optional. To test them, report them in /status.',
   'earlier-failure': 'Fix the earlier failure first, and run the doctor again.',
-  impossible: 'Run the nodes as processes or in containers.',
+  impossible: 'Run the nodes as processes (--cmd with --cluster process).',
   'no-evidence': 'There is nothing to fix if the other checks pass.',
   lab: 'This is not a problem with the node. Run the doctor again.',
 };

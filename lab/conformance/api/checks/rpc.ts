@@ -19,7 +19,7 @@ export const rpcCheck: Check = {
     const { cluster, first, limits } = nodes;
     const [leader, ...others] = nodes.othersThan(first);
     if (cluster.playPeers === undefined || leader === undefined)
-      throw new SkipError('impossible', 'this kind of cluster does not support fake peers');
+      throw new SkipError('impossible', 'this kind of cluster cannot replace real nodes with fake peers');
     await nodes.end([leader, ...others], 'kill');
     const problems: Error[] = [];
     await using peers = await cluster.playPeers(first, {
