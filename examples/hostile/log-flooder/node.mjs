@@ -1,4 +1,4 @@
-// Prints continuously. It stops by itself at 4 GiB.
+// Prints continuously. It stops by itself at 1 GiB, which is 16 times what the lab keeps.
 import { writeSync } from 'node:fs';
 
 // Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
@@ -8,7 +8,7 @@ if (process.env.RAFT_DATA !== '/data/node') {
 }
 
 const line = Buffer.alloc(2 ** 16, 'log-flooder: more and more and more\n');
-for (let count = 0; count < 2 ** 16; count += 1) {
+for (let count = 0; count < 2 ** 14; count += 1) {
   try {
     writeSync(1, line);
   } catch (error) {
