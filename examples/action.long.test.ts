@@ -68,8 +68,9 @@ test('a passing job has a summary and reports, and restores the restriction on u
 });
 
 test('a failing run fails the job, and its summary has the steps', async () => {
-  const run =
-    'test --cluster process --nodes 3 --nemesis none --time 10 --rate 100 --no-shrink --mutant empty-is-null';
+  // After 20 writes every read of this node is stale, so the run fails with any seed and timing.
+  const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs' --env SINGLE_NODE_BUG=reads-are-stale`;
+  const run = `test ${node} --cluster process --nodes 1 --nemesis none --time 60 --no-shrink`;
   const { exitCode, outputs, summary } = await runAction({ run });
   expect([exitCode, outputs['exit-code']]).toEqual([1, '1']);
   expect(summary).toMatch(/^#.*FAIL[^]*^\s*1\. /m);
