@@ -93,7 +93,8 @@ describeWithRedis('grading through a queue', () => {
     lab(['worker', '--queue', redis.url, '-j', '1', '--name', name]);
 
   test('grades every job exactly once, although a worker and Redis are killed', async () => {
-    const [first, second, third] = ['w1', 'w2', 'w3'].map(worker);
+    const [first, second] = ['w1', 'w2'].map(worker);
+    let third: ChildProcess | undefined;
     const grader = lab(['grade', 'class', '--rubric', 'rubric.yaml', '--out', 'out', '--queue', redis.url]);
     let stderr = '';
     let faults: Promise<void> | undefined;
@@ -103,6 +104,7 @@ describeWithRedis('grading through a queue', () => {
       await redis.end();
       await sleep(1_000);
       await redis.start();
+      third = worker('w3');
       await sleep(pausedMs);
       second?.kill('SIGCONT');
     };
