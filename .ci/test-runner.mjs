@@ -1,14 +1,12 @@
 /**
- * Runs two pools of test files in parallel. Tests with real clusters mostly wait, so several share a core.
+ * Runs two pools of test files in parallel, each with one worker per core. Tests with real clusters often wait.
  * CPU-bound tests run at a lower priority and use the idle time without slowing the clusters down.
  */
 import { existsSync } from 'node:fs';
-import { availableParallelism, getPriority, setPriority } from 'node:os';
+import { getPriority, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import TestRunner, { EmittingTestRunner } from 'jest-runner';
 
-/** How many test files with real clusters run at once on each core. More would compete for the CPU. */
-const waitingFilesPerCore = 1.5;
 /** Lowers the priority of CPU-bound tests, so that each gets a third of the CPU share of a cluster test. */
 const nicer = 5;
 const nicest = 19;
@@ -20,8 +18,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
 
   /**
    * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
-   * slowest files, which start first. `exclusive` lists the files that need an idle machine, or
-   * saturate the CPU on purpose. They run last, one at a time.
+   * slowest files, which start first. `exclusive` lists the files that need an idle machine, run
+   * two clusters at once, or saturate the CPU on purpose. They run last, one at a time.
    */
   constructor(globalConfig, context, options) {
     super(globalConfig, context, options);
@@ -31,8 +29,7 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
     if (missing.length > 0)
       throw new Error(`jest.config.mjs lists paths that do not exist: ${missing.join(', ')}`);
     this.#options = options;
-    const maxWorkers = Math.ceil(waitingFilesPerCore * availableParallelism());
-    this.#waiting = new TestRunner({ ...globalConfig, maxWorkers }, context);
+    this.#waiting = new TestRunner(globalConfig, context);
     this.#computing = new TestRunner(globalConfig, context);
   }
 
