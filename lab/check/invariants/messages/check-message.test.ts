@@ -57,6 +57,32 @@ describe('a leader that has replicated an entry', () => {
   });
 });
 
+describe('a candidate that has lost its election to n3', () => {
+  const heartbeat: AppendEntries = { ...appendOf(), term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [] };
+  const withEntry: AppendEntries = { ...heartbeat, entries: [{ term: 2 }] };
+
+  test.each([
+    ['the leader', 'n3', heartbeat, []],
+    ['the leader, whose log has grown since', 'n3', withEntry, []],
+    ['another candidate', 'n2', heartbeat, ['one-vote-a-term']],
+    ['another candidate with a shorter log', 'n2', withEntry, ['one-vote-a-term', 'votes-for-newer-logs']],
+  ])('and grants a delayed vote request of %s', (_, candidate, append, expected) => {
+    const { rules, send } = leader();
+    send('n1', 'n2', voteRequest(2, 1));
+    send('n3', 'n1', append)({ term: 2, success: true });
+    send(candidate, 'n1', voteRequest(2, 1))({ term: 2, voteGranted: true });
+    expect(rules).toEqual(expected);
+  });
+
+  test('must not vote twice in a later term, even for n3', () => {
+    const { rules, send } = leader();
+    send('n3', 'n1', heartbeat)({ term: 2, success: true });
+    send('n1', 'n2', voteRequest(3, 1));
+    send('n3', 'n1', voteRequest(3, 1))({ term: 3, voteGranted: true });
+    expect(rules).toEqual(['one-vote-a-term']);
+  });
+});
+
 test.each([
   [{ id: 7, put: { value: [1, 2], key: 'x' } }, []],
   [{ id: 7, put: { value: [2, 1], key: 'x' } }, ['log-matching']],

@@ -188,6 +188,9 @@ function checkResponse(
     : undefined;
   if (request.type !== 'RequestVote' || !isBindingVoteRequest(request) || response.voteGranted !== true)
     return [termResult];
+  // A vote for the node that already leads the term decides nothing. Some implementations record the leader as
+  // their vote, or repeat a vote without comparing logs again, and so grant the leader's delayed request.
+  if (responder.leaderIn(request.term) === from) return [termResult];
   return [
     termResult,
     checkVote(responder, from, request.term),

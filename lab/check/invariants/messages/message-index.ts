@@ -123,7 +123,7 @@ export class MessageIndex {
   addRequest(captured: CapturedRequest): IndexedMessage {
     const { from, to, request, timeNs } = captured;
     const news = this.#tracked(from)?.sendsRequest(request);
-    const receiverBefore = this.#tracked(to)?.receivesRequest(request);
+    const receiverBefore = this.#tracked(to)?.receivesRequest(from, request);
     const exchange = { ...captured, responses: [], news, receiverBefore };
     this.commits.add(from, request);
     this.configurations.add(request, this.messages.length);

@@ -72,6 +72,8 @@ export class NodeState {
    * responds to another candidate.
    */
   readonly #unpersistedVotes = new Set<number>();
+  /** The sender of the first AppendEntries or InstallSnapshot that the node received in each term. */
+  readonly #leaders = new Map<number, NodeId>();
   readonly #ownTerms = new Map<number, OwnTerm>();
   #log = new AcknowledgedLog();
   #incarnation = 1;
@@ -101,6 +103,10 @@ export class NodeState {
 
   firstVoteIn(term: number): { readonly candidate: NodeId; readonly incarnation: number } | undefined {
     return this.#votes.get(term);
+  }
+
+  leaderIn(term: number): NodeId | undefined {
+    return this.#leaders.get(term);
   }
 
   hasVoteOf(voter: NodeId, term: number): boolean {
@@ -138,6 +144,7 @@ export class NodeState {
     this.#diskWipes += 1;
     this.#term = { value: 0, incarnation: this.#incarnation };
     this.#votes.clear();
+    this.#leaders.clear();
     this.#log = new AcknowledgedLog();
   }
 
@@ -169,7 +176,10 @@ export class NodeState {
    * Records an incoming request, and returns the node's state at this moment. The response is checked against
    * that state rather than a later one, because responses can be reordered.
    */
-  receivesRequest(request: Call): NodeSnapshot {
+  receivesRequest(peer: NodeId, request: Call): NodeSnapshot {
+    const { type, term } = request;
+    const isFromLeader = type === 'AppendEntries' || type === 'InstallSnapshot';
+    if (isFromLeader && !this.#leaders.has(term)) this.#leaders.set(term, peer);
     this.#log.receives(request);
     this.#commits.advanceTo(commitIndexIn(request));
     return this.snapshot;
