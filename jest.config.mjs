@@ -1,4 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+
+// Lets the workers of one run share what they build.
+process.env.RAFT_LAB_TEST_RUN ??= randomUUID();
 
 // Tests run from source on the pinned Node, as native ES modules; @swc/jest strips the types.
 const environment = {
@@ -87,7 +91,7 @@ export default {
         'lab/sim/playground/playground.browser.long.test.ts',
         'lab/cluster/docker/docker-failures.long.test.ts',
         'lab/cli/main.test.ts',
-        'lab/jest/cluster.test.ts',
+        'lab/jest/cluster.long.test.ts',
         'node/node.test.ts',
         'lab/cluster/process/process-cluster.test.ts',
         'lab/cluster/docker/docker-cluster.test.ts',

@@ -1,13 +1,25 @@
 import { writeSync } from 'node:fs';
+import { relative } from 'node:path';
 
 /** A test file that cannot run on this machine prints the reason to standard error: `SKIPPED: no …`. */
 const skipLine = /SKIPPED: (.+)/g;
 /** Written by `retryTest`. */
 const retryLine = /RETRIED: (.+)/g;
 
+function timeLines(files) {
+  const times = files.map(({ testFilePath, perfStats }) => [
+    perfStats.runtime / 1_000,
+    relative('.', testFilePath),
+  ]);
+  const lines = times
+    .toSorted(([a], [b]) => a - b)
+    .map(([seconds, file]) => `${seconds.toFixed(1).padStart(7)} s  ${file}`);
+  return lines.length > 1 ? ['Time of each file:', ...lines] : [];
+}
+
 /**
- * Extends Jest's summary with the tests that this machine could not run and the tests that were retried. The last line
- * has only the numbers of passed and failed tests, for scripts.
+ * Extends Jest's summary with each file's time, the tests that this machine could not run, and the tests that were
+ * retried. The last line has only the numbers of passed and failed tests, for scripts.
  */
 export default class SummaryReporter {
   #reasons = new Set();
@@ -29,6 +41,7 @@ export default class SummaryReporter {
     if (lines.length > 0) lines.unshift(`${skipped} skipped, because of missing prerequisites:`);
     else if (skipped > 0) lines.push(`${skipped} skipped`);
     if (this.#retries.length > 0) lines.push('Retried:', ...this.#retries.map((retry) => `  ${retry}`));
+    lines.unshift(...timeLines(results.testResults));
     lines.push('', `${results.numPassedTests} passed, ${failed} failed`);
     process.once('exit', () => writeSync(1, `\n${lines.join('\n')}\n`));
   }

@@ -1,6 +1,7 @@
 /**
  * Follows the course as a student does, in every language: creates a starter, verifies it, applies the solution
- * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages.
+ * from `examples/solved`, and runs the commands of the labs. The commands are read from the pages. Except in the
+ * nightly run, only Python runs them all.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -9,9 +10,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
 import { defaultRubric, readRubric } from '../lab/grade/rubric/read-rubric.ts';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { matches, stepsIn } from './testing/console.ts';
 import { commandsIn, fencesIn } from './testing/markdown.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '..');
 const attemptsMax = 3;
@@ -76,10 +78,10 @@ function verify(command: string, cwd: string): Promise<Verification> {
     const { status, stdout, stderr } = run(`${command} --json`, cwd);
     if (stdout === '') throw new Error(`exit code ${status}\n${stderr}`);
     const result = JSON.parse(stdout) as Verification;
-    if (result.stages.some(({ outcome }) => outcome === 'inconclusive'))
-      throw new Error(`inconclusive\n${stdout}`);
+    const outcomes = result.stages.map(({ outcome }) => outcome);
+    retryIf(outcomes.includes('inconclusive') && !outcomes.includes('failed'), `inconclusive\n${stdout}`);
     expect(status).toBe(result.exitCode);
-    return Promise.resolve(result);
+    return result;
   });
 }
 
@@ -112,6 +114,7 @@ test('the guide has the first steps, and each of the six labs has a command and 
 for (const language of languages) {
   (installed.includes(language) ? describe : describe.skip)(`in ${language}`, () => {
     const folder = join(checkout, changeFolder.replace(/^cd /, ''));
+    const isComplete = isNightly || language === 'python';
     let created: ReturnType<typeof run>;
     beforeAll(() => void (created = run(create.replace('python', language), checkout)));
     afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -122,14 +125,15 @@ for (const language of languages) {
       expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(`\n${firstRun} `);
     });
 
-    test.each([firstRun, ...solvedCommands.slice(0, 1)])(
-      'the starter has no leader for %s',
-      async (command) => {
-        const { exitCode, stages } = await verify(command, folder);
-        expect(stages).toMatchObject([{ failed: 'one-leader' }]);
-        expect(exitCode).toBe(1);
-      },
-    );
+    if (isComplete)
+      test.each([firstRun, ...solvedCommands.slice(0, 1)])(
+        'the starter has no leader for %s',
+        async (command) => {
+          const { exitCode, stages } = await verify(command, folder);
+          expect(stages).toMatchObject([{ failed: 'one-leader' }]);
+          expect(exitCode).toBe(1);
+        },
+      );
 
     describe('the solution', () => {
       beforeAll(() => {
@@ -137,9 +141,10 @@ for (const language of languages) {
         expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
       });
 
-      for (const command of solvedCommands) test(`passes ${command}`, () => expectPass(command, folder));
+      for (const command of isComplete ? solvedCommands : solvedCommands.slice(0, 1))
+        test(`passes ${command}`, () => expectPass(command, folder));
 
-      for (const command of laterCommands)
+      for (const command of isComplete ? laterCommands : [])
         test(`lacks the feature for ${command}`, async () => {
           const { exitCode, stages } = await verify(command, folder);
           expect(stages.at(-1)).toMatchObject({ outcome: 'skipped' });
@@ -153,7 +158,7 @@ if (installed.includes('python'))
   describe('the complete Python node', () => {
     const folder = join(checkout, 'complete');
     beforeAll(() => cpSync(join(home, 'examples/python'), folder, { recursive: true }));
-    test.each(laterCommands)('passes %s', (command) => expectPass(command, folder));
+    test.each(sample(laterCommands, 1))('passes %s', (command) => expectPass(command, folder));
   });
 
 const rubric = await readRubric(defaultRubric);
@@ -178,20 +183,20 @@ describe('the example bug', () => {
       test(`${mutant} gives the output that its page shows`, () =>
         retryTest(attemptsMax, () => {
           const { status, stdout } = run(command, newFolder());
+          retryIf(status === 0 || status === inconclusiveExitCode, `the bug was missed\n${stdout}`);
           for (const shown of output.split('\n'))
             expect(stdout.split('\n')).toContainEqual(expect.stringMatching(matches(shown)));
           expect(status).toBe(1);
-          return Promise.resolve();
         }));
 
       // The lab's own command must find the bug too. If it runs the example's test case, the test above shows that.
-      if (!commands.flatMap(casesOf).includes(flagValue('--only', command) ?? ''))
+      if (isNightly && !commands.flatMap(casesOf).includes(flagValue('--only', command) ?? ''))
         test(`${mutant} fails the command of its lab`, () =>
           retryTest(attemptsMax, () => {
-            const { stdout } = run(`${commands[0]} --mutant ${mutant} --json`, newFolder());
+            const { status, stdout } = run(`${commands[0]} --mutant ${mutant} --json`, newFolder());
+            retryIf(status === 0 || status === inconclusiveExitCode, `the bug was missed\n${stdout}`);
             const { stages } = JSON.parse(stdout) as Verification;
             expect(stages).toMatchObject([{ outcome: 'passed' }, { outcome: 'failed' }]);
-            return Promise.resolve();
           }));
     }
 });

@@ -9,6 +9,7 @@ import { deciders, sourcesOf } from '../lab/check/invariants/testdata/deciders.t
 import { simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulate } from '../lab/sim/sim-run.ts';
 import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-page.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const checkers = ['sim/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(sourcesOf);
 /**
@@ -57,7 +58,7 @@ async function isViolated(rule: InvariantName, mutant: string): Promise<boolean>
 
 describe('the page of mutants', () => {
   const finders = new Set<string | undefined>();
-  test.each(findable)(
+  test.each(sample(findable, (_, at) => at % 12 === 0))(
     '$mutant is caught',
     async (row) => {
       const finder = await checkThatCatches(row);
@@ -67,13 +68,14 @@ describe('the page of mutants', () => {
     limitMs,
   );
 
-  test.each(checkedRules)(
-    '%s catches a mutant',
-    async (rule) => {
-      const mutant = later[rule] ?? rows.find(({ property }) => property === rule)?.mutant;
-      const finds = finders.has(rule) || (mutant !== undefined && (await isViolated(rule, mutant)));
-      expect(finds).toBe(true);
-    },
-    limitMs,
-  );
+  if (isNightly)
+    test.each(checkedRules)(
+      '%s catches a mutant',
+      async (rule) => {
+        const mutant = later[rule] ?? rows.find(({ property }) => property === rule)?.mutant;
+        const finds = finders.has(rule) || (mutant !== undefined && (await isViolated(rule, mutant)));
+        expect(finds).toBe(true);
+      },
+      limitMs,
+    );
 });

@@ -21,9 +21,10 @@ import { writeSolution } from '../examples/mit/write-solution.ts';
 import { password, RedisServer } from '../lab/grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../lab/grade/queue/testdata/with-redis.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '..');
-const interruptAfterSeconds = 8;
+const interruptAfterSeconds = isNightly ? 8 : 4;
 /** The time for a command whose output file a later command needs. */
 const finishWithinSeconds = 180;
 const killAfterSeconds = 180;

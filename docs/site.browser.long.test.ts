@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../lab/results/report/testdata/browser.ts';
+import { sample } from '../lab/support/testing/nightly.ts';
 
 const limitMs = 1_200_000;
 const playground = 'docs/playground/index.html';
@@ -70,12 +71,12 @@ describeInBrowser('the site', () => {
   });
 
   test(
-    'every page loads without errors or console messages',
+    'pages load without errors or console messages',
     async () => {
       // Pages that only show a file's text have no scripts, so they are not opened.
       const appPages = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
       expect(appPages.length).toBeGreaterThan(50);
-      for (const file of appPages) await open(`${home}${file}`);
+      for (const file of sample(appPages, (_, at) => at % 12 === 0)) await open(`${home}${file}`);
       expect(problems).toEqual([]);
     },
     limitMs,

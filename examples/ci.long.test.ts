@@ -17,8 +17,10 @@ import {
   runUntilFailure,
   succeed,
 } from '../lab/cli/testdata/user-shell.ts';
+import { sharedPacks } from '../lab/cli/testdata/packs.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
 import { leftoversOf } from '../lab/cluster/testdata/leftovers.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const runners = ['jest-esm', 'ts-jest', 'vitest', 'node-test'];
@@ -28,7 +30,6 @@ const project = join(directory, 'ci');
 const installTimeoutMs = 1_800_000;
 
 beforeAll(() => {
-  succeed('make --silent pack', { cwd: root });
   const filter = (path: string): boolean => !/node_modules|store/.test(path.slice(root.length));
   cpSync(join(root, 'examples/ci'), project, { recursive: true, filter });
   cpSync(join(root, 'examples/runners'), directory, { recursive: true, filter });
@@ -37,7 +38,7 @@ beforeAll(() => {
     const { devDependencies = {} } = JSON.parse(manifest) as { devDependencies?: Record<string, string> };
     return Object.entries(devDependencies).map(([name, version]) => `${name}@${version}`);
   });
-  const tarball = join(root, '.cache/packs/raft-lab-0.1.0.tgz');
+  const tarball = join(sharedPacks(), 'raft-lab-0.1.0.tgz');
   succeed(`npm install --prefix . --prefer-offline '${tarball}' ${packages.join(' ')}`, { cwd: directory });
 }, installTimeoutMs);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -50,14 +51,15 @@ describe.each(runners)('the example for %s', (runner) => {
     expect(failedPropertiesIn(cwd)).toEqual([]);
   });
 
-  test('fails with stale reads, and prints the path of the report', async () => {
-    const env = { RAFT_LAB_MUTANT: 'stale-reads' };
-    expect(await runUntilFailure(() => run('npm test', { cwd, env }))).toEqual({
-      status: 1,
-      output: expect.stringMatching(/store\/\S+\/report\.html/),
+  if (isNightly || runner === 'vitest')
+    test('fails with stale reads, and prints the path of the report', async () => {
+      const env = { RAFT_LAB_MUTANT: 'stale-reads' };
+      expect(await runUntilFailure(() => run('npm test', { cwd, env }))).toEqual({
+        status: 1,
+        output: expect.stringMatching(/store\/\S+\/report\.html/),
+      });
+      expect(failedPropertiesIn(cwd)).toContain('linearizable');
     });
-    expect(failedPropertiesIn(cwd)).toContain('linearizable');
-  });
 });
 
 test('the CommonJS build loads an adapter from a file, and its entry points share their classes', () => {

@@ -7,8 +7,9 @@ import { afterAll, expect, test } from '@jest/globals';
 import { fencesIn } from '../docs/testing/markdown.ts';
 import type { Comparison } from '../lab/check/expected/expected-failures.ts';
 import { selectDisks } from '../lab/cluster/testdata/select-disks.ts';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
+import { isNightly } from '../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const ownApi = join(root, 'examples/own-api');
@@ -29,8 +30,8 @@ const attemptsMax = 3;
 function runUntilConclusive(...args: readonly string[]) {
   return retryTest(attemptsMax, () => {
     const exit = runLab(...args);
-    expect(exit).not.toMatchObject({ status: inconclusive });
-    return Promise.resolve(exit);
+    retryIf(exit.status === inconclusive, `inconclusive\n${exit.stdout}`);
+    return exit;
   });
 }
 
@@ -144,21 +145,22 @@ const shortRun = [
   '--no-shrink',
 ];
 
-testWith('go')('the sample service has only the expected failures of its library', async () => {
-  const service = join(store, 'service');
-  expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const suite = compared('rules', service);
-  // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
-  expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
-  expect(suite.expected.length).toBeGreaterThan(0);
-  expect(suite.passed).toBeGreaterThan(100);
-  const run = await retryTest(attemptsMax, () => {
-    const result = compared('test', service, ...shortRun);
-    expect(result.status).not.toBe(inconclusive);
-    return Promise.resolve(result);
+if (isNightly)
+  testWith('go')('the sample service has only the expected failures of its library', async () => {
+    const service = join(store, 'service');
+    expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
+    const suite = compared('rules', service);
+    // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
+    expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
+    expect(suite.expected.length).toBeGreaterThan(0);
+    expect(suite.passed).toBeGreaterThan(100);
+    const run = await retryTest(attemptsMax, () => {
+      const result = compared('test', service, ...shortRun);
+      retryIf(result.status === inconclusive, 'inconclusive');
+      return result;
+    });
+    expect(run).toMatchObject({ status: 0, unexpected: [] });
   });
-  expect(run).toMatchObject({ status: 0, unexpected: [] });
-});
 
 testWith('go')('the expected failures do not hide a bug in the service', () => {
   // The bug: every node serves reads from its own state, without the log.
@@ -185,31 +187,32 @@ testWith('go')('the expected failures do not hide a bug in the service', () => {
   });
 });
 
-testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
-  const service = join(store, 'service');
-  expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
-  const page = readFileSync(join(root, 'docs/reproducers.md'), 'utf8');
-  const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
-  const file = join(store, 'stuck.json');
-  writeFileSync(file, reproducer);
-  const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
-  expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
-    status: 1,
-    stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
+if (isNightly)
+  testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
+    const service = join(store, 'service');
+    expect(spawnSync('go', ['build', '-C', ownApi, '-o', service, '.']).status).toBe(0);
+    const page = readFileSync(join(root, 'docs/reproducers.md'), 'utf8');
+    const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
+    const file = join(store, 'stuck.json');
+    writeFileSync(file, reproducer);
+    const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
+    expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
+    });
   });
-});
 
 testWith('etcd')('etcd passes the conformance tests, and fails them without fsync', async () => {
   // Loop devices skip the crash-point test cases, which take minutes with etcd's slow start.
   using _disks = selectDisks('loop');
-  const withOutcome = runSuite('etcd', 'etcd');
-  expect(withOutcome('kept').length).toBeGreaterThan(100);
+  const withOutcome = runSuite('etcd', 'etcd', ...(isNightly ? [] : ['--only', '5.2']));
+  expect(withOutcome('kept').length).toBeGreaterThan(isNightly ? 100 : 10);
   expect(withOutcome('broken').map(({ name, seen }) => ({ name, seen }))).toEqual([]);
   // A stall of the lab during the restart makes the test case inconclusive.
   await retryTest(attemptsMax, () => {
     const withoutFsync = runSuite('etcd', 'etcd --unsafe-no-fsync', '--only', 'log-survives-restart');
+    retryIf(withoutFsync('broken').length === 0, 'the bug was missed');
     expect(withoutFsync('broken')).toMatchObject([{ name: 'log-survives-restart' }]);
-    return Promise.resolve();
   });
 });
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { releasedBugs } from './released/bugs.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -34,10 +34,10 @@ if (missing !== undefined)
         cwd: root,
         encoding: 'utf8',
       });
+      retryIf(status !== 0, `the bug was missed\n${stdout}`);
       expect({ status, stdout }).toMatchObject({
         status: 0,
         stdout: expect.stringContaining(`docs/found.md#${quickest}`),
       });
-      return Promise.resolve();
     }),
 );

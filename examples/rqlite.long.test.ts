@@ -4,8 +4,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
+import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
 import type { Results } from '../lab/results/report/results.ts';
-import { retryTest } from '../lab/support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { testWith } from '../lab/support/testing/test-with.ts';
 
 const test = testWith('rqlited');
@@ -19,6 +20,7 @@ const knownBugs = ['--expected-failures', 'expected-failures.yaml'];
 function runLab(...args: readonly string[]) {
   const options = { cwd: join(import.meta.dirname, 'rqlite'), encoding: 'utf8' } as const;
   const { status, stdout } = spawnSync('../../raft-lab', [...args, '--out', store], options);
+  retryIf(status === inconclusiveExitCode, `inconclusive\n${stdout}`);
   return { status, stdout };
 }
 
@@ -36,7 +38,6 @@ test('a cluster bootstraps, and the capture has no gap after a compressed snapsh
     expect(verdictOf('linearizable')).toBe('pass');
     expect(latest('nodes/messages.jsonl')).toContain('InstallSnapshot');
     expect(latest('nodes/messages.jsonl')).not.toContain('unheard');
-    return Promise.resolve();
   }));
 
 test.each(['one-vote', 'lagging-follower-brought-back', 'installed-state-survives-restart'])(
@@ -47,16 +48,14 @@ test.each(['one-vote', 'lagging-follower-brought-back', 'installed-state-survive
       expect(JSON.parse(readFileSync(join(store, 'rules.json'), 'utf8'))).toMatchObject({
         answers: [{ name, outcome: 'kept' }],
       });
-      return Promise.resolve();
     }),
 );
 
 test('a forwarded write is applied twice, as docs/found.md says', () =>
   retryTest(attemptsMax, () => {
     const node = ['--adapter', './short-timeout.ts', '--cmd', 'rqlited'];
-    expect(runLab('test', ...node, '--plan', 'late-responses.yaml', '--no-shrink')).toMatchObject({
-      status: 1,
-    });
+    const { status } = runLab('test', ...node, '--plan', 'late-responses.yaml', '--no-shrink');
+    retryIf(status === 0, 'the bug was missed');
+    expect(status).toBe(1);
     expect(verdictOf('linearizable')).toBe('fail');
-    return Promise.resolve();
   }));

@@ -2,12 +2,17 @@ name: ci
 on:
   push: { branches: [main] }
   pull_request:
+  # The nightly run adds the exhaustive repetitions. Start it by hand before a release.
+  schedule: [{ cron: '17 2 * * *' }]
+  workflow_dispatch:
 permissions: { contents: read }
-concurrency: { group: '${{ github.workflow }}-${{ github.ref }}', cancel-in-progress: true }
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   check-and-test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 120 || 45 }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -17,7 +22,7 @@ jobs:
       # Ubuntu 24.04 denies ordinary users the namespaces that adapters need.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
-      - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run
+      - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || '' }}
   # This job runs without root, as the runner's user.
   jepsen:
     runs-on: ubuntu-24.04

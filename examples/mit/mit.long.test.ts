@@ -7,9 +7,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { retryTest } from '../../lab/support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
 import { bugs } from './bugs.ts';
 import { skeletonYears, writeSolution } from './write-solution.ts';
+import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-mit-'));
@@ -50,8 +51,8 @@ function runUntil(code: number, ...args: readonly string[]): Promise<Exit> {
   return retryTest(attemptsMax, async () => {
     seed += 1;
     const exit = await raftLab('test', '--nodes', '3', '--seed', String(seed), ...args);
-    if (code === 0 ? exit.code === inconclusive : exit.code !== code)
-      throw new Error(`exit code ${exit.code}\n${exit.stdout}${exit.stderr}`);
+    const isUndecided = code === 0 ? exit.code === inconclusive : exit.code !== code;
+    retryIf(isUndecided, `exit code ${exit.code}\n${exit.stdout}${exit.stderr}`);
     return exit;
   });
 }
@@ -67,22 +68,26 @@ async function runSuite(folder: string, ...args: readonly string[]) {
   return { code, results: (JSON.parse(stdout) as { readonly answers: readonly CaseResult[] }).answers };
 }
 
-describe.each(skeletonYears)('the skeleton of %i', (year) => {
-  // The skeletons differ in how they persist state and deliver snapshots, so only the latest runs all test cases.
-  const [selection, passedMin] = year === skeletonYears.at(-1) ? [[], 95] : [['--only', '7'], 10];
-  testWithGo('passes a run and the conformance tests', async () => {
-    const folder = await writeSolution(join(directory, String(year)), { year });
-    expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
-    const { code, results } = await runSuite(folder, ...selection);
-    // Advisory test cases are reported as hints, and do not fail the suite.
-    const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
-    expect({ code, failed }).toEqual({
-      code: 0,
-      failed: [],
+describe.each(sample(skeletonYears, (year) => year === skeletonYears.at(-1)))(
+  'the skeleton of %i',
+  (year) => {
+    // The skeletons differ in how they persist state and deliver snapshots, so only the latest runs all test cases.
+    const [selection, passedMin] =
+      isNightly && year === skeletonYears.at(-1) ? [[], 95] : [['--only', '7'], 10];
+    testWithGo('passes a run and the conformance tests', async () => {
+      const folder = await writeSolution(join(directory, String(year)), { year });
+      expect(await runUntil(0, '--course', folder, '--time', '20')).toMatchObject({ code: 0 });
+      const { code, results } = await runSuite(folder, ...selection);
+      // Advisory test cases are reported as hints, and do not fail the suite.
+      const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
+      expect({ code, failed }).toEqual({
+        code: 0,
+        failed: [],
+      });
+      expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(passedMin);
     });
-    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(passedMin);
-  });
-});
+  },
+);
 
 describe('a correct solution', () => {
   testWithGo('with unusual fields and files passes without hints', async () => {
@@ -111,13 +116,14 @@ describe('a correct solution', () => {
     expect(results).toContainEqual(expect.objectContaining({ skipCause: 'unmapped' }));
   });
 
-  testWithGo('whose messages cannot be mapped earns its points in cluster runs', async () => {
-    const folder = await writeSolution(join(directory, 'unreadable'), { quirk: 'unreadable' });
-    expect((await raftLab('rules', '--course', folder)).stderr).toMatch(
-      /^\s*AppendEntriesArgs\.Epoch: TODO # term,/m,
-    );
-    expect(await raftLab('drill', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
-  });
+  if (isNightly)
+    testWithGo('whose messages cannot be mapped earns its points in cluster runs', async () => {
+      const folder = await writeSolution(join(directory, 'unreadable'), { quirk: 'unreadable' });
+      expect((await raftLab('rules', '--course', folder)).stderr).toMatch(
+        /^\s*AppendEntriesArgs\.Epoch: TODO # term,/m,
+      );
+      expect(await raftLab('drill', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
+    });
 });
 
 type BugName = keyof typeof bugs;
@@ -156,7 +162,7 @@ test('every bug has a test', () => {
   expect(Object.keys({ ...foundBySuite, ...foundByRun }).toSorted()).toEqual(Object.keys(bugs).toSorted());
 });
 
-describe.each(Object.entries(foundBySuite))('%s', (name, [testCase, rule]) => {
+describe.each(sample(Object.entries(foundBySuite), 2))('%s', (name, [testCase, rule]) => {
   testWithGo('is reported by the conformance tests', async () => {
     const folder = await writeSolution(join(directory, name), { bug: name as BugName });
     expect(await runSuite(folder, '--only', testCase)).toMatchObject({
@@ -166,13 +172,16 @@ describe.each(Object.entries(foundBySuite))('%s', (name, [testCase, rule]) => {
   });
 });
 
-describe.each(Object.entries(foundByRun))('%s', (name, [faults, code, evidence]) => {
-  testWithGo('is reported by a run', async () => {
-    const folder = await writeSolution(join(directory, name), { bug: name as BugName });
-    const { stdout, out } = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
-    expect(stdout + readFileSync(join(out, 'latest/results.json'), 'utf8')).toMatch(evidence);
-  });
-});
+describe.each(sample(Object.entries(foundByRun), ([name]) => name === 'applies-twice'))(
+  '%s',
+  (name, [faults, code, evidence]) => {
+    testWithGo('is reported by a run', async () => {
+      const folder = await writeSolution(join(directory, name), { bug: name as BugName });
+      const { stdout, out } = await runUntil(code, '--course', folder, '--nemesis', faults, '--time', '20');
+      expect(stdout + readFileSync(join(out, 'latest/results.json'), 'utf8')).toMatch(evidence);
+    });
+  },
+);
 
 testWithGo('applying entries twice is only a note in a year whose tester ignores it', async () => {
   const folder = await writeSolution(join(directory, 'twice-in-2021'), { year: 2021, bug: 'applies-twice' });

@@ -18,6 +18,7 @@ import { explainFailure } from '../../lab/sim/course-search/explain-failure.ts';
 import { sourcesOf } from '../../lab/sim/course-search/source-lines.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
+import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
@@ -79,12 +80,14 @@ async function search(bug: RareBugName): Promise<{ course: string; seed: number 
 const race = 'goroutine-uses-current-term';
 
 describeWithGo('a rare bug', () => {
-  test.each(Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[])(
-    '%s leads to its line',
-    async (bug) => {
-      expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
-    },
-  );
+  test.each(
+    sample(
+      Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[],
+      (bug) => bug === 'blocks-with-lock',
+    ),
+  )('%s leads to its line', async (bug) => {
+    expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
+  });
 
   test(`${race} leads to its stall, and its stored run can be checked and replayed with prints`, async () => {
     const { course, seed } = await search(race);
@@ -153,43 +156,44 @@ describeWithGo('a gap in applyCh after a restart', () => {
   });
 });
 
-describeWithGo('a term that is lost in a restart', () => {
-  const kill = { kind: 'kill', target: 'all' } as const;
-  // Each crash after the first comes when the restarted nodes begin an election.
-  const schedule = [2_000, 700, 800, 900, 700, 800, 900].map((afterMs, nth) => ({
-    id: `kill-${nth}`,
-    afterMs,
-    fault: kill,
-    forMs: 100,
-  }));
+if (isNightly)
+  describeWithGo('a term that is lost in a restart', () => {
+    const kill = { kind: 'kill', target: 'all' } as const;
+    // Each crash after the first comes when the restarted nodes begin an election.
+    const schedule = [2_000, 700, 800, 900, 700, 800, 900].map((afterMs, nth) => ({
+      id: `kill-${nth}`,
+      afterMs,
+      fault: kill,
+      forMs: 100,
+    }));
 
-  /** Returns the judgement of the first seed in which a node reports a lower term than before. */
-  async function judgeLoss(course: string): Promise<Judgement | undefined> {
-    const program = loadCourseProgram(await buildCourseWasm(course));
-    for (let seed = 1; seed <= seedsMax; seed += 1) {
-      const plan = { ...generateCoursePlan({ seed, durationMs: 8_000 }), schedule };
-      const { judgement } = await simulateCourse(program, { plan, stalls: 'none' });
-      const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
-        polls.map(({ status }) => status.term),
-      );
-      if (terms.some((own) => own.some((term, nth) => term < (own[nth - 1] ?? 0)))) return judgement;
+    /** Returns the judgement of the first seed in which a node reports a lower term than before. */
+    async function judgeLoss(course: string): Promise<Judgement | undefined> {
+      const program = loadCourseProgram(await buildCourseWasm(course));
+      for (let seed = 1; seed <= seedsMax; seed += 1) {
+        const plan = { ...generateCoursePlan({ seed, durationMs: 8_000 }), schedule };
+        const { judgement } = await simulateCourse(program, { plan, stalls: 'none' });
+        const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
+          polls.map(({ status }) => status.term),
+        );
+        if (terms.some((own) => own.some((term, nth) => term < (own[nth - 1] ?? 0)))) return judgement;
+      }
+      return undefined;
     }
-    return undefined;
-  }
 
-  test('passes if no message was sent in it', async () => {
-    const course = await writeSolution(join(directory, 'lazy'), { quirk: 'persists-before-sending' });
-    expect((await judgeLoss(course))?.verdict).toBe('pass');
-  });
+    test('passes if no message was sent in it', async () => {
+      const course = await writeSolution(join(directory, 'lazy'), { quirk: 'persists-before-sending' });
+      expect((await judgeLoss(course))?.verdict).toBe('pass');
+    });
 
-  test('fails if the node has responded in it, even if the lab cannot read the messages', async () => {
-    const course = await writeSolution(join(directory, 'forgets-term'), { quirk: 'unreadable' });
-    const file = join(course, 'raft.go');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('Encode(rf.currentTerm)', 'Encode(0)'));
-    const status = (await judgeLoss(course))?.properties.find(({ name }) => name === 'status-promises');
-    expect(status?.evidence.map(({ rule }) => rule)).toContain('term-remembered');
+    test('fails if the node has responded in it, even if the lab cannot read the messages', async () => {
+      const course = await writeSolution(join(directory, 'forgets-term'), { quirk: 'unreadable' });
+      const file = join(course, 'raft.go');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('Encode(rf.currentTerm)', 'Encode(0)'));
+      const status = (await judgeLoss(course))?.properties.find(({ name }) => name === 'status-promises');
+      expect(status?.evidence.map(({ rule }) => rule)).toContain('term-remembered');
+    });
   });
-});
 
 describeWithGo('the correct solution', () => {
   test('passes, and the blocks of Kill are unreached', async () => {

@@ -10,6 +10,7 @@ import { runConformanceTests, runWorkload, startCluster } from '../../lab/jest/i
 import { generateCoursePlan } from '../../lab/sim/course/course-plan.ts';
 import { loadCourseProgram } from '../../lab/sim/course/course-program.ts';
 import { simulateCourse } from '../../lab/sim/course/simulate-course.ts';
+import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
 
 const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
 const hasGo = goMinor !== undefined;
@@ -57,14 +58,14 @@ function runSuite(folder: string, ...args: readonly string[]) {
 testWithGo(
   'the solution passes the conformance tests',
   () => {
-    const { status, results } = runSuite(course);
+    const { status, results } = runSuite(course, ...(isNightly ? [] : ['--only', '5.2']));
     // Advisory test cases are reported as hints, and do not fail the suite.
     const failed = results.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
     expect({ status, failed }).toEqual({
       status: 0,
       failed: [],
     });
-    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(95);
+    expect(results.filter(({ outcome }) => outcome === 'kept').length).toBeGreaterThan(isNightly ? 95 : 10);
   },
   timeoutMs,
 );
@@ -138,7 +139,7 @@ const quirks = [
   ],
 ] as const;
 
-describe.each(quirks)('%s', (name, from, to, only) => {
+describe.each(sample(quirks, 1))('%s', (name, from, to, only) => {
   testWithGo(
     'and the conformance tests pass',
     async () => {

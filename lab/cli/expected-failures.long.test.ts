@@ -7,9 +7,10 @@ import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { writeClass } from '../grade/testdata/write-class.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
 import { folder, latest, main, raftLab, testSingleNode } from './testdata/command-line.ts';
+import { inconclusiveExitCode } from './exit-codes.ts';
 
 const file = 'expected-failures.yaml';
 const accept = ['--expected-failures', file];
@@ -45,7 +46,9 @@ test('a run continues after an expected violation, and check reaches the same re
   // A run of one second can be inconclusive on a busy machine.
   retryTest(attemptsMax, async () => {
     const cwd = await folder();
-    expect(await testSingleNode(cwd, 'reads-are-stale', ...update)).toMatchObject({ exitCode: 0 });
+    const { exitCode, stdout } = await testSingleNode(cwd, 'reads-are-stale', ...update);
+    retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
+    expect(exitCode).toBe(0);
     expect(await entriesIn(cwd)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
     expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
       verdict: 'fail',

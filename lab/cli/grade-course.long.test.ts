@@ -9,6 +9,7 @@ import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../grade/merge/gather.ts';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { directory, raftLab } from './testdata/command-line.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo)
@@ -103,11 +104,15 @@ schedule:
     );
   });
 
-  test('--clock real simulates nothing, and deducts the same points', async () => {
-    const { clock, scores, outcomes } = await grade('alone', 'real', '--clock', 'real');
-    expect({ clock, scores }).toEqual({ clock: 'real', scores: { wrong: 4 } });
-    expect([...outcomes.values()].map(({ simulatedWith }) => simulatedWith)).toEqual([undefined, undefined]);
-  });
+  if (isNightly)
+    test('--clock real simulates nothing, and deducts the same points', async () => {
+      const { clock, scores, outcomes } = await grade('alone', 'real', '--clock', 'real');
+      expect({ clock, scores }).toEqual({ clock: 'real', scores: { wrong: 4 } });
+      expect([...outcomes.values()].map(({ simulatedWith }) => simulatedWith)).toEqual([
+        undefined,
+        undefined,
+      ]);
+    });
 });
 
 /** Writes a solution that forgets its vote, and panics when it restarts from a snapshot. */

@@ -1,7 +1,7 @@
 /**
  * Installs Raft Lab into an empty folder with the command in docs/jest.md, once from the tarball of `make pack`
- * and once from a git URL. Both are tested with Node.js 20, and the tarball also with the project's pinned
- * version. Needs access to an npm registry.
+ * and once from a git URL. Both are tested with Node.js 20, and in the nightly run the tarball also with the
+ * project's pinned version. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import {
@@ -17,24 +17,23 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../docs/testing/markdown.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
+import { inconclusiveExitCode } from './exit-codes.ts';
 import { nodes } from './testdata/nodes.ts';
+import { sharedPacks } from './testdata/packs.ts';
 import { failedPropertiesIn, run, runConclusively, runUntilFailure, succeed } from './testdata/user-shell.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
 // Installing takes a minute, and several on a busy machine.
 jest.setTimeout(1_800_000);
 
-/**
- * The exit codes that an overloaded machine can cause. A run is retried for these, but never for a violation.
- */
-const inconclusiveExitCodes = [3, 4];
 const attemptsMax = 3;
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** A copy of the working tree in a new repository, with only the packages that `make pack` installs. */
+/** A copy of the working tree in a new repository. In the nightly run, it builds its own tarballs. */
 const checkout = join(directory, 'repository');
 const oldestNode = nodes.at(-1)?.node ?? process.execPath;
 
@@ -44,16 +43,21 @@ beforeAll(() => {
     if (file !== '') cpSync(join(root, file), join(checkout, file), { recursive: true, force: true });
   const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
   const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
-  const commands =
-    'git init -q . && git add -A && git commit -qm all && make --silent checker-branch package-branch';
-  succeed(commands, { cwd: checkout, node: oldestNode, env });
+  if (!isNightly) cpSync(sharedPacks(), join(checkout, '.cache/packs'), { recursive: true });
+  const make = `make --silent ${isNightly ? '' : '--assume-old=pack'} checker-branch package-branch`;
+  succeed(`git init -q . && git add -A && git commit -qm all && ${make}`, {
+    cwd: checkout,
+    node: oldestNode,
+    env,
+  });
 });
 
-test('a checkout runs the lab without the tools for tests, checks and the site', () => {
-  succeed('./raft-lab rules --only one-vote', { cwd: checkout, node: oldestNode });
-  const tools = ['jest', '@jest', 'eslint', 'vitepress'];
-  expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
-});
+if (isNightly)
+  test('a checkout runs the lab without the tools for tests, checks and the site', () => {
+    succeed('./raft-lab rules --only one-vote', { cwd: checkout, node: oldestNode });
+    const tools = ['jest', '@jest', 'eslint', 'vitepress'];
+    expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
+  });
 
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
@@ -88,16 +92,23 @@ const isCopiedLibrary = (file: string): boolean => /^node_modules\/(?!@raft-lab|
 
 const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-0.1.0.tgz`);
 const sources = [
-  { source: 'the tarball', lab: tarball('raft-lab'), checker: tarball('porcupine-ts'), nodes },
+  {
+    source: 'the tarball',
+    lab: tarball('raft-lab'),
+    checker: tarball('porcupine-ts'),
+    nodes: sample(nodes, ({ node }) => node === oldestNode),
+    isComplete: true,
+  },
   {
     source: 'the git URL',
     lab: `git+file://${checkout}`,
     checker: `git+file://${checkout}#porcupine-ts`,
     nodes: nodes.slice(-1),
+    isComplete: isNightly,
   },
 ];
 
-describe.each(sources)('installed from $source', ({ source, lab, checker, nodes: versions }) => {
+describe.each(sources)('installed from $source', ({ source, lab, checker, nodes: versions, isComplete }) => {
   const project = join(directory, source.replaceAll(' ', '-'));
   const built = join(project, 'node_modules/raft-lab/dist');
   /** A project inside `project` that installs the checker on its own. */
@@ -117,6 +128,14 @@ describe.each(sources)('installed from $source', ({ source, lab, checker, nodes:
     expect(existsSync(`${python}.called`)).toBe(false);
     expect(installOutput).not.toContain('EBADENGINE');
   });
+
+  test('the installed lab runs a test case', () => {
+    expect(succeed('npx raft-lab rules --only one-vote', { cwd: project, node: oldestNode })).toMatch(
+      /^PASS /m,
+    );
+  });
+
+  if (!isComplete) return;
 
   test('the exports have type declarations', () => {
     writeFileSync(
@@ -148,7 +167,7 @@ describe.each(sources)('installed from $source', ({ source, lab, checker, nodes:
     });
   });
 
-  test.each(['commonjs', 'node16'])('TypeScript 5 finds the types with --module %s', (module) => {
+  test.each(sample(['commonjs', 'node16'], 1))('TypeScript 5 finds the types with --module %s', (module) => {
     writeFileSync(
       join(project, 'types.ts'),
       `import { expect } from '@jest/globals';
@@ -190,9 +209,9 @@ describe.each(sources)('installed from $source', ({ source, lab, checker, nodes:
 
     test('raft-lab test passes', async () => {
       const { status, output } = await retryTest(attemptsMax, () => {
-        const result = run('npx raft-lab test --time 15', user);
-        expect(inconclusiveExitCodes).not.toContain(result.status);
-        return Promise.resolve(result);
+        const result = run('npx raft-lab test --nodes 3 --time 8', user);
+        retryIf(result.status === inconclusiveExitCode, `inconclusive\n${result.output}`);
+        return result;
       });
       expect(output).toMatch(/^PASS /m);
       expect(status).toBe(0);

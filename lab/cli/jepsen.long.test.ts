@@ -14,6 +14,7 @@ import {
   troubles,
   type Results,
 } from './testdata/jepsen-run.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
@@ -24,12 +25,13 @@ jest.setTimeout(600_000);
 const test = inTurn.concurrent;
 
 describe('in processes', () => {
-  test.each(['deposed-leader.yaml', 'lost-acknowledgement.yaml'])(
-    'the reference node passes %s',
-    async (plan) => {
-      expect(troubles(await decided(plan, '--cluster', 'process'))).toEqual([]);
-    },
-  );
+  if (isNightly)
+    test.each(['deposed-leader.yaml', 'lost-acknowledgement.yaml'])(
+      'the reference node passes %s',
+      async (plan) => {
+        expect(troubles(await decided(plan, '--cluster', 'process'))).toEqual([]);
+      },
+    );
 
   test('the reference node passes with its native peer protocol, which the lab cannot parse', async () => {
     const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 import type { Results } from '../results/report/results.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
 
 const describeContainers = await describeWithEngine();
@@ -32,7 +32,7 @@ async function makeJepsen(variables: string, gid?: number): Promise<Results> {
   const { exitCode, stdout, stderr } = await retryTest(attemptsMax, async () => {
     seed += 1;
     const output = await user.run(`make jepsen NODES=3 SEED=${seed} ${variables}`, gid);
-    if (/^UNDECIDED/m.test(output.stdout)) throw new Error(`seed ${seed} was inconclusive\n${output.stdout}`);
+    retryIf(/^UNDECIDED/m.test(output.stdout), `seed ${seed} was inconclusive\n${output.stdout}`);
     return output;
   });
   if (exitCode !== 0) throw new Error(`${stdout}${stderr}`);

@@ -10,9 +10,10 @@ import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { referenceCommand } from '../cluster/reference-node.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { OrdinaryUser } from './testdata/ordinary-user.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 let user: OrdinaryUser;
 beforeAll(() => {
@@ -87,21 +88,24 @@ test('verify gives a starter in a read-only folder its first task, and writes no
   // On an overloaded machine, the wait for a leader can be inconclusive.
   const result = await retryTest(2, async () => {
     const { exitCode, stdout } = await user.run(verify);
-    expect(exitCode).not.toBe(inconclusiveExitCode);
+    retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
     return { exitCode, ...(JSON.parse(stdout) as object) };
   }).finally(() => user.run('chmod u+w mine'));
   expect(result).toMatchObject({ exitCode: 1, stages: [{ name: 'api', failed: 'one-leader' }] });
   expect(readdirSync(join(user.checkout, 'mine'))).toEqual(before);
 });
 
-test('rules skips no test case of the reference node', async () => {
-  // On an overloaded machine, a test case can be skipped because its situation never arose.
-  await retryTest(2, async () => {
-    const { answers } = await rules('');
-    expect(answers).toHaveLength(allCases.length);
-    expect(answers.filter(({ outcome }) => outcome === 'not-asked')).toEqual([]);
+if (isNightly)
+  test('rules skips no test case of the reference node', async () => {
+    // On an overloaded machine, a test case can be skipped because its situation never arose.
+    await retryTest(2, async () => {
+      const { answers } = await rules('');
+      expect(answers).toHaveLength(allCases.length);
+      expect(answers.filter(({ outcome }) => outcome === 'broken')).toEqual([]);
+      const skipped = answers.filter(({ outcome }) => outcome === 'not-asked');
+      retryIf(skipped.length > 0, `skipped: ${JSON.stringify(skipped)}`);
+    });
   });
-});
 
 test('test fails a node that never flushes', async () => {
   const { exitCode, stdout } = await user.run(

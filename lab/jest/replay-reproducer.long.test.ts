@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer } from './index.ts';
 
 test('a correct node passes, and a faulty node fails with the steps', async () => {
@@ -21,7 +21,7 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   const replay = (options = {}) =>
     retryTest(3, async () => {
       const result = await replayReproducer(file, options);
-      expect(result.outcome).not.toBe('inconclusive');
+      retryIf(result.outcome === 'inconclusive', 'inconclusive');
       return result;
     });
   expect(await replay()).toPassReproducer();

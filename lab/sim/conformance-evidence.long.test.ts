@@ -18,6 +18,7 @@ import { selectCases, casesWithoutCrashPoints } from '../conformance/cases/all-c
 import type { EndpointRequest } from '../cluster/adapters/endpoint.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { withoutRoot } from './testdata/without-root.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 interface Setup {
   readonly mutant?: Mutant;
@@ -89,10 +90,12 @@ function refusal(message: Message): Message | null {
 describe('no test case passes for a node that', () => {
   const allButStatus = ({ path }: EndpointRequest): boolean => path !== '/status';
 
-  test.each<[string, Defect]>([
+  const defects: [string, Defect][] = [
     ['serves /status, and sends nothing to its peers', { sends: () => null, rejects: allButStatus }],
     ['refuses everything', { sends: refusal, rejects: allButStatus }],
-  ])('%s', async (_, defect) => {
+  ];
+
+  test.each(sample(defects, 1))('%s', async (_, defect) => {
     const results = await runWithDefect(casesWithoutCrashPoints, defect);
     expect(results).toHaveLength(casesWithoutCrashPoints.length);
     expect(namesOf(results, 'passed')).toEqual([]);

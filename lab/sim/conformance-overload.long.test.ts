@@ -11,6 +11,7 @@ import { TestRunner } from '../conformance/runner/test-runner.ts';
 import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 /**
@@ -27,49 +28,52 @@ const busy = {
   disk: { ...realConditions.disk, slow: 0.05, slowMsMax: 300 },
 };
 
-test.each(seeds)('a correct node on an overloaded machine fails no test case (seed %i)', async (seed) => {
-  const random = seededRandom(seed);
-  /** The lab's timers fire late: usually by a little, sometimes by more than an election timeout. */
-  const lateMs = (): number => (random.chance(1 / 8) ? random.int(20, 800) : random.int(0, 10));
-  await using runner = new TestRunner({
-    open: ({ nodes, voters, snapshotEntries, ...settings }) => {
-      const conditions = { ...busy, snapshotEntries };
-      const cluster = new SimCluster({
-        ...{
-          seed,
-          nodes,
-          voters: nodes.slice(0, voters),
-          snapshotEntries,
-          conditions,
-          checksInvariants: false,
-        },
-        ...settings,
-      });
-      const { clock } = cluster;
-      const sleep = clock.sleep.bind(clock);
-      clock.sleep = (ms, signal) => sleep(ms + lateMs(), signal);
-      const listen = cluster.playPeers.bind(cluster);
-      cluster.playPeers = (node, events) => {
-        /**
-         * For each peer, the delivery of the latest RPC. The next RPC waits for it, so delays never reorder
-         * RPCs.
-         */
-        const latest = new Map<string, Promise<unknown>>();
-        const onCall: PeerEvents['onCall'] = (to, call, respond) => {
-          const arrival = Promise.all([latest.get(to), sleep(lateMs())]);
-          latest.set(
-            to,
-            arrival.then(() => events.onCall(to, call, respond)),
-          );
+test.each(sample(seeds, 5))(
+  'a correct node on an overloaded machine fails no test case (seed %i)',
+  async (seed) => {
+    const random = seededRandom(seed);
+    /** The lab's timers fire late: usually by a little, sometimes by more than an election timeout. */
+    const lateMs = (): number => (random.chance(1 / 8) ? random.int(20, 800) : random.int(0, 10));
+    await using runner = new TestRunner({
+      open: ({ nodes, voters, snapshotEntries, ...settings }) => {
+        const conditions = { ...busy, snapshotEntries };
+        const cluster = new SimCluster({
+          ...{
+            seed,
+            nodes,
+            voters: nodes.slice(0, voters),
+            snapshotEntries,
+            conditions,
+            checksInvariants: false,
+          },
+          ...settings,
+        });
+        const { clock } = cluster;
+        const sleep = clock.sleep.bind(clock);
+        clock.sleep = (ms, signal) => sleep(ms + lateMs(), signal);
+        const listen = cluster.playPeers.bind(cluster);
+        cluster.playPeers = (node, events) => {
+          /**
+           * For each peer, the delivery of the latest RPC. The next RPC waits for it, so delays never reorder
+           * RPCs.
+           */
+          const latest = new Map<string, Promise<unknown>>();
+          const onCall: PeerEvents['onCall'] = (to, call, respond) => {
+            const arrival = Promise.all([latest.get(to), sleep(lateMs())]);
+            latest.set(
+              to,
+              arrival.then(() => events.onCall(to, call, respond)),
+            );
+          };
+          return listen(node, { ...events, onCall });
         };
-        return listen(node, { ...events, onCall });
-      };
-      return Promise.resolve(cluster);
-    },
-  });
-  const results = [];
-  for await (const result of runSuite(runner, casesWithoutCrashPoints)) results.push(result);
-  const failed = results.filter(({ outcome }) => outcome === 'failed');
-  expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
-  expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
-});
+        return Promise.resolve(cluster);
+      },
+    });
+    const results = [];
+    for await (const result of runSuite(runner, casesWithoutCrashPoints)) results.push(result);
+    const failed = results.filter(({ outcome }) => outcome === 'failed');
+    expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
+    expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
+  },
+);

@@ -5,6 +5,7 @@ import { withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { randomVariants, variants } from '../support/variants.ts';
 import { withVariants } from './changed-node.ts';
 import { simulate } from './sim-run.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 const limitMs = 300_000;
@@ -42,7 +43,12 @@ function withoutBytes(_: string, value: unknown): unknown {
   return value instanceof Uint8Array ? value.length : value;
 }
 
-test.each(variants.map(({ name }) => name).filter((name) => !testedDirectly.includes(name)))(
+test.each(
+  sample(
+    variants.map(({ name }) => name).filter((name) => !testedDirectly.includes(name)),
+    3,
+  ),
+)(
   '%s is correct, and changes the messages between the nodes',
   async (name) => {
     const needed = withNeeded([name]).filter((other) => other !== name);
@@ -58,7 +64,7 @@ const seeds = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, at) => first + at);
 const combined = { nodes: 5, durationMs: 12_000, rate: 30 };
 
-test.each(seeds(1, 20))(
+test.each(sample(seeds(1, 20), 5))(
   'combination %i keeps every invariant on a faulty network and faulty disks',
   async (seed) => {
     const { finding } = await simulate({ seed, ...combined }, withVariants(randomVariants(seed)));
@@ -67,7 +73,7 @@ test.each(seeds(1, 20))(
   limitMs,
 );
 
-test.each(seeds(21, 12))(
+test.each(sample(seeds(21, 12), 4))(
   'combination %i passes the checks of a black-box run, with captured messages and traces',
   async (seed) => {
     const options = { seed, ...combined, blackBox: true, captured: true, traced: true };

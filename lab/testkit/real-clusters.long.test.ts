@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
-import { retryTest } from '../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import {
   assertLinearizable,
   assertPassed,
@@ -14,6 +14,7 @@ import {
   startCluster,
   type NodeSettings,
 } from './index.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 const describeContainers = await describeWithEngine();
 const describeEtcd = spawnSync('etcd', ['--version']).status === 0 ? describe : describe.skip;
@@ -26,15 +27,15 @@ beforeAll(async () => {
 });
 afterAll(() => rm(out, { recursive: true, force: true }));
 
-test.each(Object.values(scenarios))(
+test.each(sample(Object.values(scenarios), 1))(
   '$name passes with the reference node, and fails with $catches',
   async (scenario) => {
     const settings = { cluster: 'process', out } as const;
     const result = await retryTest(attemptsMax, async () => {
       const mutant = await runScenario(scenario, { ...settings, mutant: scenario.catches ?? '' });
-      expect(mutant.outcome).toBe('failed');
+      retryIf(mutant.outcome !== 'failed', `the mutant's run was ${mutant.outcome}`);
       const reference = await runScenario(scenario, settings);
-      expect(reference.outcome).not.toBe('inconclusive');
+      retryIf(reference.outcome === 'inconclusive', 'inconclusive');
       return reference;
     });
     assertPassed(result);

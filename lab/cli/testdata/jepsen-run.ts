@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
-import { retryTest } from '../../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const plans = join(root, 'examples/plans');
@@ -66,7 +66,7 @@ const attemptsMax = 3;
 export function decided(plan: string, ...args: string[]): Promise<Results> {
 return retryTest(attemptsMax, async () => {
 const results = await jepsen(plan, ...args);
-if (results.verdict === 'undecided') throw new Error(`inconclusive: ${troubles(results).join('; ')}`);
+retryIf(results.verdict === 'undecided', `inconclusive: ${troubles(results).join('; ')}`);
 return results;
 });
 }
@@ -79,8 +79,9 @@ return results;
 export function caught(mutant: string, plan: string, isExpected: (results: Results) => boolean, cluster: 'process' | 'docker' = 'process'): Promise<Results> {
 return retryTest(attemptsMax, async () => {
 const results = await jepsen(plan, '--cluster', cluster, '--mutant', mutant);
-if (propertyOf(results, 'linearizable')?.verdict === 'fail' && isExpected(results)) return results;
-throw new Error(`${mutant} did not show the expected violation: ${troubles(results).join('; ')}`);
+const isCaught = propertyOf(results, 'linearizable')?.verdict === 'fail' && isExpected(results);
+retryIf(!isCaught, `${mutant} did not show the expected violation: ${troubles(results).join('; ')}`);
+return results;
 });
 }
 

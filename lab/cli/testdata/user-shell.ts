@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { PropertyResult } from '../../check/property.ts';
-import { retryTest } from '../../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 
 const attemptsMax = 3;
 
@@ -48,12 +48,16 @@ export function succeed(command: string, shell: Shell): string {
   return output;
 }
 
-/** Repeats a user's tests if an overloaded machine made their run inconclusive. A violation is never retried. */
+/**
+ * Repeats a user's test if an overloaded machine made its run inconclusive. Pass only one test, so that a violation
+ * in another is never retried.
+ */
 export function runConclusively(runTests: () => Result): Promise<Result> {
   return retryTest(attemptsMax, () => {
     const result = runTests();
     const [reason] = /inconclusive: .*/.exec(result.output) ?? [];
-    return reason === undefined ? Promise.resolve(result) : Promise.reject(new Error(`${reason}\n${result.output}`));
+    retryIf(reason !== undefined, `${reason}\n${result.output}`);
+    return result;
   });
 }
 
@@ -64,7 +68,7 @@ export function runConclusively(runTests: () => Result): Promise<Result> {
 export function runUntilFailure(runTests: () => Result): Promise<Result> {
   return retryTest(attemptsMax, async () => {
     const result = await runConclusively(runTests);
-    if (result.status === 0) throw new Error(`The tests passed.\n${result.output}`);
+    retryIf(result.status === 0, `The tests passed.\n${result.output}`);
     return result;
   });
 }

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
-import { retryTest } from '../../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { hasLoopDevices } from '../testdata/loop-devices.ts';
 import { recordedDisk, runRecorded } from '../testdata/recorded.ts';
 import { CrashModel, type CrashState } from './crash-states.ts';
@@ -81,6 +81,11 @@ if (!hasLoopDevices())
     .list()
     .map(({ path }) => [path, compress(worst.directory.read(path))] as const);
   await retryTest(attemptsMax, async () => {
-    expect(await leftByExt4(sequence)).toEqual(Object.fromEntries(files ?? []));
+    const [left, expected] = [await leftByExt4(sequence), Object.fromEntries(files ?? [])];
+    retryIf(
+      JSON.stringify(Object.entries(left).toSorted()) !== JSON.stringify(Object.entries(expected).toSorted()),
+      `ext4 left ${JSON.stringify(left)}`,
+    );
+    expect(left).toEqual(expected);
   });
 });

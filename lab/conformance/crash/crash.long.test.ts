@@ -2,8 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { inconclusiveExitCode } from '../../cli/exit-codes.ts';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
-import { retryTest } from '../../support/testing/retry-test.ts';
+import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 interface StoredResult {
   readonly outcome: string;
@@ -22,19 +24,25 @@ const attemptsMax = 3;
 async function rules(command: string, testCase: string, ...more: readonly string[]) {
   const cwd = await folder();
   const { exitCode, stdout } = await raftLab(['rules', '--cmd', command, '--only', testCase, ...more], cwd);
+  retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
   const json = await readFile(join(cwd, 'store/rules/rules.json'), 'utf8');
   const [result] = (JSON.parse(json) as { readonly answers: readonly StoredResult[] }).answers;
   return { cwd, exitCode, stdout, result };
 }
 
-test.each([
-  ['ReopensLogAsItIs', 'kill-before-flush', /^LOST: .*`log`/],
-  ['ReopensLogAsItIs', 'crash-in-append', /^TORN: .*`log`/],
-  ['IgnoresErrors', 'one-write-fails', /^FAULT: .*ENOSPC/],
-  ['IgnoresErrors', 'one-write-is-short', /^FAULT: .*`log`/],
-  ['RepeatsFailedWrite', 'one-write-fails-part-way', /^FAULT: .*ENOSPC/],
-  ['IgnoresErrors', 'one-flush-fails', /^FAULT: .*EIO/],
-])('%s fails %s', (bug, testCase, call) =>
+test.each(
+  sample<[string, string, RegExp]>(
+    [
+      ['ReopensLogAsItIs', 'kill-before-flush', /^LOST: .*`log`/],
+      ['ReopensLogAsItIs', 'crash-in-append', /^TORN: .*`log`/],
+      ['IgnoresErrors', 'one-write-fails', /^FAULT: .*ENOSPC/],
+      ['IgnoresErrors', 'one-write-is-short', /^FAULT: .*`log`/],
+      ['RepeatsFailedWrite', 'one-write-fails-part-way', /^FAULT: .*ENOSPC/],
+      ['IgnoresErrors', 'one-flush-fails', /^FAULT: .*EIO/],
+    ],
+    ([, testCase]) => ['kill-before-flush', 'one-write-fails'].includes(testCase),
+  ),
+)('%s fails %s', (bug, testCase, call) =>
   retryTest(attemptsMax, async () => {
     expect(await rules(withBug(bug), testCase)).toMatchObject({
       exitCode: 1,
@@ -58,11 +66,12 @@ test('a failure is shown with its calls, and its reproducer fails until the bug 
     // The screen wraps long calls, and may leave out those in the middle.
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(result?.crash?.calls.at(-1));
     expect(await readFile(join(cwd, 'store/rules/rules.html'), 'utf8')).toContain('<code>snapshot</code>');
-    expect(await raftLab(['replay', file], cwd)).toMatchObject({
-      exitCode: 1,
-      stdout: expect.stringContaining('`snapshot`'),
-    });
-    expect(await raftLab(['replay', file, '--cmd', correct], cwd)).toMatchObject({ exitCode: 0 });
+    const faulty = await raftLab(['replay', file], cwd);
+    retryIf(faulty.exitCode === inconclusiveExitCode, `inconclusive\n${faulty.stdout}`);
+    expect(faulty).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('`snapshot`') });
+    const fixed = await raftLab(['replay', file, '--cmd', correct], cwd);
+    retryIf(fixed.exitCode === inconclusiveExitCode, `inconclusive\n${fixed.stdout}`);
+    expect(fixed).toMatchObject({ exitCode: 0 });
   }));
 
 test('a state that ext4 does not leave gives only a hint', () =>

@@ -8,6 +8,7 @@ import { nodesAtATime } from '../runner/test-node.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
 import { suiteFailure } from '../report/suite-failure.ts';
 import { fuzz, type FuzzResult } from './fuzz.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 const limitMs = 600_000;
 
@@ -23,7 +24,7 @@ async function search(ms: number, mutant?: string): Promise<FuzzResult> {
 test(
   'the reference node passes',
   async () => {
-    const { summary, reproducer } = await search(60_000);
+    const { summary, reproducer } = await search(isNightly ? 60_000 : 15_000);
     expect(summary.failure).toBeUndefined();
     expect(summary.passed).toBeGreaterThan(0);
     expect(reproducer).toBeUndefined();
@@ -31,14 +32,15 @@ test(
   limitMs,
 );
 
-test(
-  'a node that votes for any log is caught',
-  async () => {
-    const { reproducer } = await search(limitMs / 2, 'votes-for-any-log');
-    expect(reproducer).toMatchObject({ mistake: 'votes-for-newer-logs' });
-  },
-  limitMs,
-);
+if (isNightly)
+  test(
+    'a node that votes for any log is caught',
+    async () => {
+      const { reproducer } = await search(limitMs / 2, 'votes-for-any-log');
+      expect(reproducer).toMatchObject({ mistake: 'votes-for-newer-logs' });
+    },
+    limitMs,
+  );
 
 test(
   'a leader that serves stale reads is caught',

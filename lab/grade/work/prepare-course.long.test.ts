@@ -12,6 +12,7 @@ import { submissionLimits } from '../submission/submission.ts';
 import { inconclusiveOutcome } from './job.ts';
 import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
 if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
@@ -86,10 +87,12 @@ testWithGo(
   600_000,
 );
 
-testWithGo.each([
-  ['without a build cache still builds', { GOCACHE: 'off' }, { verdict: 'pass' }],
+const installations: [string, NodeJS.ProcessEnv, Record<string, string>][] = [
   ['that is broken costs no points', { GOROOT: '/nonexistent' }, { verdict: 'undecided', cause: 'lab' }],
-])(
+  ['without a build cache still builds', { GOCACHE: 'off' }, { verdict: 'pass' }],
+];
+
+testWithGo.each(sample(installations, 1))(
   'a Go installation %s',
   async (_, variables, expected) => {
     const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...variables });

@@ -14,6 +14,7 @@ import { barriersOn, describeInBrowser, launchBrowser } from './testdata/browser
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
 import { smallTraces } from './testdata/small-traces.ts';
 import { replaceFile } from '../../support/replace-file.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 const run = smallRun({ stale: true });
 const failing = judge(run);
@@ -119,14 +120,17 @@ describeInBrowser('the layout of report.html', () => {
     expect(await width()).toBe(390);
   });
 
-  test.each(Object.keys(pages))('%s: passes the accessibility check in both themes', async (name) => {
-    const page = await opened(name, 1_280, 800);
-    await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      expect(await barriersOn(page)).toEqual([]);
-    }
-  });
+  test.each(sample(Object.keys(pages), 3))(
+    '%s: passes the accessibility check in both themes',
+    async (name) => {
+      const page = await opened(name, 1_280, 800);
+      await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
+      for (const colorScheme of ['light', 'dark'] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect(await barriersOn(page)).toEqual([]);
+      }
+    },
+  );
 
   test('labels in the story stay inside their diagrams', async () => {
     const page = await opened('failing', 1_280, 800);

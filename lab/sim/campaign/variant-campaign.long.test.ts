@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { raftLab } from '../../cli/testdata/command-line.ts';
 import type { VariantTally } from './variant-tally.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 async function campaign(seeds: number, ...flags: readonly string[]): Promise<VariantTally> {
   const options = ['--seeds', `${seeds}`, '--sample', '60', '--workers', '1', '--json'];
@@ -14,7 +15,9 @@ async function campaign(seeds: number, ...flags: readonly string[]): Promise<Var
 
 test('the conformance tests accuse no random combination of variants, and the campaign can be resumed', async () => {
   await campaign(3);
-  const { seeds, byCase } = await campaign(45, '--resume');
-  expect(seeds).toEqual(Array.from({ length: 45 }, (_, at) => at + 1));
-  expect(Object.keys(byCase).filter((name) => byCase[name]?.passed === 0)).toEqual([]);
+  const length = isNightly ? 45 : 6;
+  const { seeds, byCase } = await campaign(length, '--resume');
+  expect(seeds).toEqual(Array.from({ length }, (_, at) => at + 1));
+  // Only many combinations give every test case a node that it applies to.
+  if (isNightly) expect(Object.keys(byCase).filter((name) => byCase[name]?.passed === 0)).toEqual([]);
 }, 900_000);

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { retryTest } from './retry-test.ts';
+import { retryIf, retryTest } from './retry-test.ts';
 
 afterEach(() => {
   jest.restoreAllMocks();
@@ -12,8 +12,14 @@ test.each([
 ])('$failures failures in three attempts report $retries retries', async ({ failures, retries, outcome }) => {
   const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
   let attempts = 0;
-  const attempt = () => (attempts++ < failures ? Promise.reject(new Error('race')) : Promise.resolve());
+  const attempt = () => retryIf(attempts++ < failures, 'race');
   const [result] = await Promise.allSettled([retryTest(3, attempt)]);
   expect(result.status).toBe(outcome);
   expect(write.mock.calls.filter(([line]) => String(line).startsWith('RETRIED: '))).toHaveLength(retries);
+});
+
+test('a failed assertion is never retried', async () => {
+  const attempt = jest.fn(() => expect('fail').toBe('pass'));
+  await expect(retryTest(3, attempt)).rejects.toThrow('toBe');
+  expect(attempt).toHaveBeenCalledTimes(1);
 });
