@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { openEngine } from '../lab/cluster/docker/engine.ts';
+import { requireEngine } from '../lab/cluster/docker/engine.ts';
 import { describeWithEngine } from '../lab/cluster/docker/testing/test-engine.ts';
 import { hasInEnvironment, livingProcesses } from '../lab/cluster/process/proc.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
@@ -57,7 +57,9 @@ describeContainers('a hostile class', () => {
 
   afterAll(async () => {
     for (const { digest } of rows)
-      await openEngine()
+      await (
+        await requireEngine()
+      )
         .getImage(`raft-lab/submission:${digest}`)
         .remove({ force: true })
         .catch(() => undefined);
@@ -100,7 +102,7 @@ describeContainers('a hostile class', () => {
     expect((await readdir(directory)).toSorted()).toEqual(['class', 'out']);
     expect(started.size).toBeGreaterThan(0);
     await eventually(() => expect(running()).toEqual([]));
-    const engine = openEngine();
+    const engine = await requireEngine();
     const isMine = (name: string) => [...started].some((pid) => name.includes(`raft-lab-grade-${pid}-`));
     await eventually(async () => {
       const containers = await engine.listContainers({ all: true });

@@ -21,6 +21,7 @@ const dataFiles = [
   'cli/start-command.cjs',
   'cli/start-node.cjs',
   'cluster/disks/recorder',
+  'cluster/docker/init',
   'course/bridge',
   'grade/outputs/page',
   'grade/outputs/page.css',

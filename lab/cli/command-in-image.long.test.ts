@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { openEngine } from '../cluster/docker/engine.ts';
+import { requireEngine } from '../cluster/docker/engine.ts';
 import { importRoot } from '../cluster/docker/images/base-image.ts';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
 
@@ -63,9 +63,9 @@ containerCases('in a container', (echoImage) => {
   const image = `raft-lab/test-python:${process.pid}`;
   beforeAll(async () => {
     const script = join(home, 'lab/cluster/docker/testdata/python-root.py');
-    await importRoot(openEngine(), image, 'python3', script);
+    await importRoot(await requireEngine(), image, 'python3', script);
   });
-  afterAll(() => openEngine().getImage(image).remove({ force: true }));
+  afterAll(async () => (await requireEngine()).getImage(image).remove({ force: true }));
 
   const inImage = ['--cmd', 'python3 node.py', '--image', image];
 

@@ -162,19 +162,15 @@ async function inContainers(
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
   const base = { kind: 'docker', create: createDockerCluster, reason: undefined } as const;
   const { requireImage } = await import('./docker/images/pull-image.ts');
-  const { prepareNodeImage } = await import('./docker/images/lab-images.ts');
+  const { prepareReferenceImages } = await import('./docker/images/reference-images.ts');
   const { prepareProxyImage } = await import('./docker/images/proxy-image.ts');
   if (image !== undefined) {
-    await prepareProxyImage(engine, progress);
+    await Promise.all([prepareProxyImage(engine, progress), cmd && requireImage(engine, image, progress)]);
     if (cmd === undefined) return { ...base, source: { kind: 'image', image }, name: 'image' };
     const program = { command: argvOf(cmd), directory: directory ?? process.cwd() };
-    await requireImage(engine, image, progress);
     return { ...base, source: { kind: 'image', image, ...program }, name: 'cmd' };
   }
-  // Prepare the node's image first. That image can be built only in a source checkout. If the lab runs from
-  // an installed package, it should fail here, before spending time on pulling other images.
-  const reference = await prepareNodeImage(engine, progress);
-  await prepareProxyImage(engine, progress);
+  const { node: reference } = await prepareReferenceImages(engine, progress);
   return forReferenceNode(
     { ...base, source: { kind: 'image', image: reference, command } },
     { mutant, variant },

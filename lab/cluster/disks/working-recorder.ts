@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildRecorder } from './build-recorder.ts';
+import { buildProgram } from '../c-program.ts';
 import { RecordedDisk } from './recorded-disk.ts';
 
 const runTimeoutMs = 60_000;
@@ -16,7 +16,7 @@ let working: Promise<string> | undefined;
  * @throws an error that says why the recorder does not work on this machine
  */
 export function workingRecorder(): Promise<string> {
-  return (working ??= buildRecorder().then(tryOut));
+  return (working ??= buildProgram(new URL('recorder', import.meta.url)).then(tryOut));
 }
 
 /**

@@ -8,7 +8,7 @@ import { buildLimits, type BuildLimits } from '../build-watch.ts';
 import { giveToSandboxUser, isRoot } from '../process/sandbox-user.ts';
 import { eventually } from '../testdata/eventually.ts';
 import { containedBuild } from './contained-build.ts';
-import { openEngine, runLabel } from './engine.ts';
+import { requireEngine, runLabel } from './engine.ts';
 import { userIn } from './mounted-folder.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 
@@ -130,6 +130,8 @@ await containedBuild({ line, directory, image, limits: buildLimits, signal: new 
 });
 
 async function containersOf(mark: string): Promise<string[]> {
-  const containers = await openEngine().listContainers({ all: true, filters: { label: [runLabel] } });
+  const containers = await (
+    await requireEngine()
+  ).listContainers({ all: true, filters: { label: [runLabel] } });
   return containers.filter(({ Command }) => Command.includes(mark)).map(({ Id }) => Id);
 }

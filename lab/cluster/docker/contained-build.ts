@@ -8,10 +8,9 @@ import { diskUseOf } from '../process/disk-bytes.ts';
 import { Watchdog } from '../watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
-import { engineStatus, requireEngine } from './engine.ts';
+import { engineStatus, labelsOf, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { LabContainer } from './lab-container.ts';
-import { labelsOf } from './labels.ts';
 import { hardened, cpuLimit, type EngineCpus } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
 import { removeLabelled } from './remove-labelled.ts';
@@ -52,9 +51,10 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
   try {
     const container = new LabContainer(engine, image, watch)
       .withName(`raft-lab-${runId}`)
-      .withLabels(await labelsOf(engine, runId))
+      .withLabels(labelsOf(runId))
       .withEnvironment({ HOME: homeInside })
-      .withCommandIn(folder, ['/bin/sh', '-c', line])
+      .withFolder(folder)
+      .withEntrypoint(['/bin/sh', '-c', line])
       .withHostConfig({
         ...cpuLimit(info),
         Memory: limits.memoryBytes,

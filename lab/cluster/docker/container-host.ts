@@ -1,121 +1,151 @@
 import type Docker from 'dockerode';
+import type { MountSettings } from 'dockerode';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { NodeStartError } from '../cluster.ts';
+import { LoopDisk } from '../disks/loop-disk.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
-import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import { incarnationOf } from './container-incarnation.ts';
+import { ContainerInit } from './container-init.ts';
 import { captureOutput } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
-import { LabContainer } from './lab-container.ts';
-import { fileLimit, cpuLimit, type EngineCpus } from './limits.ts';
-import type { MountedFolder } from './mounted-folder.ts';
-import type { LabNetwork } from './networks.ts';
-import { bindOf, makeDataDirectory, volumesOf } from './node-volume.ts';
-import { recorderInContainer } from './volume-disks.ts';
+import { InitOutput } from './init-output.ts';
+import type { LabContainer } from './lab-container.ts';
+import { commandOf, containerOfInit, containerOfNode, type NodeContainerOptions } from './node-container.ts';
+import { imageVolumesOf, makeDataDirectory, type Volume } from './node-volume.ts';
 import type { VolumeSizes } from './volume-sizes.ts';
 
-/** Nodes are given IP addresses and need no DNS. These settings make every DNS lookup fail quickly. */
-const noDns = { Dns: ['127.0.0.1'], DnsOptions: ['timeout:1', 'attempts:1'] };
-
-export interface ContainerHostOptions extends HostedNode {
-  readonly engine: Docker;
-  readonly cpus: EngineCpus;
-  readonly image: string;
-  /** Replaces the image's own command, if not empty. */
-  readonly command: readonly string[];
-  /** If set, the command runs in this folder and bypasses the image's entry point. */
-  readonly folder: MountedFolder | undefined;
-  readonly name: string;
-  readonly labels: Record<string, string>;
-  readonly network: LabNetwork;
-  readonly volume: string;
+export interface ContainerHostOptions extends NodeContainerOptions {
+  /** The mount of the lab's init. Undefined if containers cannot use it. */
+  readonly init: MountSettings | undefined;
   readonly volumeSizes: VolumeSizes;
 }
 
 /**
- * Runs a node in a container, with its data on a volume. Testcontainers starts the container the first time,
- * and dockerode restarts it after a kill.
+ * Runs a node in a container, with its data on a volume. Testcontainers starts the container, and the lab's init
+ * starts and kills the node in it. Where the init does not work, the node is the container's first process, and
+ * dockerode kills and restarts the whole container.
  */
-export function containerHost(options: ContainerHostOptions): NodeHost {
-  const { engine, labels, volume, volumeSizes, disk, log } = options;
-  let container: Docker.Container | undefined;
-  let volumes: readonly string[] = [];
+export class ContainerHost implements NodeHost {
+  readonly #options: ContainerHostOptions;
+  /** Undefined once the init has turned out not to work. */
+  #initMount: MountSettings | undefined;
+  #container: Docker.Container | undefined;
+  #init: ContainerInit | undefined;
+  /** The volume of the node's data, and those that its image declares. */
+  #volumes: readonly Volume[] = [];
+  #hasInitialData = false;
 
-  async function firstStart(): Promise<Incarnation> {
-    await engine.createVolume({ Name: volume, Labels: labels });
-    const entries =
-      disk instanceof RecordedDisk && !(await disk.isEmpty()) ? [] : await options.initialData();
-    const node = (await nodeContainer(options)).withPreparation(async (created) => {
-      await makeDataDirectory(created, entries);
-      if (entries.length > 0) await disk?.flush();
-      if (disk instanceof RecordedDisk) await disk.beginIncarnation();
-      volumes = await volumesOf(created);
-    });
-    const started = await node.start().finally(() => (container = node.created));
-    return incarnationOf(engine, engine.getContainer(started.getId()), node.waitForEnd());
+  constructor(options: ContainerHostOptions) {
+    this.#options = options;
+    this.#initMount = options.init;
   }
 
-  async function restart(stopped: Docker.Container): Promise<Incarnation> {
+  /** Starts the container with the init, but not the node. A spare node then starts as quickly as any other. */
+  async prepare(): Promise<void> {
+    if (this.#initMount === undefined || this.#init !== undefined) return;
+    const { engine, log, disk } = this.#options;
+    const output = new InitOutput(log);
+    const loopDisk = disk instanceof LoopDisk ? disk : undefined;
+    const container = await containerOfInit(this.#options, this.#initMount, output);
+    await loopDisk?.remove();
+    try {
+      const started = await this.#create(container);
+      this.#init = await ContainerInit.attach(engine, started, container.waitForEnd(), output);
+    } catch (error) {
+      // For example, a remote engine cannot mount the init.
+      log.note(`[raft-lab] each crash will restart the container: ${messageOf(error)}`);
+      await this.#abandonInit();
+    }
+    await loopDisk?.mount();
+  }
+
+  async start(): Promise<Incarnation> {
+    try {
+      if (this.#init?.isAlive === false) await this.#abandonInit();
+      await this.prepare();
+      if (this.#container === undefined) return await this.#startAsFirstProcess();
+      await this.#prepareDisk(this.#container);
+      if (this.#init === undefined) return await this.#restart(this.#container);
+      const { argv, environment } = await commandOf(this.#options);
+      return await this.#init.start(argv, environment);
+    } catch (error) {
+      throw whyNotStarted(error, this.#container !== undefined, this.#options);
+    }
+  }
+
+  /** Some images need their own first process, such as s6-overlay, or write to `/proc/1/fd/1`. */
+  async fallBack(): Promise<string | undefined> {
+    if (this.#init === undefined) return undefined;
+    await this.#abandonInit();
+    return "starting the node again, as its container's first process";
+  }
+
+  async wipe(): Promise<void> {
+    const { engine, disk, volume } = this.#options;
+    // The engine cannot replace a volume of a running container.
+    const staysUp = this.#init?.isAlive === true && disk !== undefined && this.#volumes.length === 1;
+    if (!staysUp) await this.#removeContainer();
+    this.#hasInitialData = false;
+    if (disk !== undefined) await disk.renew();
+    else await tolerate(engine.getVolume(volume).remove(), 404);
+  }
+
+  async diskBytes(): Promise<number | undefined> {
+    const hasRun = this.#hasInitialData && this.#container !== undefined;
+    return hasRun ? this.#options.volumeSizes.measure(this.#volumes) : 0;
+  }
+
+  async #create(container: LabContainer): Promise<Docker.Container> {
+    const { engine, volume, labels, disk } = this.#options;
+    await engine.createVolume({ Name: volume, Labels: labels });
+    const { Mountpoint: directory } = await engine.getVolume(volume).inspect();
+    const started = await container
+      .withPreparation(async (created) => {
+        // A disk that supports power cuts already has the directory.
+        if (disk === undefined) await makeDataDirectory(created, []);
+        this.#volumes = [{ name: volume, directory }, ...(await imageVolumesOf(created))];
+      })
+      .start()
+      .finally(() => (this.#container = container.created));
+    return engine.getContainer(started.getId());
+  }
+
+  async #startAsFirstProcess(): Promise<Incarnation> {
+    const container = await containerOfNode(this.#options);
+    const started = await this.#create(container.withPreparation((created) => this.#prepareDisk(created)));
+    return incarnationOf(this.#options.engine, started, container.waitForEnd());
+  }
+
+  async #restart(stopped: Docker.Container): Promise<Incarnation> {
+    const { engine, log } = this.#options;
     const waitForEnd = await captureOutput(engine, stopped, log);
-    if (disk instanceof RecordedDisk) await disk.beginIncarnation();
     await stopped.start();
     return incarnationOf(engine, stopped, waitForEnd());
   }
 
-  return {
-    async start() {
-      try {
-        return await (container === undefined ? firstStart() : restart(container));
-      } catch (error) {
-        throw whyNotStarted(error, container !== undefined, options);
-      }
-    },
-    async wipe() {
-      await container?.remove({ force: true, v: true });
-      container = undefined;
-      if (disk !== undefined) await disk.renew();
-      else await tolerate(engine.getVolume(volume).remove(), 404);
-    },
-    diskBytes: async () => (container === undefined ? 0 : volumeSizes.sumOf(volumes)),
-  };
-}
-
-/**
- * Configures a node's container. It needs no Testcontainers wait strategy, because the lab itself polls `GET
- * /status` until the node is ready.
- */
-async function nodeContainer(options: ContainerHostOptions): Promise<LabContainer> {
-  const { engine, image, log, name, labels, network, volume, cpus, folder, disk, hosts = [] } = options;
-  const { arguments: more, environment } = options.launch();
-  const command = [...options.command, ...more];
-  const recorder = disk instanceof RecordedDisk ? recorderInContainer(disk) : { binds: [], prefix: [] };
-  const container = new LabContainer(engine, image, log)
-    .withName(name)
-    .withLabels(labels)
-    .withEnvironment(environment)
-    .withStaticAddresses([network], 'node')
-    // Toxiproxy serves every advertised address, including the node's own.
-    .withExtraHosts(hosts.map(([host]) => ({ host, ipAddress: network.subnet.proxy })))
-    .withHostConfig({
-      ...cpuLimit(cpus),
-      ...fileLimit,
-      ...noDns,
-      Binds: [bindOf(volume), ...recorder.binds],
-    });
-  if (folder !== undefined) container.withCommandIn(folder, command);
-  if (recorder.prefix.length > 0) {
-    const { Entrypoint: entrypoint, Cmd: ownCommand } = (await engine.getImage(image).inspect()).Config;
-    const argv =
-      folder !== undefined && command.length > 0
-        ? command
-        : [entrypoint ?? [], command.length > 0 ? command : ownCommand].flat();
-    return container
-      .withEntrypoint(recorder.prefix)
-      .withCommand(argv.filter((word) => typeof word === 'string'));
+  async #prepareDisk(container: Docker.Container): Promise<void> {
+    const { disk, initialData } = this.#options;
+    const isRestored = async (): Promise<boolean> => disk instanceof RecordedDisk && !(await disk.isEmpty());
+    const entries = this.#hasInitialData || (await isRestored()) ? [] : await initialData();
+    if (entries.length > 0) {
+      await makeDataDirectory(container, entries);
+      await disk?.flush();
+    }
+    this.#hasInitialData = true;
+    if (disk instanceof RecordedDisk) await disk.beginIncarnation();
   }
-  if (folder !== undefined) return container;
-  return command.length === 0 ? container : container.withCommand(command);
+
+  async #abandonInit(): Promise<void> {
+    this.#initMount = undefined;
+    await this.#removeContainer();
+  }
+
+  async #removeContainer(): Promise<void> {
+    if (this.#container !== undefined) await tolerate(this.#container.remove({ force: true, v: true }), 404);
+    this.#container = undefined;
+    this.#init = undefined;
+  }
 }
 
 function whyNotStarted(

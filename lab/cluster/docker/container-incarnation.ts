@@ -4,7 +4,7 @@
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
-import { stopLimitMs, type Incarnation } from '../supervisor/node-host.ts';
+import { stopLimitMs, type Incarnation, type NodeEnd } from '../supervisor/node-host.ts';
 import type { ContainerEnd } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';
@@ -20,13 +20,10 @@ export function incarnationOf(
   container: Docker.Container,
   ended: Promise<ContainerEnd>,
 ): Incarnation {
-  const memory = `it used more than ${memoryMebibytes} MiB of memory`;
   let isEndedByLab = false;
   return {
-    ended: ended.then(async ({ code, signal, isOutOfMemory }) => ({
-      code,
-      signal,
-      limit: isOutOfMemory ? memory : undefined,
+    ended: ended.then(async (end) => ({
+      ...nodeEndOf(end),
       failure: isEndedByLab ? undefined : await failureBehind(engine, container),
     })),
     async kill() {
@@ -45,6 +42,11 @@ export function incarnationOf(
     pause: () => tolerate(container.pause(), 409),
     resume: () => tolerate(container.unpause(), 409),
   };
+}
+
+export function nodeEndOf({ code, signal, isOutOfMemory }: ContainerEnd): NodeEnd {
+  const limit = isOutOfMemory ? `it used more than ${memoryMebibytes} MiB of memory` : undefined;
+  return { code, signal, limit };
 }
 
 /**

@@ -69,6 +69,10 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
     (inspection) => inspection.State.OOMKilled,
     () => false,
   );
+  return containerEndOf(code, isOutOfMemory);
+}
+
+export function containerEndOf(code: number, isOutOfMemory: boolean): ContainerEnd {
   return { code, signal: signalName(code - 128), isOutOfMemory };
 }
 

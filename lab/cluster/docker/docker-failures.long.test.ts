@@ -133,9 +133,9 @@ describeContainers('failures', (echoImage) => {
       { env, stdio: ['ignore', 'pipe', 'inherit'] },
     );
     expect(String(await once(lab.stdout, 'data'))).toContain('up');
-    // First show that there is something to clean up: Toxiproxy, one node, three networks and one volume.
-    expect(await findLabelled(runId)).toHaveLength(6);
-    lab.kill('SIGKILL');
+    const before = await findLabelled(runId).finally(() => lab.kill('SIGKILL'));
+    // First show that there is something to clean up: Toxiproxy, two nodes with their volumes, and three networks.
+    expect(before).toHaveLength(8);
     await once(lab, 'exit');
     await eventually(async () => expect(await findLabelled(runId)).toEqual([]));
   });

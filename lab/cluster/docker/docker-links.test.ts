@@ -31,9 +31,13 @@ afterAll(() => proxy[Symbol.asyncDispose]());
 function routeVia(gateway: string, probeAddress = `${own}.2:${probePort}`): Route {
   const front = network(gateway);
   return {
-    networks: { nodes: ['n1', 'n2'], front, ofNode: new Map([['n1', front]]) },
-    machine: { host: gateway, name: gateway, reachesContainers: true },
-    server: { toxiproxy: connectToxiproxy(proxy.url), urlOf: () => `http://${probeAddress}` },
+    networks: { nodes: ['n1', 'n2'], front, isRouted: false, ofNode: new Map([['n1', front]]) },
+    machine: { host: gateway, name: gateway },
+    server: {
+      toxiproxy: connectToxiproxy(proxy.url),
+      urlOf: () => `http://${probeAddress}`,
+      restart: () => Promise.resolve(),
+    },
   };
 }
 

@@ -77,13 +77,13 @@ export async function createLinks(setting: LinkSetting): Promise<DockerLinks> {
 }
 
 function linksThrough(
-  { options: { adapter }, networks, server: { toxiproxy } }: LinkSetting,
+  { options: { adapter }, networks, server: { toxiproxy, restart } }: LinkSetting,
   betweenNodes: readonly DirectedProxy[],
   ...others: readonly ProxyServer[]
 ): Promise<ToxiproxyLinks> {
   const proxies = [...betweenNodes, ...clientProxies(networks), ...peerPortProxies(networks)];
   if (adapter !== undefined) proxies.push(...adapterProxies(networks, adapter));
-  return ToxiproxyLinks.create({ toxiproxy, proxies }, ...others);
+  return ToxiproxyLinks.create({ toxiproxy, restart, proxies }, ...others);
 }
 
 /**
@@ -91,14 +91,12 @@ function linksThrough(
  * proxy, which records the message and passes it back to Toxiproxy for delivery.
  */
 async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => string): Promise<ProxyServer> {
-  const { options, networks, machine, server, watchdog, resources } = setting;
+  const { options, networks, server, watchdog, resources } = setting;
   const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: options.runId }));
   watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
-  const proxies = returnProxies(networks).map(({ from, to, listen }): DirectedProxy => {
+  const proxies = returnProxies(networks).map(({ from, to }): DirectedProxy => {
     const pair = { from, to };
-    const upstream = machine.reachesContainers
-      ? listen
-      : new URL(server.urlOf(returnPortOf(networks, pair))).host;
+    const upstream = new URL(server.urlOf(returnPortOf(networks, pair))).host;
     return { ...pair, hop: 'capture', listen: listenOf(pair), upstream };
   });
   return proxy.recording(options, proxies);

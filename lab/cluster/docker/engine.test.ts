@@ -3,7 +3,9 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { getContainerRuntimeClient } from 'testcontainers';
 import { whyNoEngine, requireEngine } from './engine.ts';
+import { mockEngine } from './testdata/engine-mock.ts';
 
 const before = process.env.DOCKER_HOST;
 let directory: string;
@@ -16,10 +18,9 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function withEngineAt<Result>(response: string, action: () => Promise<Result>): Promise<Result> {
+async function withSilentEngine<Result>(action: () => Promise<Result>): Promise<Result> {
   const server: Server = createServer((socket) => {
     socket.on('error', () => undefined).resume();
-    if (response !== '') socket.end(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   process.env.DOCKER_HOST = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -47,13 +48,20 @@ test('reports an invalid DOCKER_HOST', async () => {
 });
 
 test('times out if the engine accepts the connection but does not respond', async () => {
-  expect(await withEngineAt('', whyNoEngine)).toMatch(/\b2 s\b/);
+  expect(await withSilentEngine(whyNoEngine)).toMatch(/\b2 s\b/);
 });
 
-test('reports no problem if the engine responds', async () => {
-  const reason = await withEngineAt(
-    'HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nOK',
-    whyNoEngine,
-  );
-  expect(reason).toBeUndefined();
+test('rejects an engine behind SSH, which Testcontainers cannot use', async () => {
+  process.env.DOCKER_HOST = 'ssh://user@localhost';
+  expect(await whyNoEngine()).toMatch(/SSH.*tcp:/);
+});
+
+// Testcontainers remembers the first engine that it finds, so only one test of this file can get that far.
+test('uses the client of Testcontainers if the engine responds', async () => {
+  await using mock = await mockEngine(() => ({ Name: 'mock' }));
+  process.env.DOCKER_HOST = mock.address;
+  expect(await whyNoEngine()).toBeUndefined();
+  const engine = await requireEngine();
+  expect(engine).toBe((await getContainerRuntimeClient()).container.dockerode);
+  expect(await engine.info()).toEqual({ Name: 'mock' });
 });

@@ -1,38 +1,57 @@
-/** Detects the container engine and creates the dockerode client for it. */
+/** Finds the container engine. The lab shares Testcontainers' dockerode client, so both use the same engine. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { LabError } from '../../support/lab-error.ts';
+import { getContainerRuntimeClient } from 'testcontainers';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 
 /** A local container engine responds within milliseconds. Two seconds are also enough for a remote one. */
 const pingTimeoutMs = 2_000;
+/** Testcontainers' search for an engine has no timeout of its own. */
+const searchTimeoutMs = 20_000;
 
 /** The label on every container, network and volume that a run creates. Cleanup finds them by this label. */
 export const runLabel = 'raft-lab.run';
 
-/** Returns a client for `DOCKER_HOST` or the default socket. It does not connect yet. */
-export function openEngine(options: Docker.DockerOptions = {}): Docker {
+export function labelsOf(runId: string): Record<string, string> {
+  return { [runLabel]: runId };
+}
+
+/** Returns undefined if a container engine responds, and otherwise an explanation for the user. Never rejects. */
+export async function whyNoEngine(): Promise<string | undefined> {
+  const found = await findEngine();
+  return typeof found === 'string' ? found : undefined;
+}
+
+/** Returns a client for the engine, or an explanation if there is none. */
+async function findEngine(): Promise<Docker | string> {
+  const { DOCKER_HOST: host = '' } = process.env;
+  if (host.startsWith('ssh://'))
+    return `DOCKER_HOST is ${host}, but Testcontainers cannot connect through SSH. Run the lab on that machine, or set DOCKER_HOST to a unix:// or tcp:// address.`;
+  // If the engine that the user named does not respond, Testcontainers would silently choose another one.
+  const problem = host === '' ? undefined : await whyNoResponse();
+  if (problem !== undefined) return problem;
   try {
-    return new Docker(options);
-  } catch (error) {
-    throw new LabError(
-      'engine',
-      `DOCKER_HOST is ${JSON.stringify(process.env.DOCKER_HOST)}; expected something like unix:///var/run/docker.sock or tcp://host:2375.`,
-      { cause: error },
+    const timeout = sleep(searchTimeoutMs, undefined, { ref: false });
+    const client = await Promise.race([getContainerRuntimeClient(), timeout]);
+    return (
+      client?.container.dockerode ?? `No container engine responded within ${searchTimeoutMs / 1_000} s.`
     );
+  } catch (error) {
+    // Testcontainers does not give the cause.
+    return (await whyNoResponse()) ?? `Testcontainers cannot use the container engine: ${messageOf(error)}.`;
   }
 }
 
-/**
- * Pings the container engine. Returns undefined if it responds within two seconds, and otherwise an
- * explanation for the user. Never rejects.
- */
-export async function whyNoEngine(): Promise<string | undefined> {
+/** Pings the engine at `DOCKER_HOST` or at the default socket. */
+async function whyNoResponse(): Promise<string | undefined> {
+  let engine: Docker;
   try {
-    await openEngine({ timeout: pingTimeoutMs }).ping();
-    return undefined;
-  } catch (error) {
-    return explain(error);
+    engine = new Docker({ timeout: pingTimeoutMs });
+  } catch {
+    return `DOCKER_HOST is ${JSON.stringify(process.env.DOCKER_HOST)}; expected something like unix:///var/run/docker.sock or tcp://host:2375.`;
   }
+  return engine.ping().then(() => undefined, explain);
 }
 
 const startOnLinux =
@@ -44,9 +63,9 @@ const startElsewhere = 'Start one, such as Docker Desktop or Colima.';
  * the cause and the fix.
  */
 export async function requireEngine(): Promise<Docker> {
-  const reason = await whyNoEngine();
-  if (reason === undefined) return openEngine();
-  throw new LabError('engine', `${reason} ${process.platform === 'linux' ? startOnLinux : startElsewhere}`);
+  const found = await findEngine();
+  if (typeof found !== 'string') return found;
+  throw new LabError('engine', `${found} ${process.platform === 'linux' ? startOnLinux : startElsewhere}`);
 }
 
 type DialOptions = Parameters<Docker['modem']['dial']>[0];
@@ -79,14 +98,13 @@ export async function tolerate(call: Promise<unknown>, ...statuses: readonly num
 }
 
 /**
- * Advice for users of Colima, rootless Docker or a Podman machine. These engines use other sockets than the
- * default one, and `docker context` lists them.
+ * Advice for users of Colima or a Podman machine. Testcontainers does not know the sockets of these engines,
+ * but `docker context` lists them.
  */
 const otherSockets =
   "If `docker ps` works, the engine uses a different socket: `export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}')`.";
 
 function explain(error: unknown): string {
-  if (error instanceof LabError) return error.message;
   const host = process.env.DOCKER_HOST;
   const where = host === undefined || host === '' ? 'the default socket' : `DOCKER_HOST=${host}`;
   const code = fieldOf(error, 'code');

@@ -5,10 +5,12 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type Docker from 'dockerode';
 import * as z from 'zod';
 import type { Cluster } from '../cluster.ts';
 import { createDockerCluster } from './docker-cluster.ts';
-import { openEngine } from './engine.ts';
+import { requireEngine } from './engine.ts';
+import { dataDirectory } from './node-volume.ts';
 import { adminPort, clientPort, peerPort } from './ports.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
 import { optionsOf } from '../testdata/options.ts';
@@ -36,12 +38,13 @@ const setUpLimitMs = 600_000;
 
 describeContainers('from inside a node', (echoImage) => {
   const runId = `escape-${process.pid}`;
-  const engine = openEngine();
+  let engine: Docker;
   let logDirectory: string;
   let cluster: Cluster;
   let listener: Server;
 
   beforeAll(async () => {
+    engine = await requireEngine();
     logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-escape-'));
     cluster = await createDockerCluster({
       runId,
@@ -139,9 +142,13 @@ describeContainers('from inside a node', (echoImage) => {
   async function probe(user: string, targets: readonly Target[], foreignName: string): Promise<Report> {
     const script = await readFile(join(import.meta.dirname, 'testdata', 'escape-probe.mjs'), 'utf8');
     const command = ['node', '--input-type=module', '--eval', script, JSON.stringify([targets, foreignName])];
-    const run = await engine
-      .getContainer(containerName('n1'))
-      .exec({ Cmd: command, User: user, AttachStdout: true, AttachStderr: true });
+    const run = await engine.getContainer(containerName('n1')).exec({
+      Cmd: command,
+      User: user,
+      Env: [`RAFT_DATA=${dataDirectory}`],
+      AttachStdout: true,
+      AttachStderr: true,
+    });
     const stream = await run.start({});
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     engine.modem.demuxStream(stream, stdout, stderr);

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { HostConfig } from 'dockerode';
+import type { HostConfig, MountSettings } from 'dockerode';
 import { GenericContainer, PullPolicy, StartupCheckStrategy, type StartupStatus } from 'testcontainers';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { hardened } from './limits.ts';
@@ -36,6 +36,9 @@ export class LabContainer extends GenericContainer {
     this.createOpts.Image = image;
     this.#engine = engine;
     this.withPullPolicy(PullPolicy.neverPull())
+      // Without this, Testcontainers would start its reaper, Ryuk, which listens on all interfaces and removes
+      // whatever a client names. The lab's watchdog removes leftovers instead.
+      .withAutoCleanup(false)
       .withWaitStrategy(new NoWait())
       .withNetworkMode('none')
       .withHostConfig(hardened)
@@ -71,13 +74,25 @@ export class LabContainer extends GenericContainer {
     return this;
   }
 
-  /**
-   * Mounts a folder of this machine and runs `command` in it, as the folder's owner. The command replaces the
-   * image's entry point.
-   */
-  withCommandIn({ WorkingDir, User, Mounts }: MountedFolder, command: readonly string[]): this {
-    if (command.length > 0) this.withEntrypoint([...command]);
-    return this.withWorkingDir(WorkingDir).withUser(User).withHostConfig({ Mounts });
+  withBinds(binds: readonly string[]): this {
+    return this.withHostConfig({ Binds: [...(this.hostConfig.Binds ?? []), ...binds] });
+  }
+
+  withMounts(mounts: readonly MountSettings[]): this {
+    return this.withHostConfig({ Mounts: [...(this.hostConfig.Mounts ?? []), ...mounts] });
+  }
+
+  withOpenStdin(): this {
+    this.createOpts.OpenStdin = true;
+    return this;
+  }
+
+  /** Mounts a folder of this machine as the working directory, and runs the container as the folder's owner. */
+  withFolder({ WorkingDir, User, Mounts, SecurityOpt }: MountedFolder): this {
+    return this.withWorkingDir(WorkingDir)
+      .withUser(User)
+      .withMounts(Mounts)
+      .withHostConfig({ SecurityOpt: [...(hardened.SecurityOpt as string[]), ...SecurityOpt] });
   }
 
   /**
@@ -101,9 +116,16 @@ export class LabContainer extends GenericContainer {
   /**
    * Like `withExposedPorts`, but publishes the ports only on `hostAddress` instead of on every network
    * interface.
+   * @param hostPortOf returns the port of the host to use. By default, the engine chooses one.
    */
-  withExposedPortsOn(hostAddress: string, ports: readonly number[]): this {
-    const bindings = ports.map((port) => [`${port}/tcp`, [{ HostIp: hostAddress, HostPort: '' }]] as const);
+  withExposedPortsOn(
+    hostAddress: string,
+    ports: readonly number[],
+    hostPortOf?: (port: number) => number,
+  ): this {
+    const bindings = ports.map(
+      (port) => [`${port}/tcp`, [{ HostIp: hostAddress, HostPort: `${hostPortOf?.(port) ?? ''}` }]] as const,
+    );
     return this.withExposedPorts(...ports).withHostConfig({ PortBindings: Object.fromEntries(bindings) });
   }
 

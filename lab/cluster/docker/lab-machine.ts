@@ -25,30 +25,29 @@ export interface LabMachine {
   readonly host: string;
   /** The host name or address that Toxiproxy dials to reach `host`. */
   readonly name: string;
-  /** Whether the lab can reach Toxiproxy's container addresses directly, and not only its published ports. */
-  readonly reachesContainers: boolean;
+}
+
+/**
+ * Whether the container engine runs in a virtual machine. It does on every system but Linux. Docker Desktop
+ * always uses one, even on Linux and WSL 2.
+ */
+export function isInVirtualMachine({ OperatingSystem: system = '' }: EngineSystem): boolean {
+  return process.platform !== 'linux' || system.includes('Docker Desktop');
 }
 
 /**
  * Returns the addresses by which containers reach this machine. With a native container engine on Linux, this
- * machine is the gateway of the `front` network. On other systems, the engine runs in a virtual machine, and
- * containers use the name `host.docker.internal`. Docker Desktop always uses a virtual machine, even on Linux
- * and WSL 2.
+ * machine is the gateway of the `front` network. From a virtual machine, its name is `host.docker.internal`.
  */
-export function labMachineOf(
-  { OperatingSystem: system = '' }: EngineSystem,
-  { front }: Pick<LabNetworks, 'front'>,
-): LabMachine {
-  if (process.platform !== 'linux' || system.includes('Docker Desktop'))
-    return { host: '127.0.0.1', name: 'host.docker.internal', reachesContainers: false };
-  const { gateway } = front.subnet;
-  return { host: gateway, name: gateway, reachesContainers: true };
+export function labMachineOf(system: EngineSystem, { front }: Pick<LabNetworks, 'front'>): LabMachine {
+  if (isInVirtualMachine(system)) return { host: '127.0.0.1', name: 'host.docker.internal' };
+  return { host: front.subnet.gateway, name: front.subnet.gateway };
 }
 
 export interface Route {
   readonly machine: LabMachine;
   readonly networks: LabNetworks;
-  readonly server: Pick<StartedToxiproxy, 'toxiproxy' | 'urlOf'>;
+  readonly server: Pick<StartedToxiproxy, 'toxiproxy' | 'urlOf' | 'restart'>;
 }
 
 /**

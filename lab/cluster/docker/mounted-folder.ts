@@ -8,6 +8,7 @@ export interface MountedFolder {
   readonly WorkingDir: string;
   readonly User: string;
   readonly Mounts: MountSettings[];
+  readonly SecurityOpt: string[];
 }
 
 /**
@@ -31,7 +32,14 @@ export async function mountedFolder(
     WorkingDir: target,
     User: userIn(await stat(directory), options ?? []),
     Mounts: [{ Type: 'bind', Source: resolve(directory), Target: target }],
+    // SELinux would deny the container access to the folder. Relabelling would change the user's files.
+    SecurityOpt: usesSeLinux(options ?? []) ? ['label=disable'] : [],
   };
+}
+
+/** @param engineOptions the `SecurityOptions` of the container engine's `/info` response */
+export function usesSeLinux(engineOptions: readonly string[]): boolean {
+  return engineOptions.some((option) => option.includes('name=selinux'));
 }
 
 /**

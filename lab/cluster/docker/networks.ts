@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
-import { LabError } from '../../support/lab-error.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { freeSubnets, parseCidr, parseRoutes, type AddressRange, type Subnet } from './subnets.ts';
@@ -22,34 +22,46 @@ export interface LabNetworks {
   /** All nodes of the cluster, including fake peers. */
   readonly nodes: readonly NodeId[];
   readonly front: LabNetwork;
+  /** Whether this machine has a route to the front network, as with a native container engine on Linux. */
+  readonly isRouted: boolean;
   /** The network of each real node. */
   readonly ofNode: ReadonlyMap<NodeId, LabNetwork>;
 }
 
-/** Creates the networks of a run. Rejects with `LabError('engine')` when no subnet is free. */
+/**
+ * Creates the networks of a run. Rejects with `LabError('engine')` when no subnet is free.
+ * @param isVirtualMachine whether the container engine runs in a virtual machine
+ */
 export async function createNetworks(
   engine: Docker,
   options: ClusterOptions,
   labels: Record<string, string>,
+  isVirtualMachine: boolean,
 ): Promise<LabNetworks> {
   const subnets = freeSubnets(await takenRanges(engine), Math.random);
   const create = (name: string, kind: Partial<Docker.NetworkCreateOptions>): Promise<LabNetwork> =>
     createNetwork(engine, { ...kind, Name: `raft-lab-${options.runId}-${name}`, Labels: labels }, subnets);
   const [front, ...ofNode] = await Promise.all([
-    create('front', frontOptions),
+    create('front', frontOptions(isVirtualMachine)),
     ...runningNodes(options).map(async (node) => [node, await create(`${node}-net`, nodeOptions)] as const),
   ]);
-  return { nodes: options.nodes, front, ofNode: new Map(ofNode) };
+  // The subnet was free before, so a route to it can only come from the new network.
+  const { first } = parseCidr(front.subnet.cidr);
+  const isRouted = (await localRoutes()).some((route) => route.first === first);
+  return { nodes: options.nodes, front, isRouted, ofNode: new Map(ofNode) };
 }
 
 /**
  * The options of the front network, over which the lab reaches Toxiproxy. It is not `Internal`, so that its
- * ports can be published. Masquerading is off, so that its traffic cannot leave the host.
+ * ports can be published. Masquerading is off, so that its traffic cannot leave the host, unless that host is a
+ * virtual machine: the lab is then outside it, and has no route for its responses to the containers' addresses.
  */
-const frontOptions = {
-  Internal: false,
-  Options: { 'com.docker.network.bridge.enable_ip_masquerade': 'false' },
-};
+function frontOptions(isVirtualMachine: boolean): Partial<Docker.NetworkCreateOptions> {
+  return {
+    Internal: false,
+    Options: { 'com.docker.network.bridge.enable_ip_masquerade': `${isVirtualMachine}` },
+  };
+}
 
 /**
  * The options that isolate a node's network. `Internal` removes the default route, and `inhibit_ipv4` removes
@@ -81,7 +93,8 @@ async function createNetwork(
 }
 
 function isSubnetConflict(error: unknown): boolean {
-  return error instanceof Error && /overlap|in use|already exists on/i.test(error.message);
+  // The last phrase is Podman's.
+  return /overlap|in use|already exists on|already used on/i.test(messageOf(error));
 }
 
 async function takenRanges(engine: Docker): Promise<AddressRange[]> {
@@ -93,6 +106,9 @@ async function takenRanges(engine: Docker): Promise<AddressRange[]> {
     .map(parseCidr);
   // Also avoid the subnets in this machine's routing table. If the container engine runs on another machine,
   // the lab cannot read that machine's routes.
-  const routes = await readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
-  return [...ofEngine, ...routes];
+  return [...ofEngine, ...(await localRoutes())];
+}
+
+function localRoutes(): Promise<AddressRange[]> {
+  return readFile('/proc/net/route', 'utf8').then(parseRoutes, () => []);
 }

@@ -1,5 +1,6 @@
 /** A node's disk: a volume with a data directory that any user in the container can write to. */
 import type Docker from 'dockerode';
+import type { MountSettings } from 'dockerode';
 import type { DataEntry } from '../adapters/data-files.ts';
 
 const mountPoint = '/data';
@@ -15,6 +16,16 @@ export const dataDirectory = `${mountPoint}/node`;
  */
 export function bindOf(volume: string): string {
   return `${volume}:${mountPoint}:rw,nocopy`;
+}
+
+/**
+ * Returns a mount of the volume's directory that follows the host: a disk that is later mounted over that
+ * directory, as after a power cut, also appears in the running container. A mount of the volume itself would
+ * keep showing the old disk, and so would this one if a disk were mounted when the container starts.
+ */
+export async function followingMountOf(volume: Docker.Volume): Promise<MountSettings> {
+  const { Mountpoint: directory } = await volume.inspect();
+  return { Type: 'bind', Source: directory, Target: mountPoint, BindOptions: { Propagation: 'rslave' } };
 }
 
 /** Creates `dataDirectory` and its entries in an existing container. Files that are already in it stay. */
@@ -36,10 +47,18 @@ export async function makeDataDirectory(
  */
 export const makeDirectoryScript = 'mkdir -p -m 0777 "$1/node"';
 
-/** The names of all volumes of a container: the node's disk, and those that its image declares. */
-export async function volumesOf(container: Docker.Container): Promise<string[]> {
+export interface Volume {
+  readonly name: string;
+  /** The volume's directory on the engine's machine. */
+  readonly directory: string;
+}
+
+/** Returns the volumes that a container's image declares. A node can write to them too. */
+export async function imageVolumesOf(container: Docker.Container): Promise<Volume[]> {
   const { Mounts: mounts } = await container.inspect();
-  return mounts.flatMap(({ Type, Name }) => (Type === 'volume' && Name !== undefined ? [Name] : []));
+  return mounts.flatMap(({ Type, Name: name, Source: directory, Destination }) =>
+    Type === 'volume' && name !== undefined && Destination !== mountPoint ? [{ name, directory }] : [],
+  );
 }
 
 const blockBytes = 512;

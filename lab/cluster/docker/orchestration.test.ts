@@ -6,12 +6,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { GenericContainer, type StartedTestContainer } from 'testcontainers';
+import { GenericContainer, LABEL_TESTCONTAINERS_SESSION_ID, type StartedTestContainer } from 'testcontainers';
 import { createDockerCluster } from '../../index.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
 import type { Cluster } from '../cluster.ts';
 import { optionsOf } from '../testdata/options.ts';
-import { openEngine } from './engine.ts';
+import { requireEngine } from './engine.ts';
 import { adminPort } from './ports.ts';
 import { findLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
@@ -59,6 +59,18 @@ describeContainers('a cluster whose messages are captured', (image) => {
     expect([...started.keys()].map((name) => `container ${name}`)).toEqual(expect.arrayContaining(running));
   });
 
+  test('no reaper runs, and it stays enabled for the user’s own containers', () => {
+    expect(started.size).toBe(3);
+    expect(process.env.TESTCONTAINERS_RYUK_DISABLED).toBeUndefined();
+    for (const container of started.values())
+      expect(container.getLabels()).not.toHaveProperty([LABEL_TESTCONTAINERS_SESSION_ID]);
+  });
+
+  test('only the API of Toxiproxy is published, and only on the loopback interface', async () => {
+    const { HostConfig: config } = await (await requireEngine()).getContainer(proxyName.slice(1)).inspect();
+    expect(config.PortBindings).toEqual({ [`${adminPort}/tcp`]: [{ HostIp: '127.0.0.1', HostPort: '' }] });
+  });
+
   test('cluster.proxy reports the version of the running Toxiproxy', async () => {
     const { api, host } = toxiproxy();
     const { data } = await api.get<{ version: string }>(`${host}/version`);
@@ -85,7 +97,7 @@ describeContainers('a cluster whose messages are captured', (image) => {
   });
 
   test('a proxy that exits is a failure of the lab', async () => {
-    await openEngine().getContainer(proxyName.slice(1)).kill();
+    await (await requireEngine()).getContainer(proxyName.slice(1)).kill();
     expect(await cluster.failure).toMatchObject({ name: 'LabError', code: 'links' });
   });
 });

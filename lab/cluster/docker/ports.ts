@@ -23,7 +23,7 @@ const firstLinkPort = 7001;
 /** Each of an adapter's extra ports moves `peerPort` and `firstLinkPort` up by this much. */
 const extraPortStep = 100;
 /**
- * The published ports through which the lab reaches the nodes. For each kind of access, Toxiproxy forwards
+ * The ports through which the lab reaches the nodes. For each kind of access, Toxiproxy forwards
  * port `firstPortTo[kind] + i` to the node with index i.
  */
 const firstPortTo: Readonly<Record<AccessPath | 'peers', number>> = {
@@ -39,18 +39,19 @@ export const probePort = 8601;
  */
 const firstReturnPort = 10_001;
 
-/** Returns the published port that leads to a node's client port or, with `peers`, to its peer port. */
+/** Returns the port that leads to a node's client port or, with `peers`, to its peer port. */
 export function portOf({ nodes }: LabNetworks, node: NodeId, via: AccessPath | 'peers'): number {
   return firstPortTo[via] + nodes.indexOf(node);
 }
 
 /**
- * Returns the Toxiproxy ports to publish on this machine.
- * @param withReturnPorts whether to include the ports on which captured messages return to Toxiproxy. They
- * are needed if the lab captures messages but cannot reach container addresses directly.
+ * Returns the Toxiproxy ports to publish on this machine. If the lab can connect to the container's own address,
+ * only Testcontainers needs a published port, to wait for the API. That saves a hop through the engine's proxy.
+ * @param withReturnPorts whether to include the ports on which captured messages return to Toxiproxy
  */
 export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean): number[] {
-  const { nodes } = networks;
+  const { nodes, isRouted } = networks;
+  if (isRouted) return [adminPort];
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
   const ofPairs = withReturnPorts ? pairsOf(networks).map((pair) => returnPortOf(networks, pair)) : [];
   return [adminPort, probePort, ...ofNodes, ...ofPairs];

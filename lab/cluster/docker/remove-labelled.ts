@@ -3,7 +3,7 @@
  * If the lab is killed, the watchdog process runs this file instead, with the run ID as the argument.
  */
 import type Docker from 'dockerode';
-import { openEngine, runLabel, tolerate } from './engine.ts';
+import { requireEngine, runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
 /**
@@ -19,7 +19,7 @@ const roundMs = 250;
  * @param quietRounds how many consecutive rounds must find nothing to remove before cleanup ends
  */
 export async function removeLabelled(runId: string, quietRounds = 1): Promise<void> {
-  const engine = openEngine();
+  const engine = await requireEngine();
   let quiet = 0;
   let problem: unknown;
   for (let round = 0; round < roundsMax; round++) {
@@ -41,7 +41,7 @@ export async function removeLabelled(runId: string, quietRounds = 1): Promise<vo
 
 /** The names of all containers, networks and volumes with the run's label. */
 export async function findLabelled(runId: string): Promise<string[]> {
-  const { containers, networks, volumes } = await find(openEngine(), runId);
+  const { containers, networks, volumes } = await find(await requireEngine(), runId);
   return [
     ...containers.map(({ Names }) => `container ${Names.join(' ')}`),
     ...networks.map(({ Name }) => `network ${Name}`),

@@ -1,12 +1,13 @@
 import type Docker from 'dockerode';
-import { getContainerRuntimeClient, Wait } from 'testcontainers';
+import { Wait, type StartedTestContainer } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
-import type { ContainerEnd, OutputSink } from './container-output.ts';
+import type { OutputSink } from './container-output.ts';
 import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
 import { adminPort } from './ports.ts';
+import { publishedAddress, type PublishedAddress } from './published-address.ts';
 
 /**
  * How long the proxy may take to start. If Toxiproxy is unavailable, the lab uses its own proxy, which starts
@@ -16,14 +17,26 @@ const startupTimeoutMs = 60_000;
 /** Both the interval and the timeout of a readiness probe. */
 const probeMs = 250;
 
+const kernelSettings = {
+  // The container must not route between the nodes' networks.
+  'net.ipv4.ip_forward': '0',
+  // Toxiproxy dials without a timeout, and cannot disable a proxy meanwhile. With this setting, a dial to a
+  // container that has exited fails after three seconds instead of two minutes.
+  'net.ipv4.tcp_syn_retries': '1',
+};
+
 export interface StartedToxiproxy {
-  readonly container: Docker.Container;
-  readonly ended: Promise<ContainerEnd>;
+  /** Returns Toxiproxy's process ID on the engine's machine. */
+  readonly pid: () => number;
+  /** Resolves with the exit code if Toxiproxy exits, unless `restart` is the cause. */
+  readonly exited: Promise<number>;
   readonly toxiproxy: Toxiproxy;
-  /**
-   * Returns the URL at which the lab reaches a published container port, such as `http://127.0.0.1:32768`.
-   */
+  /** Returns the URL at which the lab reaches a port of the container, such as `http://127.0.0.1:32768`. */
   readonly urlOf: (port: number) => string;
+  /** Replaces Toxiproxy with a new one, which has the same addresses but no proxies. */
+  readonly restart: () => Promise<void>;
+  /** Returns the latest restart, which may still be in progress. */
+  readonly lastRestart: () => Promise<void> | undefined;
 }
 
 export interface ToxiproxyOptions {
@@ -43,32 +56,66 @@ export interface ToxiproxyOptions {
  * responds. Rejects with `LabError('links')`.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<StartedToxiproxy> {
-  const { engine, runId, labels, image, networks, ports, log } = options;
-  const { host } = (await getContainerRuntimeClient()).info.containerRuntime;
-  const isLocal = host === 'localhost' || host === '127.0.0.1';
-  const container = new LabContainer(engine, image, log)
-    .withName(`raft-lab-${runId}-toxiproxy`)
-    .withLabels(labels)
-    .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
-    .withEnvironment({ LOG_LEVEL: 'fatal' })
-    .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
-    // A remote container engine must publish the ports on all interfaces, so that the lab can reach them.
-    .withExposedPortsOn(isLocal ? '127.0.0.1' : '0.0.0.0', ports)
-    // Turn off IP forwarding, so that the container does not route between the nodes' networks. Set no CPU
-    // limit, because a throttled proxy would slow down all links.
-    .withHostConfig({ Sysctls: { 'net.ipv4.ip_forward': '0' } })
-    // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
-    .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())
-    .withStartupTimeout(startupTimeoutMs);
-  const started = await container.start().catch((cause: unknown) => {
-    throw new LabError('links', `The proxy (${image}) did not start: ${messageOf(cause)}`, { cause });
-  });
+  const { engine, image, networks, log } = options;
+  const address = await publishedAddress();
+  const exited = Promise.withResolvers<number>();
+  const replaced = new WeakSet<StartedTestContainer>();
+  let pid = 0;
+  let lastRestart: Promise<void> | undefined;
+
+  async function start(previous?: StartedTestContainer): Promise<StartedTestContainer> {
+    const container = toxiproxyContainer(options, address, previous);
+    const started = await container.start().catch((cause: unknown) => {
+      throw new LabError('links', `The proxy (${image}) did not start: ${messageOf(cause)}`, { cause });
+    });
+    void container.waitForEnd().then(({ code }) => {
+      if (!replaced.has(started)) exited.resolve(code);
+    });
+    pid = (await engine.getContainer(started.getId()).inspect()).State.Pid;
+    return started;
+  }
+
+  let current = await start();
+  async function restart(): Promise<void> {
+    log.write(Buffer.from('[raft-lab] restarting the proxy, because its API stopped responding\n'));
+    replaced.add(current);
+    // Restarting the same container would change its published ports.
+    await engine.getContainer(current.getId()).remove({ force: true });
+    current = await start(current);
+  }
+
   const urlOf = (port: number): string =>
-    `http://${isLocal ? '127.0.0.1' : host}:${started.getMappedPort(port)}`;
+    networks.isRouted
+      ? `http://${networks.front.subnet.proxy}:${port}`
+      : `http://${address.host}:${current.getMappedPort(port)}`;
   return {
-    container: engine.getContainer(started.getId()),
-    ended: container.waitForEnd(),
+    pid: () => pid,
+    exited: exited.promise,
     toxiproxy: connectToxiproxy(urlOf(adminPort)),
     urlOf,
+    restart: () => (lastRestart = restart()),
+    lastRestart: () => lastRestart,
   };
+}
+
+/** @param previous a container whose published ports the new one takes over */
+function toxiproxyContainer(
+  { engine, runId, labels, image, networks, ports, log }: ToxiproxyOptions,
+  address: PublishedAddress,
+  previous: StartedTestContainer | undefined,
+): LabContainer {
+  return (
+    new LabContainer(engine, image, log)
+      .withName(`raft-lab-${runId}-toxiproxy`)
+      .withLabels(labels)
+      .withCommand([`-host=${networks.front.subnet.proxy}`, `-port=${adminPort}`])
+      .withEnvironment({ LOG_LEVEL: 'fatal' })
+      .withStaticAddresses([networks.front, ...networks.ofNode.values()], 'proxy')
+      .withExposedPortsOn(address.bind, ports, previous && ((port) => previous.getMappedPort(port)))
+      // Set no CPU limit, because a throttled proxy would slow down all links.
+      .withHostConfig({ Sysctls: kernelSettings })
+      // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
+      .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())
+      .withStartupTimeout(startupTimeoutMs)
+  );
 }

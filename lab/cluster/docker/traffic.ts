@@ -1,10 +1,8 @@
 /**
  * Counts the bytes that each node has sent, by reading the counters of Toxiproxy's interface on the node's
- * network. The container engine's statistics are not used: they reset when a node restarts, and each query
- * takes a second.
+ * network. The container engine's statistics are not used, because each query takes a second.
  */
 import { readFile } from 'node:fs/promises';
-import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LabNetwork } from './networks.ts';
 import { parseCidr, parseRoutes } from './subnets.ts';
@@ -14,14 +12,13 @@ import { parseCidr, parseRoutes } from './subnets.ts';
  * an empty map if Toxiproxy's process is not visible in `/proc`, as with a remote container engine.
  */
 export async function readTraffic(
-  toxiproxy: Docker.Container,
+  toxiproxyPid: number,
   networks: ReadonlyMap<NodeId, LabNetwork>,
 ): Promise<Map<NodeId, number>> {
-  const { State: state } = await toxiproxy.inspect();
   try {
     const [routes, counters] = await Promise.all([
-      readFile(`/proc/${state.Pid}/net/route`, 'utf8'),
-      readFile(`/proc/${state.Pid}/net/dev`, 'utf8'),
+      readFile(`/proc/${toxiproxyPid}/net/route`, 'utf8'),
+      readFile(`/proc/${toxiproxyPid}/net/dev`, 'utf8'),
     ]);
     return receivedByNetwork(routes, counters, networks);
   } catch {

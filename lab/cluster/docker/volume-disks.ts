@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
-import { isStatic } from '../disks/build-recorder.ts';
+import { isStatic } from '../c-program.ts';
 import { controlFile, eventsFile } from '../disks/channel.ts';
 import { mountDisks, type DiskKind, type NodeDisks } from '../disks/disk.ts';
 import { LoopDisk, localShell } from '../disks/loop-disk.ts';

@@ -1,3 +1,7 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { mockEngine } from './testdata/engine-mock.ts';
 import { VolumeSizes } from './volume-sizes.ts';
@@ -58,4 +62,17 @@ test.each([
   const { mock, volumes } = await engineWith(usage ?? {}, usage === undefined ? Infinity : 0);
   await using _ = mock;
   expect(await volumes.areAvailable()).toBe(isAvailable);
+});
+
+test('measures a readable volume without the engine, which would walk all its volumes', async () => {
+  const { mock, volumes } = await engineWith(older({ a: 10, b: 3 }));
+  await using _ = mock;
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-volume-'));
+  await writeFile(join(folder.path, 'log'), randomBytes(65_536));
+  const readable = { name: 'a', directory: folder.path };
+  expect(await volumes.measure([readable])).toBe(65_536);
+  expect(mock.requests).toEqual([]);
+  expect(await volumes.measure([readable, { name: 'b', directory: join(folder.path, 'elsewhere') }])).toBe(
+    13,
+  );
 });

@@ -1,10 +1,11 @@
-/**
- * Reads volume sizes from the container engine's API, which is the only method that works with every engine.
- */
+/** Measures volumes: directly if the lab can read them, and otherwise through the container engine's API. */
+import { access, constants } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import * as z from 'zod';
 import { retry } from '../../support/retry.ts';
+import { diskUseOf } from '../process/disk-bytes.ts';
 import { dial } from './engine.ts';
+import type { Volume } from './node-volume.ts';
 
 /**
  * The maximum number of attempts at a request for volume sizes. Some container engines reject concurrent
@@ -37,9 +38,16 @@ export class VolumeSizes {
     this.#engine = engine;
   }
 
+  /** Returns the total size of the files in these volumes, or undefined if it is unknown. */
+  async measure(volumes: readonly Volume[]): Promise<number | undefined> {
+    const sizes = await Promise.all(volumes.map(({ directory }) => readableBytesIn(directory)));
+    const total = sizes.reduce((sum, size) => sum + size, 0);
+    return Number.isFinite(total) ? total : this.sumOf(volumes.map(({ name }) => name));
+  }
+
   /**
-   * Returns the total size of the files in these volumes, or undefined if the container engine reports none.
-   * Concurrent callers share one request.
+   * Asks the container engine for the total size, and returns undefined if it reports none. The engine walks all
+   * its volumes for each request, so concurrent callers share one.
    */
   async sumOf(volumes: readonly string[]): Promise<number | undefined> {
     this.#pending ??= this.#fetchSizes().finally(() => (this.#pending = undefined));
@@ -59,6 +67,14 @@ export class VolumeSizes {
     const mayRepeat = (_error: unknown, tries: number): boolean => tries < triesMax;
     return retry(() => requestSizes(this.#engine), mayRepeat, busyMs).catch(() => undefined);
   }
+}
+
+/** Returns Infinity if the directory, or a part of it, cannot be read from this machine. */
+function readableBytesIn(directory: string): Promise<number> {
+  return access(directory, constants.R_OK).then(
+    async () => (await diskUseOf(directory)).bytes,
+    () => Infinity,
+  );
 }
 
 /**

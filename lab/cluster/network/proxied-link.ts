@@ -1,6 +1,6 @@
 import type { Proxy } from 'toxiproxy-node-client';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { retry } from '../../support/retry.ts';
+import type { ServerRecovery } from './server-recovery.ts';
 import { ProxyCallError } from './toxiproxy-client.ts';
 import type { ToxicBody } from './toxics-of.ts';
 
@@ -29,16 +29,10 @@ const relaxMs = 40;
 /**
  * One directed link: a Toxiproxy proxy, and the toxics that the proxy should have. API calls for one link run
  * one at a time.
- *
- * Removing a toxic can hang. Toxiproxy holds the proxy's lock while it flushes the toxic's buffered bytes.
- * That flush blocks if the receiving node has abandoned the connection, as nodes do during a long `hold`
- * fault. Every later API call on the proxy then blocks too, possibly forever.
- *
- * So this class first sets the toxic's delay to zero, which releases the bytes without the lock. If the proxy
- * still gets stuck, the class deletes and recreates the proxy.
  */
 export class ProxiedLink {
   readonly #proxy: Proxy;
+  readonly #recovery: ServerRecovery;
   /** The desired toxics, in the order in which they were added. */
   readonly #toxics = new Map<string, NamedToxic>();
   readonly #onDrop: DropListener | undefined;
@@ -47,48 +41,47 @@ export class ProxiedLink {
   #turn: Promise<void> = Promise.resolve();
 
   /** @param proxy a newly created proxy, disabled and without toxics */
-  constructor(proxy: Proxy, onDrop?: DropListener) {
-    this.#onDrop = onDrop;
+  constructor(proxy: Proxy, recovery: ServerRecovery, onDrop?: DropListener) {
     this.#proxy = proxy;
+    this.#recovery = recovery;
+    this.#onDrop = onDrop;
   }
 
   async add(toxics: readonly NamedToxic[]): Promise<void> {
     await this.#inTurn(async () => {
-      // Record the toxics before the calls, so that they can still be removed if a call fails.
-      for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
-      await this.#orRecreate(() => this.#addToxics(toxics));
-      await this.#reportDrops();
+      await this.#recovery.apply(() => {
+        for (const toxic of toxics) this.#toxics.set(toxic.name, toxic);
+        return this.#addToxics(toxics);
+      });
+      await this.#reportDrops(this.#toxics.values());
     });
   }
 
   async remove(names: readonly string[]): Promise<void> {
     await this.#inTurn(async () => {
-      const leaving = names.flatMap((name) => this.#toxics.get(name) ?? []);
-      const inOrder = [...this.#toxics.values()];
-      const isOvertaken = hasLater(inOrder, new Set(names));
-      for (const { name } of leaving) this.#toxics.delete(name);
-      await this.#reportDrops();
-      if (resetsBehind(inOrder)) return this.#recreate();
-      await this.#orRecreate(async () => {
-        const holding = leaving.filter(({ type }) => type in relaxed);
-        const { api } = this.#proxy;
-        const path = `${this.#proxy.getPath()}/toxics`;
-        for (const { name, type } of holding)
-          await unlessGone(api.post(`${path}/${name}`, { attributes: relaxed[type], toxicity: 1 }));
-        if (holding.length > 0) await sleep(relaxMs);
-        if (isOvertaken) await this.#recreate();
-        // Remove the toxics in reverse order of addition.
-        else for (const { name } of leaving.toReversed()) await unlessGone(api.delete(`${path}/${name}`));
-      });
+      await this.#reportDrops(this.#toxics.values().filter(({ name }) => !names.includes(name)));
+      await this.#recovery.apply(() => this.#removeToxics(names));
     });
   }
 
   async enable(enabled: boolean): Promise<void> {
-    await this.#inTurn(async () => {
-      this.#enabled = enabled;
-      const { listen, upstream } = this.#proxy;
-      await retryOnTimeout(() => this.#proxy.update({ listen, upstream, enabled }));
-    });
+    await this.#inTurn(() =>
+      this.#recovery.apply(async () => {
+        this.#enabled = enabled;
+        const { listen, upstream } = this.#proxy;
+        await this.#proxy.update({ listen, upstream, enabled });
+      }),
+    );
+  }
+
+  /** Deletes the proxy, which closes its connections, and creates it again in the desired state. */
+  async recreate(): Promise<void> {
+    const { name, listen, upstream } = this.#proxy;
+    await unlessGone(this.#proxy.remove());
+    await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: false });
+    // Enable the proxy only after adding its toxics, so that no byte can cross a partition in between.
+    await this.#addToxics(this.#toxics.values());
+    if (this.#enabled) await this.#proxy.update({ listen, upstream, enabled: true });
   }
 
   /** Serializes the tasks on this proxy, so that a recreated proxy reflects all earlier changes. */
@@ -98,29 +91,27 @@ export class ProxiedLink {
     await mine;
   }
 
-  async #reportDrops(): Promise<void> {
-    const isDropping = dropsAll(this.#toxics.values());
+  async #reportDrops(toxics: Iterable<NamedToxic>): Promise<void> {
+    const isDropping = dropsAll(toxics);
     if (isDropping !== this.#isDropping) await this.#onDrop?.(isDropping);
     this.#isDropping = isDropping;
   }
 
-  async #orRecreate(calls: () => Promise<void>): Promise<void> {
-    try {
-      await calls();
-    } catch (error) {
-      if (!isTimeout(error)) throw error;
-      await this.#recreate();
-    }
-  }
-
-  /** Deletes and recreates the proxy. This closes its connections, including stuck ones. */
-  async #recreate(): Promise<void> {
-    const { name, listen, upstream } = this.#proxy;
-    await retryOnTimeout(() => unlessGone(this.#proxy.remove()));
-    await this.#proxy.toxiproxy.createProxy({ name, listen, upstream, enabled: false });
-    // Enable the proxy only after adding its toxics, so that no byte can cross a partition in between.
-    await this.#addToxics(this.#toxics.values());
-    if (this.#enabled) await this.#proxy.update({ listen, upstream, enabled: true });
+  async #removeToxics(names: readonly string[]): Promise<void> {
+    const leaving = names.flatMap((name) => this.#toxics.get(name) ?? []);
+    const inOrder = [...this.#toxics.values()];
+    for (const { name } of leaving) this.#toxics.delete(name);
+    if (resetsBehind(inOrder)) return this.recreate();
+    // Let the toxics release their bytes first. A removal flushes them with the proxy locked, and waits five
+    // seconds for each chunk if the receiver has abandoned the connection, as nodes do during a long `hold`.
+    const holding = leaving.filter(({ type }) => type in relaxed);
+    const { api } = this.#proxy;
+    const path = `${this.#proxy.getPath()}/toxics`;
+    for (const { name, type } of holding)
+      await unlessGone(api.post(`${path}/${name}`, { attributes: relaxed[type], toxicity: 1 }));
+    if (holding.length > 0) await sleep(relaxMs);
+    if (hasLater(inOrder, new Set(names))) return this.recreate();
+    for (const { name } of leaving.toReversed()) await unlessGone(api.delete(`${path}/${name}`));
   }
 
   async #addToxics(toxics: Iterable<NamedToxic>): Promise<void> {
@@ -144,19 +135,6 @@ async function unlessGone(call: Promise<unknown>): Promise<void> {
     if (!(error instanceof ProxyCallError && error.status === 404)) throw error;
   }
 }
-
-/**
- * The maximum number of attempts at an API call that times out. Timeouts are expected if a node is dead.
- * Toxiproxy cannot stop a proxy while connecting to that node, and the connection attempt takes three seconds
- * to fail.
- */
-const attemptsMax = 4;
-
-function retryOnTimeout(call: () => Promise<unknown>): Promise<unknown> {
-  return retry(call, (error, attempts) => isTimeout(error) && attempts < attemptsMax);
-}
-
-const isTimeout = (error: unknown): boolean => error instanceof ProxyCallError && error.timedOut;
 
 /**
  * Whether a `reset_peer` toxic comes after another toxic on the same stream. If so, the proxy must be

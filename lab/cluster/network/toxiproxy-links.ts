@@ -5,6 +5,7 @@ import type { Flow, LinkRule, Links } from './links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { MessageFaults } from './message-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
+import { ServerRecovery } from './server-recovery.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
 
 /** The maximum number of links that are updated concurrently through the proxy's API. */
@@ -21,6 +22,8 @@ export interface ProxyServer {
   readonly proxies: readonly DirectedProxy[];
   /** Whether this server is the capture proxy, which parses the messages between nodes. */
   readonly isCapturing?: boolean;
+  /** Replaces the server with a new one at the same addresses. */
+  readonly restart?: () => Promise<void>;
 }
 
 /**
@@ -51,7 +54,7 @@ export class ToxiproxyLinks implements Links {
   static async create(...servers: readonly ProxyServer[]): Promise<ToxiproxyLinks> {
     const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
     const links = await Promise.all(
-      servers.map(async ({ toxiproxy, proxies }) => {
+      servers.map(async ({ toxiproxy, proxies, restart }) => {
         const byName = await toxiproxy.populate(
           proxies.map(({ listen, upstream, ...ends }) => ({
             name: proxyNameOf(ends),
@@ -60,12 +63,23 @@ export class ToxiproxyLinks implements Links {
             enabled: false,
           })),
         );
-        return proxies.map((ends) => {
+        const recovery: ServerRecovery = new ServerRecovery(restart, async () => {
+          await inParallel(
+            linksMax,
+            created.map(
+              ([, link]) =>
+                () =>
+                  link.recreate(),
+            ),
+          );
+        });
+        const created = proxies.map((ends) => {
           const proxy = byName[proxyNameOf(ends)];
           if (proxy === undefined)
             throw new LabError('links', `the network proxy did not create ${proxyNameOf(ends)}`);
-          return [ends, new ProxiedLink(proxy, capture && dropListenerOf(capture, ends))] as const;
+          return [ends, new ProxiedLink(proxy, recovery, capture && dropListenerOf(capture, ends))] as const;
         });
+        return created;
       }),
     );
     return new ToxiproxyLinks(servers, links.flat());
@@ -119,8 +133,8 @@ export class ToxiproxyLinks implements Links {
    * Closes all links to a node that is about to be killed, and refuses new connections until `resume`. Faults
    * stay active.
    *
-   * Otherwise Toxiproxy would keep trying to connect to the dead container. It makes these attempts one at a
-   * time and without a timeout. They would block the links for seconds after the node has restarted.
+   * If the node's container exits with it, Toxiproxy would otherwise keep dialling the dead address. It dials
+   * one connection at a time, which would block the links for seconds after the node has restarted.
    */
   async suspend(node: NodeId): Promise<void> {
     await this.#enable(node, false);

@@ -37,6 +37,11 @@ export interface Incarnation {
 export interface NodeHost {
   /** Starts the node with the files that are on its disk. */
   start(): Promise<Incarnation>;
+  /**
+   * Called if the node exits during its first start. If the way in which the host ran the node could be the
+   * cause, the host switches to a plainer one, and returns a line for the node's log.
+   */
+  fallBack?(): Promise<string | undefined>;
   /** Empties the disk of a node that is down. */
   wipe(): Promise<void>;
   /** Returns the node's current disk usage, or undefined if it is unknown. */

@@ -43,9 +43,13 @@ export class NodeLog implements AsyncDisposable {
    */
   startIncarnation(): void {
     this.#incarnations += 1;
+    this.clearTail();
+    this.note(`--- life ${this.#incarnations} of ${this.#name} begins ---`);
+  }
+
+  clearTail(): void {
     this.#tail = [];
     this.#tailBytes = 0;
-    this.note(`--- life ${this.#incarnations} of ${this.#name} begins ---`);
   }
 
   write(chunk: Buffer): void {

@@ -46,6 +46,7 @@ export class NodeSupervisor {
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
   #isDiskFailing = false;
+  #wasEverReady = false;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -148,9 +149,24 @@ export class NodeSupervisor {
   }
 
   async #start(): Promise<void> {
-    const { id, host, log, gate, endpoint, readyTimeoutMs } = this.#options;
+    const { host, log } = this.#options;
     if (this.#isDiskFailing) await this.#losePower();
     log.startIncarnation();
+    try {
+      await this.#launch();
+    } catch (error) {
+      const hasExited = error instanceof NodeStartError && error.reason === 'exited';
+      const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
+      if (change === undefined) throw error;
+      log.note(`[raft-lab] ${change}`);
+      log.clearTail();
+      await this.#launch();
+    }
+    this.#wasEverReady = true;
+  }
+
+  async #launch(): Promise<void> {
+    const { id, host, log, gate, endpoint, readyTimeoutMs } = this.#options;
     const incarnation = await host.start();
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
     this.#running = running;
@@ -193,9 +209,8 @@ export class NodeSupervisor {
   }
 
   /**
-   * Reports the exit if it was unexpected. The links to the node stay open, because closing them would be
-   * slow. Toxiproxy would first wait for its connection attempts to the dead node, and each attempt takes
-   * three seconds to fail.
+   * Reports the exit if it was unexpected. The links to the node stay open. If its container has exited too,
+   * closing them would wait until Toxiproxy's connection attempts have timed out.
    */
   #onEnd(running: Running, end: NodeEnd): void {
     const { id, log, onExit, onFailure } = this.#options;

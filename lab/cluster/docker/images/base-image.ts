@@ -12,11 +12,12 @@ import { promisify } from 'node:util';
 import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { followImage } from './image-stream.ts';
+import pinnedImages from './pinned-images.json' with { type: 'json' };
 import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 
 const run = promisify(execFile);
 const rootBytesMax = 2 ** 30;
-const pulledBase = 'node:24-bookworm-slim';
+const pulledBase = pinnedImages.node;
 /** How many parent directories to search for the root of the checkout. */
 const levelsMax = 8;
 

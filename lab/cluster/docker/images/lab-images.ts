@@ -18,6 +18,18 @@ const imagesKept = 4;
  * in `/app/node`, so running a mutant needs only a different command. Rejects with `LabError('image')`.
  */
 export async function prepareNodeImage(engine: Docker, progress: ShowLine): Promise<string> {
+  const { workspace, folder } = await referenceCheckout();
+  const files = nodePrograms.map((name) => join(folder, `${name}.cjs`));
+  const dockerfile = 'docker/node.Dockerfile';
+  const image = { repository: 'raft-lab/node', workspace, dockerfile, files };
+  return prepareCheckoutImage(engine, image, progress);
+}
+
+/**
+ * Returns the checkout, and the folder of the reference node's programs in it. Rejects with `LabError('image')`
+ * if the lab runs from an installed package.
+ */
+export async function referenceCheckout(): Promise<{ readonly workspace: string; readonly folder: string }> {
   const programs = await referenceNodeDirectory();
   // Search for the checkout upwards from the reference node's folder, not from this file, because the lab's
   // modules may be symlinked from another checkout.
@@ -25,11 +37,7 @@ export async function prepareNodeImage(engine: Docker, progress: ShowLine): Prom
     "The reference node's image can be built only in a checkout of Raft Lab. Specify your own node with --image.",
     programs,
   );
-  const folder = relative(workspace, programs);
-  const files = nodePrograms.map((name) => join(folder, `${name}.cjs`));
-  const dockerfile = 'docker/node.Dockerfile';
-  const image = { repository: 'raft-lab/node', workspace, dockerfile, files };
-  return prepareCheckoutImage(engine, image, progress);
+  return { workspace, folder: relative(workspace, programs) };
 }
 
 /**

@@ -4,19 +4,15 @@
  */
 import { LabError } from '../../../support/lab-error.ts';
 import { requireEngine } from '../engine.ts';
-import { prepareNodeImage } from './lab-images.ts';
-import { prepareProxyImage } from './proxy-image.ts';
+import { prepareReferenceImages } from './reference-images.ts';
 
 const labFailed = 4;
 
 try {
   const engine = await requireEngine();
   const progress = (line: string): void => console.error(line);
-  const [proxy, node] = await Promise.all([
-    prepareProxyImage(engine, progress),
-    prepareNodeImage(engine, progress),
-  ]);
-  console.log(`${proxy.image}\n${node}`);
+  const { proxy, node } = await prepareReferenceImages(engine, progress);
+  console.log(`${proxy}\n${node}`);
 } catch (error) {
   if (!(error instanceof LabError)) throw error;
   console.error(error.message);

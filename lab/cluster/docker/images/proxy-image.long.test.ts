@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { optionsOf } from '../../testdata/options.ts';
-import { requireEngine } from '../engine.ts';
-import { labelsOf } from '../labels.ts';
+import { labelsOf, requireEngine } from '../engine.ts';
 import { createNetworks } from '../networks.ts';
 import { adminPort } from '../ports.ts';
 import { removeLabelled } from '../remove-labelled.ts';
@@ -16,13 +15,14 @@ describeContainers('the image of the built-in proxy', (echoImage) => {
     const engine = await requireEngine();
     const image = await proxySources(engine, () => undefined).builtIn();
     const runId = `built-in-${process.pid}`;
-    const labels = await labelsOf(engine, runId);
+    const labels = labelsOf(runId);
     try {
       const source = { kind: 'image', image: echoImage } as const;
       const networks = await createNetworks(
         engine,
         { runId, source, logDirectory: '', ...optionsOf('n1') },
         labels,
+        false,
       );
       const log = { write: () => undefined };
       const { toxiproxy } = await startToxiproxy({

@@ -11,18 +11,17 @@ import type Docker from 'dockerode';
 import { messageOf } from '../../../support/lab-error.ts';
 import { bundle } from '../../bundle.ts';
 import type { ProxyInfo } from '../../cluster.ts';
-import { reaperImage } from '../labels.ts';
 import { requireWorkspace } from './base-image.ts';
 import { buildImage } from './build-image.ts';
 import { prepareCheckoutImage } from './lab-images.ts';
+import pinnedImages from './pinned-images.json' with { type: 'json' };
 import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
 
 const run = promisify(execFile);
 
+const { toxiproxy: officialImage, builtToxiproxy: locallyBuiltImage } = pinnedImages;
 /** The Toxiproxy version. Keep it equal to the version in `docker/offline/build-toxiproxy.sh`. */
-const version = '2.12.0';
-const officialImage = `ghcr.io/shopify/toxiproxy:${version}`;
-const locallyBuiltImage = `raft-lab/toxiproxy:${version}`;
+const version = officialImage.slice(officialImage.lastIndexOf(':') + 1);
 /** The folder in which `make toxiproxy` puts the Toxiproxy binary, relative to the checkout. */
 const programFolder = '.cache/bin';
 const program = `${programFolder}/toxiproxy-server`;
@@ -115,11 +114,7 @@ export function proxySources(engine: Docker, progress: ShowLine): ProxySources {
     has: (image) => hasImage(engine, image),
     async pull(image) {
       progress(`pulling ${image}`);
-      // Ignore a failure to pull Testcontainers' reaper. It is optional, because the lab's watchdog also
-      // removes leftover containers.
-      const reaper = pullImage(engine, reaperImage).catch(() => undefined);
       await pullImage(engine, image);
-      await reaper;
     },
     async build(tag) {
       if (process.platform !== 'linux') throw new Error('building it requires Linux');

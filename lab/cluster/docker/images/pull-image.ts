@@ -1,10 +1,15 @@
 import type Docker from 'dockerode';
+import { ImageName } from 'testcontainers';
+import { getAuthConfig } from 'testcontainers/build/container-runtime/auth/get-auth-config.js';
 import { engineStatus } from '../engine.ts';
 import { followImage } from './image-stream.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 
 /** Shows a progress message to the user while images are prepared. */
 export type ShowLine = (line: string) => void;
+
+/** The name under which `docker login` stores the credentials for Docker Hub. */
+const dockerHub = 'https://index.docker.io/v1/';
 
 const defaultTimeouts = {
   /**
@@ -18,8 +23,14 @@ const defaultTimeouts = {
 /**
  * Pulls an image. Rejects if the container engine reports an error or the download stalls. A download that is
  * slow but making progress is not aborted.
+ *
+ * The credentials and the mirror (TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX) are those that Testcontainers would use.
+ * Its own `pull` has no timeout, and ignores errors during the download.
  */
 export async function pullImage(engine: Docker, image: string, limits = defaultTimeouts): Promise<void> {
+  const source = ImageName.fromString(image);
+  // A broken credential helper must not prevent the pull of a public image.
+  const authconfig = await getAuthConfig(source.registry ?? dockerHub).catch(() => undefined);
   const abort = new AbortController();
   const giveUp = (limitMs: number): void =>
     abort.abort(new Error(`the registry sent nothing for ${limitMs / 1000} s`));
@@ -29,8 +40,10 @@ export async function pullImage(engine: Docker, image: string, limits = defaultT
     timer = setTimeout(giveUp, limits.stallMs, limits.stallMs);
   };
   try {
-    const stream = await engine.pull(image, { abortSignal: abort.signal });
+    const stream = await engine.pull(source.string, { authconfig, abortSignal: abort.signal });
     await followImage(engine, stream, { onEvent: onProgress, signal: abort.signal });
+    // A mirror's image has another name.
+    if (!(await hasImage(engine, image))) await engine.getImage(source.string).tag({ repo: image });
   } catch (error) {
     throw abort.signal.aborted ? abort.signal.reason : error;
   } finally {
@@ -57,7 +70,7 @@ export async function requireImage(engine: Docker, image: string, progress?: Sho
   } catch (error) {
     throw new LabError(
       'image',
-      `The image ${image} does not exist locally and cannot be pulled (${messageOf(error)}). Build it first: docker build -t ${image} .`,
+      `The image ${image} does not exist locally and cannot be pulled (${messageOf(error)}). If it is private, run docker login. If it is yours, build it first: docker build -t ${image} .`,
       { cause: error },
     );
   }

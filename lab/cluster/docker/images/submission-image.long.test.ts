@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { buildLimits, type BuildLimits } from '../../build-watch.ts';
 import { eventually } from '../../testdata/eventually.ts';
-import { openEngine } from '../engine.ts';
+import { requireEngine } from '../engine.ts';
 import { describeWithEngine } from '../testing/test-engine.ts';
 import { hasImage } from './pull-image.ts';
 import { buildSubmissionImage } from './submission-image.ts';
@@ -21,7 +21,7 @@ containerCases('the image of a submission', (echoImage) => {
     await writeFile(join(directory, 'node.txt'), 'a node');
   });
   afterAll(async () => {
-    for (const tag of made) await openEngine().getImage(tag).remove();
+    for (const tag of made) await (await requireEngine()).getImage(tag).remove();
     await rm(directory, { recursive: true, force: true });
   });
 
@@ -46,14 +46,14 @@ containerCases('the image of a submission', (echoImage) => {
     expect(problem).toBeUndefined();
     made.push(tag);
     expect(output).toContain('COPY node.txt');
-    expect(await hasImage(openEngine(), tag)).toBe(true);
+    expect(await hasImage(await requireEngine(), tag)).toBe(true);
   });
 
   test('reports the builder’s error if the build fails', async () => {
     const { tag, problem, output } = await build(`FROM ${echoImage}\nCOPY missing.txt /node.txt\n`);
     expect(problem).toContain('missing.txt');
     expect(output).toContain('COPY missing.txt');
-    expect(await hasImage(openEngine(), tag)).toBe(false);
+    expect(await hasImage(await requireEngine(), tag)).toBe(false);
   });
 
   test('is aborted when grading is interrupted', async () => {
@@ -88,7 +88,7 @@ containerCases('the image of a submission', (echoImage) => {
     expect(many.output).toMatch(/cannot fork/i);
     // The aborted builds must leave no container behind.
     await eventually(async () => {
-      const containers = await openEngine().listContainers({ all: true });
+      const containers = await (await requireEngine()).listContainers({ all: true });
       expect(containers.filter(({ Command }) => /sleep 600|more and more/.test(Command))).toEqual([]);
     });
   });

@@ -1,34 +1,36 @@
-/** Compiles the recorder on first use, and caches the executable under the hash of its source. */
+/** Compiles one of the lab's C programs on first use, and caches the executable under the hash of its source. */
 import { execFile } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { access, chmod, constants, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { ownTemporaryFolder } from '../process/work-folder.ts';
+import { ownTemporaryFolder } from './process/work-folder.ts';
 
-const sourceFolder = fileURLToPath(new URL('recorder', import.meta.url));
 const compilers = ['cc', 'gcc', 'clang'];
 const compileTimeoutMs = 120_000;
 
 /**
- * Returns the path of the recorder's executable. It is in the checkout's `.cache` if the lab runs from a
+ * Returns the path of the program's executable. It is in the checkout's `.cache` if the lab runs from a
  * checkout that it can write to, and otherwise in the temporary directory.
- * @throws an error that says why this machine cannot build the recorder
+ * @param source the folder with the program's files
+ * @throws an error that says why this machine cannot build the program
  */
-export async function buildRecorder(): Promise<string> {
+export async function buildProgram(source: URL): Promise<string> {
+  const sourceFolder = fileURLToPath(source);
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
     throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
   const files = (await readdir(sourceFolder)).filter((name) => /\.[ch]$/.test(name)).sort();
   const hash = createHash('sha256').update(process.arch);
   for (const name of files) hash.update(await readFile(join(sourceFolder, name)));
-  const program = join(await cacheFolder(), `recorder-${hash.digest('hex').slice(0, 16)}`);
+  const program = join(await cacheFolder(), `${basename(sourceFolder)}-${hash.digest('hex').slice(0, 16)}`);
   if (existsSync(program)) return program;
   // Several processes may build at once. Each writes its own file, and the rename is atomic.
   const output = `${program}.${randomUUID()}`;
   try {
     await compile(
+      sourceFolder,
       files.filter((name) => name.endsWith('.c')),
       output,
     );
@@ -46,7 +48,7 @@ export async function isStatic(program: string): Promise<boolean> {
 }
 
 async function cacheFolder(): Promise<string> {
-  const inCheckout = fileURLToPath(new URL('../../../.cache/recorder', import.meta.url));
+  const inCheckout = fileURLToPath(new URL('../../.cache/programs', import.meta.url));
   const isUsable =
     import.meta.url.endsWith('.ts') &&
     (await mkdir(inCheckout, { recursive: true })
@@ -55,11 +57,11 @@ async function cacheFolder(): Promise<string> {
         () => true,
         () => false,
       ));
-  return isUsable ? inCheckout : ownTemporaryFolder(`raft-lab-recorder-${process.getuid?.() ?? 0}`);
+  return isUsable ? inCheckout : ownTemporaryFolder(`raft-lab-programs-${process.getuid?.() ?? 0}`);
 }
 
 /** Links statically if the C library allows it, because only a static executable runs in every container. */
-async function compile(sources: readonly string[], output: string): Promise<void> {
+async function compile(sourceFolder: string, sources: readonly string[], output: string): Promise<void> {
   let failure: string | undefined;
   for (const compiler of compilers)
     for (const linking of [['-static'], []]) {
