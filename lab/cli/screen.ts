@@ -91,7 +91,10 @@ function timeLeft(plan: Plan, progress: Progress, nowNs: number): string {
   if (progress.isInterrupted) return '; interrupted, press Ctrl-C again to exit immediately';
   if (progress.phase !== 'faults') return '';
   if (progress.isOpenEnded) return ', until Ctrl-C';
-  const leftMs = plan.durationMs - (nowNs - progress.phaseBeganNs) / 1e6;
+  // The schedule waits for slow restarts, so count from the latest step that has begun.
+  const latest = plan.schedule.findLast(({ id }) => progress.beganNs.has(id));
+  const sinceNs = (latest && progress.beganNs.get(latest.id)) ?? progress.phaseBeganNs;
+  const leftMs = plan.durationMs - (latest?.afterMs ?? 0) - (nowNs - sinceNs) / 1e6;
   if (leftMs > 0) return `, ${Math.ceil(leftMs / 1_000)} s left`;
   const awaited = plan.schedule.flatMap((step) => awaitedOf(step, progress));
   return awaited.length === 0 ? ', 0 s left' : `; time is up, waiting for ${awaited.join(', ')}`;

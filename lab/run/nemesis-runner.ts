@@ -9,12 +9,10 @@ import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './n
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
 import { affectsDisks, impairsNodes, type Fault, type Step } from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
-import { ScheduleTime } from './schedule-time.ts';
 import type { Stage } from './stage.ts';
+import { StepClock } from './step-clock.ts';
 
 const pollIntervalMs = 20;
-/** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
-const dueWithinMs = 0.001;
 /**
  * How long a plan step waits for its target, such as a leader, to exist. On a busy machine, all nodes may
  * still be restarting from an earlier kill. The wait therefore equals the time that a node is allowed for
@@ -53,26 +51,28 @@ export class NemesisRunner {
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
   readonly #targets = new Map<string, readonly NodeId[]>();
-  /** The clock that determines when plan steps are due. Undefined if faults are injected manually. */
-  #time: ScheduleTime | undefined;
+  readonly #clock: StepClock;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
   constructor(stage: Stage, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
     this.stage = stage;
     this.#actors = actors;
     this.#pins = pins;
+    this.#clock = new StepClock(stage);
   }
 
   /**
    * Runs all plan steps, and resolves when they have finished. Once the signal aborts, no more steps start,
-   * and active faults are healed immediately. Rejects with a `LabError` if a fault could not be injected or
-   * healed.
+   * and active faults are healed immediately. If a fault could not be injected or healed, stops the run and
+   * rejects with a `LabError`.
    */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
     const beganNs = clock.nowNs();
-    this.#time = new ScheduleTime(clock, beganNs, plan.durationMs);
-    const ended = await Promise.allSettled(plan.schedule.map((step) => this.runStep(step, beganNs, signal)));
+    this.#clock.startSchedule(beganNs);
+    const steps = plan.schedule.map((step) => this.runStep(step, beganNs, signal));
+    for (const step of steps) step.catch((error: unknown) => this.stage.fail(error));
+    const ended = await Promise.allSettled(steps);
     const failed = ended.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   }
@@ -104,7 +104,7 @@ export class NemesisRunner {
   async runStep(step: Step, beganNs: number, signal: AbortSignal, hasWorkload = true): Promise<void> {
     const { cluster, plan } = this.stage;
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
-    await this.#untilDue(step, beganNs, signal);
+    await this.#clock.untilDue(step.afterMs, beganNs, signal);
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
     if (signal.aborted) return;
     const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
@@ -151,6 +151,7 @@ export class NemesisRunner {
       snapshotEntries: plan.snapshotEntries,
       random,
       sleep: (ms) => this.stage.sleep(ms, signal),
+      delaySchedule: (work) => this.#clock.waitForNodes(work),
     };
     const nemesis = nemesisFor(step.fault);
     this.#record('begins', found, remark);
@@ -166,20 +167,13 @@ export class NemesisRunner {
     this.#record('in-force', resolved);
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
-    else if (nemesis.isDone === undefined) await this.stage.sleep(step.forMs, signal);
+    else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
     else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, context) === true);
+    // After a failure of the lab, healing could hang on the same cause.
+    if (this.stage.failure !== undefined) return;
     this.#record('ends', resolved);
     await this.#orFail(resolved, nemesis.end(resolved, context));
     this.#record('over', resolved);
-  }
-
-  async #untilDue({ afterMs }: Step, beganNs: number, signal: AbortSignal): Promise<void> {
-    const { clock } = this.stage;
-    for (;;) {
-      const nowMs = this.#time?.nowMs() ?? (clock.nowNs() - beganNs) / 1e6;
-      if (afterMs - nowMs < dueWithinMs || signal.aborted) return;
-      await this.stage.sleep(afterMs - nowMs, signal);
-    }
   }
 
   #untilCondition({ condition, withinMs }: NonNullable<Step['when']>, signal: AbortSignal): Promise<void> {
@@ -272,12 +266,10 @@ export class NemesisRunner {
    * `LabError`, so that the nodes are not blamed for it.
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
-    // The time spent changing network links postpones the later plan steps. `message` faults are exempt,
-    // because their injection time is spent waiting for a node to send a matching message.
-    const concernsLinks = resolved.rules.length > 0 && resolved.fault.kind !== 'message';
     try {
-      return await (concernsLinks && this.#time !== undefined ? this.#time.during(done) : done);
+      return await this.stage.unlessFailed(this.#clock.during(resolved, done));
     } catch (cause) {
+      if (cause === this.stage.failure) throw cause;
       const reason = messageOf(cause);
       this.#record('failed', resolved, reason);
       throw cause instanceof LabError

@@ -193,3 +193,17 @@ describe('at the end of the run', () => {
     expect(seen).toHaveLength(1);
   });
 });
+
+test('provokes one rejection with an outdated ETag, but only after a change', async () => {
+  const { operator, seen } = operating([]);
+  await operator.provokeRejection();
+  expect(seen).toEqual([]);
+  await operator.change('s', () => editOf(['n4'], 'voter'));
+  await operator.provokeRejection();
+  expect(seen.map(({ headers }) => headers?.['if-match'])).toEqual(['"3"', '"3"']);
+
+  const rejected = operating([refusal(409, 'change-in-progress')]);
+  await rejected.operator.change('s', () => editOf(['n4'], 'voter'));
+  await rejected.operator.provokeRejection();
+  expect(rejected.seen).toHaveLength(2);
+});

@@ -6,7 +6,7 @@ import {
 } from './client/cluster-client.ts';
 import { isSameMembership } from '../formats/history/configurations.ts';
 import type { Membership, NodeId } from '../formats/history/history.ts';
-import { edited, type Edit } from './nemesis/edit.ts';
+import { edited, editOf, type Edit } from './nemesis/edit.ts';
 import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
 import type { Stage } from './stage.ts';
@@ -37,6 +37,8 @@ export class Operator implements ClusterOperator {
   readonly #client: ClusterClient;
   /** The configuration that would be in effect if every requested membership change had been accepted. */
   #wanted: Membership;
+  /** The ETag of the configuration before the first change. */
+  #firstEtag: TaggedMembership['etag'] | undefined;
   #changes: Promise<unknown> = Promise.resolve();
   #goals = 0;
   #requests = 0;
@@ -67,6 +69,23 @@ export class Operator implements ClusterOperator {
     ]);
     const hasTimeLeft = this.#stage.fairTime(settleTimeoutMs, 2 * settleTimeoutMs);
     await this.#inTurn(() => this.#changeWithRetries(settling, settleTimeoutMs, () => wanted, hasTimeLeft));
+  }
+
+  /**
+   * Requests a change with an outdated ETag, unless a change has been rejected already. The leader must reject it,
+   * which lets the run check that a rejected change has no effect. If it is accepted, `settle` reverts it.
+   */
+  async provokeRejection(): Promise<void> {
+    const { cluster, observer, recorder } = this.#stage;
+    const wasRejected = recorder.events.some(({ f, type }) => f === 'change-membership' && type === 'fail');
+    const [leader, etag] = [observer.leader, this.#firstEtag];
+    if (wasRejected || leader === null || etag === undefined || cluster.hasAdapter === true) return;
+    const now = await this.#client.membership(cluster.endpoint(leader, 'observer'));
+    if (typeof now === 'string' || now.etag === etag) return;
+    const follower = now.voters.filter((node) => node !== leader).slice(0, 1);
+    const to = edited(now, editOf(follower, 'outside'));
+    if (follower.length > 0)
+      await this.#requestChange('outdated change', this.#newGoal(), leader, { ...now, etag }, to);
   }
 
   async takeSnapshot(step: string, node: NodeId): Promise<void> {
@@ -129,6 +148,7 @@ export class Operator implements ClusterOperator {
     const { index: onTopOf, voters, learners, etag } = now;
     const from = { voters, learners };
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
+    this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>
       this.#client.change(this.#stage.cluster.endpoint(node, 'observer'), to, etag),
     );

@@ -3,7 +3,6 @@ import { waitFactorMax } from '../support/overload.ts';
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
-import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Pins } from './nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
@@ -26,6 +25,9 @@ const pollIntervalMs = 500;
  * shows whether that node disrupts the cluster.
  */
 const watchMs = 2_500;
+
+/** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
+const completeFromMs = 40_000;
 
 /** Chooses the workload and the faults while the run is in progress, instead of taking them from a plan. */
 export interface RunDriver {
@@ -58,12 +60,14 @@ export interface PhaseSettings {
    * Returns whether the history proves that the cluster has stopped serving although it should be available.
    */
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
+  /** Returns how long the clients must continue without faults, so that availability can be checked. */
+  readonly quietMsNeeded?: (history: readonly HistoryEvent[]) => number;
 }
 
 export async function runPhases(
   stage: Stage,
   durationsMs: { start: number; run: number },
-  { pins, conductor: driver, lacking, isStuck }: PhaseSettings,
+  { pins, conductor: driver, lacking, isStuck, quietMsNeeded }: PhaseSettings,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = stage;
   const operator = new Operator(stage);
@@ -76,7 +80,7 @@ export async function runPhases(
   const workloadStop = new AbortController();
   const watching = new AbortController();
   // An error in a background task is a failure of the lab, and stops the run at once.
-  const fail = (error: unknown): void => stage.stopWith(asLabError(error));
+  const fail = (error: unknown): void => stage.fail(error);
   const observing = observer.observe(watching.signal);
   observing.catch(fail);
   try {
@@ -96,9 +100,14 @@ export async function runPhases(
         // requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
+        const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
+        if (quietMsNeeded !== undefined && isComplete && !isOver(stage)) {
+          await operator.provokeRejection();
+          await stage.sleep(quietMsNeeded(recorder.events));
+        }
       }
       recorder.enter('heal');
-      await heal(stage);
+      if (stage.failure === undefined) await stage.unlessFailed(heal(stage));
       if (!isOver(stage)) {
         recorder.enter('recover');
         await awaitRecovery(stage);
@@ -129,8 +138,8 @@ export async function runPhases(
  * Sends SIGQUIT to nodes that have stopped responding, to get their stack dumps. The resulting exits are not
  * counted as crashes.
  */
-async function dumpStalledNodes({ cluster, keeper, recorder }: Stage): Promise<void> {
-  if (cluster.quit === undefined) return;
+async function dumpStalledNodes({ cluster, keeper, recorder, failure }: Stage): Promise<void> {
+  if (cluster.quit === undefined || failure !== undefined) return;
   const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
   // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
   // is reported then.
@@ -231,9 +240,4 @@ async function watchOutsiders(stage: Stage): Promise<void> {
   const isMember = (node: string): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
   if (!stage.keeper.running.every(isMember)) await stage.sleep(watchMs);
-}
-
-function asLabError(error: unknown): LabError {
-  if (error instanceof LabError) return error;
-  return new LabError('environment', `the lab itself failed: ${messageOf(error)}`, { cause: error });
 }

@@ -47,3 +47,10 @@ test('is delayed by at most half of the schedule’s duration', () => {
   wait(20_000);
   expect(time.nowMs()).toBe(15_000);
 });
+
+test('waits only for a limited time for a change that has a limit', () => {
+  const { time, wait } = timed();
+  void time.during(new Promise(() => undefined), 1_000);
+  wait(4_000);
+  expect(time.nowMs()).toBe(3_000);
+});

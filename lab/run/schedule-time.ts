@@ -18,10 +18,10 @@ export class ScheduleTime {
   readonly #beganNs: number;
   readonly #delayMaxNs: number;
   /**
-   * One entry for each fault that is being injected or healed right now. `ns` is the time at which this clock
-   * pauses if that work is still unfinished.
+   * One entry for each fault that is being injected or healed right now: the interval in which this clock pauses
+   * if that work is still unfinished.
    */
-  readonly #slowFromNs = new Set<{ readonly ns: number }>();
+  readonly #pauses = new Set<{ readonly fromNs: number; readonly toNs: number }>();
   #delayNs = 0;
   /** The time at which `#delayNs` was last updated. */
   #countedNs = 0;
@@ -43,23 +43,29 @@ export class ScheduleTime {
 
   /**
    * Awaits the injection or healing of a fault. If `change` takes longer than `promptMs`, this clock pauses
-   * until `change` is done.
+   * until `change` is done, but for at most `pauseMsMax`.
    */
-  async during<T>(change: Promise<T>): Promise<T> {
-    const slow = { ns: this.#clock.nowNs() + promptMs * 1e6 };
-    this.#slowFromNs.add(slow);
+  async during<T>(change: Promise<T>, pauseMsMax = Infinity): Promise<T> {
+    const fromNs = this.#clock.nowNs() + promptMs * 1e6;
+    const pause = { fromNs, toNs: fromNs + pauseMsMax * 1e6 };
+    this.#pauses.add(pause);
     try {
       return await change;
     } finally {
       this.#count();
-      this.#slowFromNs.delete(slow);
+      this.#pauses.delete(pause);
     }
   }
 
   #count(): void {
     const nowNs = this.#clock.nowNs();
-    const fromNs = Math.max(this.#countedNs, Math.min(...[...this.#slowFromNs].map(({ ns }) => ns)));
-    if (nowNs > fromNs) this.#delayNs += nowNs - fromNs;
+    // The set is ordered by `fromNs`, so overlapping pauses count once.
+    for (const pause of this.#pauses) {
+      const [fromNs, toNs] = [Math.max(this.#countedNs, pause.fromNs), Math.min(nowNs, pause.toNs)];
+      if (toNs <= fromNs) continue;
+      this.#delayNs += toNs - fromNs;
+      this.#countedNs = toNs;
+    }
     this.#countedNs = nowNs;
   }
 }

@@ -11,8 +11,9 @@ import {
   type Delays,
   type Lag,
 } from '../formats/history/delays.ts';
-import type { LabError } from '../support/lab-error.ts';
+import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
+import { isDoneBefore } from './is-done-before.ts';
 import { NodeController } from './node-controller.ts';
 import { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';
@@ -41,6 +42,8 @@ export class Stage implements Parts {
   /** The cluster configurations that could currently be in effect, according to the history. */
   readonly configurations: Configurations;
   readonly #delays = { lags: [] as Lag[], processorWaits: [] as Delays['processorWaits'][number][] };
+  /** Aborts when the run stops because the lab has failed. */
+  readonly #failed = new AbortController();
   #isUp = false;
 
   constructor({ plan, cluster, recorder, signal, stopWith }: Parts) {
@@ -53,6 +56,7 @@ export class Stage implements Parts {
     this.configurations = new Configurations(plan.voters);
     this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
     this.observer = new Observer(cluster, this.keeper, recorder);
+    signal.addEventListener('abort', () => this.failure && this.#failed.abort(), { once: true });
     recorder.onEvent((event) => {
       this.configurations.take(event);
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
@@ -60,6 +64,31 @@ export class Stage implements Parts {
       const { lags, processorWaits } = delaysOf([event]);
       this.#delays.lags.push(...lags);
       this.#delays.processorWaits.push(...processorWaits);
+    });
+  }
+
+  get isSimulated(): boolean {
+    return this.cluster.kind === 'sim';
+  }
+
+  /** The failure of the lab or its environment that stopped the run, if any. */
+  get failure(): LabError | undefined {
+    const reason: unknown = this.signal.reason;
+    return reason instanceof LabError ? reason : undefined;
+  }
+
+  /** Stops the run because of an error in the lab. */
+  fail(error: unknown): void {
+    const message = `the lab itself failed: ${messageOf(error)}`;
+    this.stopWith(error instanceof LabError ? error : new LabError('environment', message, { cause: error }));
+  }
+
+  /** Awaits `work`, but rejects with `failure` as soon as the lab fails. The work could hang on the same cause. */
+  unlessFailed<T>(work: Promise<T>): Promise<T> {
+    if (this.isSimulated) return work;
+    return isDoneBefore(this.#failed.signal, work).then((isDone) => {
+      if (!isDone) this.signal.throwIfAborted();
+      return work;
     });
   }
 

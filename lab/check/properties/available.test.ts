@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { available, isStuck } from './available.ts';
+import { available, isStuck, quietMsNeeded } from './available.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning, summaryOf } from '../testdata/evidence.ts';
 
@@ -170,4 +170,10 @@ describe('available', () => {
       expect(result).toMatchObject({ verdict: 'fail' });
     });
   });
+});
+
+test('a run needs a quiet period only if no majority was healthy for longer than the grace period', () => {
+  expect(quietMsNeeded(isolated().build())).toBe(0);
+  const brief = new RunBuilder().allUp(1).phase(100, 'faults').phase(4_000, 'heal');
+  expect(quietMsNeeded(brief.build())).toBeGreaterThan(5_000);
 });

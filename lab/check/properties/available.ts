@@ -25,6 +25,8 @@ import { counted, listed, nsPerMs, seconds } from '../format.ts';
 
 const graceMsMin = 5_000;
 const electionsInGrace = 10;
+/** Allows for the last fault or membership change to be confirmed as over. */
+const quietMarginMs = 1_000;
 
 const kinds = ['read', 'write or compare-and-set'] as const;
 
@@ -86,6 +88,15 @@ export function isStuck(facts: Facts): boolean {
     now.length === kinds.length &&
     now.every((service) => findingsOn(facts, service, graceNs).every(({ verdict }) => verdict === 'fail'))
   );
+}
+
+/**
+ * Returns how long a run in progress must continue without faults for this check to examine anything. That is zero
+ * if a majority has been healthy for longer than the grace period before.
+ */
+export function quietMsNeeded(facts: Facts): number {
+  const hasInterval = servicesIn(facts, graceMs(facts) * nsPerMs).length > 0;
+  return hasInterval || facts.plan.othersChangeVoters === true ? 0 : graceMs(facts) + quietMarginMs;
 }
 
 function servicesIn(facts: Facts, graceNs: number): Service[] {

@@ -262,6 +262,11 @@ export function affectsDisks({ kind }: Fault): boolean {
   return kind === 'power-cut' || kind === 'stalled-disk' || kind === 'failing-disk';
 }
 
+/** Returns whether the fault ends with a restart of its target nodes. */
+export function restartsNodes({ kind }: Fault): boolean {
+  return kind === 'kill' || kind === 'power-cut' || kind === 'failing-disk';
+}
+
 /** Returns whether the fault can make a node unresponsive without killing it. */
 export function blocksNode({ kind }: Fault): boolean {
   return kind === 'pause' || kind === 'stalled-disk' || kind === 'failing-disk';

@@ -132,6 +132,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
     view: () => view(everything),
     snapshotEntries: 100,
     random: seededRandom(1),
+    delaySchedule: (work) => work,
     sleep: () => Promise.resolve(),
   };
   return { requested, started, context, now: () => now };

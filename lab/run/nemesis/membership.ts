@@ -53,7 +53,7 @@ export const membership: Nemesis<Change> = {
   },
   async begin({ step, fault, nodes }, context) {
     const { leaving, joining } = splitTargets(fault, nodes);
-    await Promise.all(joining.map((node) => bringUp(node, context)));
+    await context.delaySchedule(Promise.all(joining.map((node) => bringUp(node, context))));
     let chosen = leaving;
     let lastRecipient: NodeId | undefined;
     const request = (): Promise<RequestOutcome> =>

@@ -93,6 +93,8 @@ export interface Context {
   readonly random: Random;
   /** Resolves after `ms`, or earlier if the run is stopping. */
   readonly sleep: (ms: number) => Promise<void>;
+  /** Awaits the start of a node, and lets the other steps of the plan wait for it. */
+  readonly delaySchedule: <T>(work: Promise<T>) => Promise<T>;
 }
 
 export type SkipCode =

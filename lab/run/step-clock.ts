@@ -1,0 +1,66 @@
+import { restartsNodes } from '../formats/plan/plan.ts';
+import type { ResolvedFault } from './nemesis/nemesis.ts';
+import { ScheduleTime } from './schedule-time.ts';
+import type { Stage } from './stage.ts';
+
+/** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
+const dueWithinMs = 0.001;
+/**
+ * How long the schedule waits for one kill or start. A node may be unable to start until another fault ends, so
+ * this must be well below the time that a node is allowed for starting.
+ */
+const nodeWaitMsMax = 3_000;
+
+/**
+ * Decides when plan steps begin and end. Changing links, and killing or starting nodes, can take longer than the
+ * time between two steps. The schedule waits for that work, so that the faults keep their order and their overlaps.
+ *
+ * In a simulated run, only the beginnings of steps wait, and only for links. Simulated nodes start as quickly as
+ * the plans assume, and a stored seed must keep its timing.
+ */
+export class StepClock {
+  readonly #stage: Stage;
+  /** Undefined if faults are injected manually. */
+  #time: ScheduleTime | undefined;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  startSchedule(beganNs: number): void {
+    this.#time = new ScheduleTime(this.#stage.clock, beganNs, this.#stage.plan.durationMs);
+  }
+
+  /** Waits until `afterMs` into the schedule or, without a schedule, after the clock reading `beganNs`. */
+  async untilDue(afterMs: number, beganNs: number, signal: AbortSignal): Promise<void> {
+    const stage = this.#stage;
+    for (;;) {
+      const nowMs = this.#time?.nowMs() ?? (stage.clock.nowNs() - beganNs) / 1e6;
+      if (afterMs - nowMs < dueWithinMs || signal.aborted) return;
+      await stage.sleep(afterMs - nowMs, signal);
+    }
+  }
+
+  /** Waits for the duration of an active fault. */
+  sleep(ms: number, signal: AbortSignal): Promise<void> {
+    const time = this.#realTime;
+    return time === undefined ? this.#stage.sleep(ms, signal) : this.untilDue(time.nowMs() + ms, 0, signal);
+  }
+
+  /** Awaits the injection or healing of a fault, and lets the schedule wait for it. */
+  during<T>({ fault, rules }: ResolvedFault, change: Promise<T>): Promise<T> {
+    if (restartsNodes(fault)) return this.waitForNodes(change);
+    // A `message` fault spends its injection time waiting for a node to send a matching message.
+    const changesLinks = rules.length > 0 && fault.kind !== 'message';
+    return changesLinks ? (this.#time?.during(change) ?? change) : change;
+  }
+
+  /** Awaits work that kills or starts nodes, and lets the schedule wait for it. */
+  waitForNodes<T>(work: Promise<T>): Promise<T> {
+    return this.#realTime?.during(work, nodeWaitMsMax) ?? work;
+  }
+
+  get #realTime(): ScheduleTime | undefined {
+    return this.#stage.isSimulated ? undefined : this.#time;
+  }
+}
