@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { features } from '../../formats/history/features.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
@@ -54,11 +55,39 @@ const estimateWith = (options: Partial<typeof defaults>, listed?: readonly strin
   );
 
 test('only a run with the default plan and all features gets an estimate', () => {
-  const shown = Math.round(expectedShown(1, 12));
+  const shown = Math.round(expectedShown(1, 12, 'uncaptured'));
   expect(estimateWith({})).toMatch(mentioning(measuredPower.length, shown));
   expect(estimateWith({ nodes: 3 })).toBeUndefined();
   expect(estimateWith({ kinds: ['kill'] })).toBeUndefined();
   expect(estimateWith({}, ['snapshot'])).toBeUndefined();
+});
+
+test('a run without captured messages does not count the bugs that only messages reveal', () => {
+  const facts = runOf({}).phase(70_000, 'stop').build();
+  const [captured, uncaptured] = (['captured', 'uncaptured'] as const).map((capture) =>
+    Math.round(expectedShown(1, 70, capture)),
+  );
+  expect(uncaptured).toBeLessThan(Number(captured));
+  const call = { time: 1, call: 1 } as unknown as MessageLine;
+  const estimateOf = (messages: readonly MessageLine[]) =>
+    Number(/about (\d+)/.exec(powerEstimate({ ...facts, messages }) ?? '')?.[1]);
+  expect([[call], [], [call, { time: 2, unheard: 'a gap' }]].map(estimateOf)).toEqual([
+    captured,
+    uncaptured,
+    uncaptured,
+  ]);
+});
+
+test('a run whose faults lost their order, or that ended early, gets no number', () => {
+  const bunched = runOf({});
+  for (const { id, fault } of bunched.plan.schedule)
+    bunched.stage(59_000, id, 'begins', fault, { nodes: [] });
+  const cutShort = {
+    ...runOf({}).build(),
+    phases: new Map([['faults', { fromNs: 0, toNs: 5e10, index: 0 }]] as const),
+  };
+  expect(powerEstimate(bunched.build())).toMatch(/fewer bugs.*order/);
+  expect(powerEstimate(cutShort)).toMatch(/fewer bugs.*ended/);
 });
 
 const short = { durationMs: 5_000 };

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { needsWholeRun } from '../../check/expected/compare-run.ts';
 import { worthwhileRuns } from '../../check/notes/power-estimate.ts';
+import { describeSurvived } from '../../check/survived.ts';
 import { planOptionsForAdapter, unsupportedFaultsOf } from '../../cluster/adapters/load-adapter.ts';
 import { reproducerOfRun } from '../../conformance/shrink/reproducer-of-run.ts';
 import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
@@ -90,7 +91,7 @@ async function runOnce(
       },
     },
   );
-  const { judgement, info } = verdict;
+  const { judgement, info, results } = verdict;
   if (judgement.verdict !== 'pass') return runStageResult(verdict, seed);
   const faults = judgement.facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   const unsupported = {
@@ -106,6 +107,6 @@ async function runOnce(
       ...leftOut.map((what) => ({ what, ...unsupported })),
       ...judgement.skipped.map(({ name, ...skip }) => ({ what: name, ...skip })),
     ],
-    notes: info.notes,
+    notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
   };
 }

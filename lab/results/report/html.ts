@@ -20,6 +20,7 @@ import { coverageTable, faultTable, latencyTable, planDetails } from './tables.t
 import { timelineData } from './timeline-data.ts';
 import { joinedScript } from './page-script.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { describeSurvived } from '../../check/survived.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 
 /** The style sheet and the script that are inlined into every report. */
@@ -81,7 +82,7 @@ function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story
 }
 
 function runFacts(
-  { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs }: Results,
+  { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs, verdict, survived }: Results,
   info: RunInfo,
 ): string {
   const facts: [string, string][] = [
@@ -97,7 +98,11 @@ function runFacts(
     ['duration', `${(durationsMs.run / 1_000).toFixed(1)} s, checked in ${durationsMs.check} ms`],
   ];
   const unreached = describeUnreached(info.search);
-  const notes = [...(info.notes ?? []), ...(unreached === '' ? [] : [`Unreached: ${unreached}`])];
+  const notes = [
+    ...(verdict === 'pass' ? [`Survived ${describeSurvived(survived)}.`] : []),
+    ...(info.notes ?? []),
+    ...(unreached === '' ? [] : [`Unreached: ${unreached}`]),
+  ];
   return [
     `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
     ...notes.map((note) => `<p class="notes soft">${escaped(note)}</p>`),

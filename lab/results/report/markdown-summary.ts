@@ -1,4 +1,5 @@
 /** Renders `summary.md`, a short report of a run for the job summary of a CI system. */
+import { describeSurvived, survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory } from '../story/build-story.ts';
 import { sidesOf } from '../story/story-lines.ts';
@@ -25,6 +26,7 @@ export function renderMarkdown(whole: Judgement, info: RunInfo): string {
   return markdownDocument([
     `## ${verdict.toUpperCase()}: ${markdownText(info.source?.headline ?? (story?.headline ?? headline(judgement)).en)}`,
     markdownText(`${facts.plan.voters.length} × ${info.node}, seed ${facts.plan.seed}, in ${info.directory}`),
+    verdict === 'pass' ? `Survived ${describeSurvived(survivedIn(facts))}.` : '',
     ...(story === undefined
       ? []
       : [

@@ -3,6 +3,7 @@
  */
 import type { Operation } from '../../formats/history/operations.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
+import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { RunInfo } from './run-info.ts';
 
@@ -43,6 +44,8 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** Everything that was not checked: faults, properties and sub-checks. */
     skipped: judgement.skipped,
     coverage: judgement.coverage,
+    /** The faults and events that the nodes went through. */
+    survived: survivedIn(judgement.facts),
     /** Successful operations per second during the fault phase. */
     okPerSecond: workedSeconds > 0 ? Math.round(succeeded.length / workedSeconds) : 0,
     latencyMs: latencyByKind(operations),

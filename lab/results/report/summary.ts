@@ -1,5 +1,6 @@
 /** Renders the summary that is printed to the terminal at the end of a run that did not fail. */
 import type { PropertyResult } from '../../check/property.ts';
+import { describeSurvived } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { ruleViolationNote, headline } from './headline.ts';
@@ -64,6 +65,7 @@ export function renderSummary(
     '',
     ...(compared.length === 0 ? [] : [...compared, '']),
     ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
+    ...fact('survived', judgement.verdict === 'pass' ? describeSurvived(results.survived) : ''),
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),

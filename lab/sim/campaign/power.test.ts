@@ -18,6 +18,7 @@ const runs = (name: string | null, ...findings: PowerRun['finding'][]): PowerRun
     seed,
     finding: found,
     isTold: name === 'one' && found === null,
+    needsCapture: found !== null && seed === 2,
   }));
 const powers: readonly Power[] = [
   { mutant: 'one', runs: runs('one', finding, null, { ...finding, atSeconds: 30.2 }) },
@@ -40,9 +41,10 @@ function summaryOf(text: string): string[][] {
   );
 }
 
-test('computes the share caught in one run and in three: of all mutants, of observable ones, and with traces', () => {
+test('computes the share caught in one run and in three: of all mutants, without capture, of observable ones, and with traces', () => {
   expect(summaryOf(page())).toEqual([
     ['2', '33 %', '50 %'],
+    ['2', '17 %', '50 %'],
     ['1', '67 %', '100 %'],
     ['1', '100 %', '100 %'],
   ]);
@@ -54,14 +56,14 @@ test('reports a failure of the reference node as a false alarm, and counts a cau
     ...power,
     runs: power.runs.map((run) => (run.seed === 0 ? { ...run, finding } : run)),
   }));
-  expect(summaryOf(page(caught)).map(([count]) => count)).toEqual(['2', '2', '2']);
+  expect(summaryOf(page(caught)).map(([count]) => count)).toEqual(['2', '2', '2', '2']);
   expectGolden(page(caught), new URL('testdata/false-alarm.golden.txt', import.meta.url));
 });
 
 test('writes the seconds until each catch as JSON', () => {
   expect(JSON.parse(powerFigures(powers))).toEqual({
-    one: [13, null, 31],
-    'leads-alone': [null, null, null],
+    one: { captured: [13, null, 31], uncaptured: [13, null, null] },
+    'leads-alone': { captured: [null, null, null], uncaptured: [null, null, null] },
   });
 });
 

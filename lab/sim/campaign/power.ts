@@ -34,6 +34,8 @@ export interface PowerRun {
   readonly finding: FirstFinding | null;
   /** True if the run did not fail, but the nodes' trace lines showed that a Raft rule was violated. */
   readonly isTold: boolean;
+  /** True if only the captured messages revealed the bug. */
+  readonly needsCapture?: boolean;
 }
 
 /** All runs of one mutant, or of the reference node if `mutant` is null. */
@@ -72,7 +74,8 @@ export async function measurePower(
     const { seed, mutant = null } = run.task;
     const finding = hasFailed(run) ? (run.finding ?? null) : null;
     const isTold = !hasFailed(run) && run.cause !== undefined;
-    results.push({ mutant, seed, finding, isTold });
+    const needsCapture = run.failedProperties.join() === 'messages';
+    results.push({ mutant, seed, finding, isTold, needsCapture });
     const how = finding?.property ?? (isTold ? 'not caught, but visible in the traces' : 'not caught');
     logMutantResult(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
     await file.keep(results);
@@ -97,7 +100,8 @@ export function powerTable(
     if (power === undefined) return [];
     const findings = findingsOf(power);
     const tracesOnly = power.runs.filter(({ isTold }) => isTold).length;
-    return { mutant, findings, runs: power.runs.length, caught: findings.length, tracesOnly };
+    const captureOnly = power.runs.filter(({ needsCapture }) => needsCapture === true).length;
+    return { mutant, findings, runs: power.runs.length, caught: findings.length, tracesOnly, captureOnly };
   });
   const visible = rows.filter(
     ({ mutant, caught }) => caught > 0 || unobservableMutants[mutant.name] === undefined,
@@ -117,6 +121,10 @@ export function powerTable(
       ['', 'mutants', 'caught by one run', `caught within ${Math.min(repeatedRuns, seeds)} runs`],
       [
         ['all', ...sharesOf(rows)],
+        [
+          'all, without [message capture](rpc.md)',
+          ...sharesOf(rows.map((row) => ({ ...row, caught: row.caught - row.captureOnly }))),
+        ],
         ['externally observable', ...sharesOf(visible)],
         [
           'externally observable, counting [trace lines](trace.md)',
@@ -172,13 +180,18 @@ function medianSeconds(findings: readonly FirstFinding[]): string {
 
 /**
  * Returns the measurements as JSON. For each mutant and seed, the JSON has the number of seconds until a
- * default run caught the mutant, or null if the run missed it. The lab uses these figures to tell users how
- * much confidence a passing run gives.
+ * default run caught the mutant, or null if the run missed it, with and without message capture. The lab uses
+ * these figures to tell users how much confidence a passing run gives.
  */
 export function powerFigures(powers: readonly Power[]): string {
   const lines = powers.flatMap(({ mutant, runs }) => {
-    const after = runs.map(({ finding }) => (finding === null ? 'null' : `${Math.ceil(finding.atSeconds)}`));
-    return mutant === null ? [] : [`  "${mutant}": [${after.join(', ')}]`];
+    const after = ({ finding }: PowerRun): string =>
+      finding === null ? 'null' : `${Math.ceil(finding.atSeconds)}`;
+    const captured = runs.map(after).join(', ');
+    const uncaptured = runs.map((run) => (run.needsCapture === true ? 'null' : after(run))).join(', ');
+    return mutant === null
+      ? []
+      : [`  "${mutant}": { "captured": [${captured}], "uncaptured": [${uncaptured}] }`];
   });
   return `{\n${lines.join(',\n')}\n}\n`;
 }

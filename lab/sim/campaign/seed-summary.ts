@@ -40,6 +40,7 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
      * is set.
      */
     violationsAtMs: violationsNs.map((atNs) => (atNs - faultsNs) / 1e6).filter((atMs) => atMs > 0),
+    failedProperties: properties.filter((property) => property.verdict === 'fail').map(({ name }) => name),
     /** The invariants that were violated. Empty unless `keepGoing` is set. */
     violatedRules: [...violatedRules],
     /**

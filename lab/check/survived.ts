@@ -1,0 +1,45 @@
+/** Counts what the nodes went through during a run, so that a pass shows how much it means. */
+import type { FaultKind } from '../formats/plan/plan.ts';
+import type { Facts } from './facts/facts.ts';
+import { injectedSteps } from './facts/steps.ts';
+import { seenCounts } from './properties/coverage.ts';
+
+export interface Survived {
+  readonly partitions: number;
+  /** Each node that a fault hits counts once, here and in `powerCuts`. */
+  readonly crashes: number;
+  readonly powerCuts: number;
+  /** The leader changes that the lab saw while operations were in flight. */
+  readonly elections: number;
+  /** Committed changes only. */
+  readonly membershipChanges: number;
+  readonly snapshotInstalls: number;
+}
+
+export function survivedIn(facts: Facts): Survived {
+  const injected = injectedSteps(facts.steps);
+  const ofKinds = (...kinds: readonly FaultKind[]) =>
+    injected.filter(({ fault }) => kinds.includes(fault.kind));
+  const seen = seenCounts(facts);
+  return {
+    partitions: ofKinds('partition', 'fall-behind').length,
+    crashes: ofKinds('kill', 'failing-disk').flatMap(({ nodes }) => nodes).length,
+    powerCuts: ofKinds('power-cut').flatMap(({ nodes }) => nodes).length,
+    elections: seen.get('elections') ?? 0,
+    membershipChanges: facts.committed.length,
+    snapshotInstalls: seen.get('snapshot-installs') ?? 0,
+  };
+}
+
+/** Returns the counts as a phrase. It includes those that are zero, since they show what was not tested. */
+export function describeSurvived(survived: Survived): string {
+  const counts = [
+    [survived.partitions, 'partition', 'partitions'],
+    [survived.crashes, 'crash', 'crashes'],
+    [survived.powerCuts, 'power cut', 'power cuts'],
+    [survived.elections, 'election', 'elections'],
+    [survived.membershipChanges, 'membership change', 'membership changes'],
+    [survived.snapshotInstalls, 'snapshot install', 'snapshot installs'],
+  ] as const;
+  return counts.map(([count, one, many]) => `${count} ${count === 1 ? one : many}`).join(', ');
+}
