@@ -26,7 +26,8 @@ afterAll(() => user[Symbol.dispose]());
 
 const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
-async function runAction(inputs: Record<string, string>) {
+/** @param cancel the signal with which to cancel the lab's step, once its clients are running */
+async function runAction(inputs: Record<string, string>, cancel?: 'INT' | 'TERM') {
   const temp = (
     await user.run('d=$(mktemp -d ~/job.XXXX) && cd $d && touch output summary sudo && pwd')
   ).stdout.trim();
@@ -36,9 +37,13 @@ async function runAction(inputs: Record<string, string>) {
       const input = name.replace('inputs.', '');
       return inputs[input] ?? action.inputs[input]?.default ?? '';
     });
-  const steps = action.runs.steps.flatMap(({ run, env = {} }) => {
+  const steps = action.runs.steps.flatMap(({ id, run, env = {} }) => {
     const variables = Object.entries(env).map(([name, value]) => `${name}=${quoted(expand(value))}`);
-    return run === undefined ? [] : [`${variables.join(' ')} bash -e -o pipefail -c ${quoted(run)}`];
+    if (run === undefined) return [];
+    // Like the runner, signal only the step's entry process.
+    const watcher = `(until grep -qs 'running clients' raft-lab.*/output.txt; do kill -0 $$ || exit; sleep 0.2; done; kill -${cancel} $$) &`;
+    const script = id === 'run' && cancel !== undefined ? `${watcher}\n${run}` : run;
+    return [`${variables.join(' ')} bash -e -o pipefail -c ${quoted(script)}`];
   });
   const { exitCode, stdout } = await user.run(
     `export PATH="$HOME/bin:$PATH" GITHUB_ACTION_PATH="$PWD" RUNNER_OS=Linux RUNNER_ARCH=X64 RUNNER_TEMP=${temp}
@@ -85,6 +90,19 @@ test('verify stores its files with the reports, and its summary has the failure'
   expect(summary).toMatch(/^ +FAIL /m);
   expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual(['drill-mistakes', 'output.txt']);
 });
+
+test.each(['INT', 'TERM'] as const)(
+  'a step that is cancelled with SIG%s still has a verdict',
+  async (signal) => {
+    const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs'`;
+    const { outputs, summary } = await runAction(
+      { run: `test ${node} --nodes 1 --nemesis none --time 120` },
+      signal,
+    );
+    expect(outputs['exit-code']).toBe('3');
+    expect(summary).toMatch(/^## UNDECIDED[^]*interrupted/);
+  },
+);
 
 test('an error of the lab goes to the summary', async () => {
   const { exitCode, summary } = await runAction({ run: 'test --no-such-flag' });

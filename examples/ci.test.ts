@@ -14,6 +14,13 @@ test.each([
   // run twice, once through `store/latest`. Version 6 of the action is the first that runs on Node 24.
   for (const step of steps) {
     expect(step).not.toMatch(/path: store\/?$/m);
-    expect(Number(/upload-artifact@v(\d+)/.exec(step)?.[1])).toBeGreaterThanOrEqual(6);
+    expect(Number(/upload-artifact@(?:\w+ # )?v(\d+)/.exec(step)?.[1])).toBeGreaterThanOrEqual(6);
   }
+});
+
+test('action.yml pins every action to a commit, as some repositories require', () => {
+  const uses =
+    readFileSync(join(import.meta.dirname, '../action.yml'), 'utf8').match(/(?<=uses: )\S+/g) ?? [];
+  expect(uses.length).toBeGreaterThan(0);
+  expect(uses.filter((action) => !/@[0-9a-f]{40}$/.test(action))).toEqual([]);
 });

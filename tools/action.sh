@@ -57,6 +57,25 @@ summarize() {
   sed '/^… /d; s/^/    /' "$reports/output.txt" | tail -n "$output_lines_max"
 }
 
+# Runs a command, and copies its output to a file. If the step is cancelled or times out, the runner signals only this
+# script: SIGINT, then SIGTERM 7.5 s later, and SIGKILL after another 2.5 s. The lab gets the first of these, and
+# still writes a verdict. A second signal would make it exit without one.
+run_interruptibly() {
+  local file=$1 output copier lab exit_code
+  shift
+  exec {output}> >(trap '' INT TERM && exec tee "$file")
+  copier=$!
+  "$@" >&"$output" 2>&1 &
+  lab=$!
+  exec {output}>&-
+  trap 'trap : INT TERM; kill -TERM "$lab" 2>/dev/null || true' INT TERM
+  # A signal ends the wait early.
+  while kill -0 "$lab" 2>/dev/null; do wait "$lab" || true; done
+  wait "$lab" && exit_code=0 || exit_code=$?
+  wait "$copier" || true
+  return "$exit_code"
+}
+
 run() {
   local arguments=() as_root=() reports exit_code=0
   # The input is shell text, like the `run` of any other step, so quotes, variables and globs work.
@@ -84,8 +103,8 @@ run() {
   fi
   set_output reports "$reports"
 
-  "${as_root[@]}" env RAFT_LAB_COMMAND=raft-lab "$root/raft-lab" "${arguments[@]}" 2>&1 |
-    tee "$reports/output.txt" || exit_code=$?
+  run_interruptibly "$reports/output.txt" \
+    "${as_root[@]}" env RAFT_LAB_COMMAND=raft-lab "$root/raft-lab" "${arguments[@]}" || exit_code=$?
 
   if ((${#as_root[@]} > 0)); then sudo -n chown -R "$(id -u):$(id -g)" "$reports"; fi
   # The upload would follow this symlink, and contain the run twice.
