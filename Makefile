@@ -42,8 +42,14 @@ help: ## # lists the targets
 ##@ Start here
 
 .PHONY: jepsen
-jepsen: $(RUNTIME) ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT=
+jepsen: ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT=
+	@$(MAKE) --silent --no-print-directory --jobs 2 $(RUNTIME) $(if $(wildcard $(RUNTIME))$(filter process,$(CLUSTER)),,fetch-images)
 	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
+
+# Runs beside the first install.
+.PHONY: fetch-images
+fetch-images:
+	@node tools/fetch-images.mjs
 
 .PHONY: test
 test: $(TOOLS) ## run the short tests, and list any that this machine cannot run; TESTS= selects files or folders
@@ -70,8 +76,14 @@ install: $(TOOLS) ## install all dependencies; every other target installs the o
 
 .PHONY: check
 check: $(TOOLS) ## check types, lint, formatting, import rules and unused code; also lints Python, Go and shell (needs python3 and Go)
-	tsc --noEmit -p .
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going --output-sync check-eslint check-types check-others
+
+.PHONY: check-eslint check-types check-others
+check-eslint:
 	eslint .
+check-types:
+	tsc --noEmit -p .
+check-others:
 	prettier --check --log-level warn .
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs
@@ -85,8 +97,12 @@ fmt: $(TOOLS) ## format everything and apply the linters' fixes (needs python3 a
 	tools/lint.sh --fix
 
 .PHONY: test-long
-test-long: $(TOOLS) ## run the long tests: every mutant, every documented command, the whole course, a hostile class
-	@$(JEST) $(or $(TESTS),.long.test)
+test-long: $(TOOLS) ## run the long tests, which cover every feature from end to end; TESTS= selects files or folders
+	@$(JEST) $(foreach path,$(or $(TESTS),.),'^(?=.*$(path)).*.long.test')
+
+.PHONY: test-nightly
+test-nightly: export RAFT_LAB_NIGHTLY := 1
+test-nightly: test-long ## run the long tests with all their repetitions: every mutant, language and way to install; TESTS=
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
@@ -103,11 +119,11 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 
 .PHONY: java
 java: $(TOOLS) ## run the course on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
-	@$(JEST) docs/course.long.test -t 'in java'
+	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test -t 'in java'
 
 .PHONY: starters
 starters: $(TOOLS) ## run the whole course on every starter and its solution (needs Go, Rust, a JDK, python3)
-	@$(JEST) docs/course.long.test
+	@RAFT_LAB_NIGHTLY=1 $(JEST) docs/course.long.test
 
 .PHONY: grade-hostile
 grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
@@ -184,6 +200,10 @@ bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repe
 .PHONY: bench-disks
 bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
 	node --conditions=raft-lab:source bench/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+
+.PHONY: bench-containers
+bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fails below 0.9 of the throughput, or if over 5 % of the steps lose their order; SEED= lists the seeds
+	node --conditions=raft-lab:source bench/containers.ts $(SEED)
 
 .PHONY: bench-logs
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
