@@ -3,7 +3,8 @@
  * If the lab is killed, the watchdog process runs this file instead, with the run ID as the argument.
  */
 import type Docker from 'dockerode';
-import { requireEngine, runLabel, tolerate } from './engine.ts';
+import { getContainerRuntimeClient } from 'testcontainers';
+import { runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
 
 /**
@@ -19,7 +20,7 @@ const roundMs = 250;
  * @param quietRounds how many consecutive rounds must find nothing to remove before cleanup ends
  */
 export async function removeLabelled(runId: string, quietRounds = 1): Promise<void> {
-  const engine = await requireEngine();
+  const engine = await openEngine();
   let quiet = 0;
   let problem: unknown;
   for (let round = 0; round < roundsMax; round++) {
@@ -41,12 +42,17 @@ export async function removeLabelled(runId: string, quietRounds = 1): Promise<vo
 
 /** The names of all containers, networks and volumes with the run's label. */
 export async function findLabelled(runId: string): Promise<string[]> {
-  const { containers, networks, volumes } = await find(await requireEngine(), runId);
+  const { containers, networks, volumes } = await find(await openEngine(), runId);
   return [
     ...containers.map(({ Names }) => `container ${Names.join(' ')}`),
     ...networks.map(({ Name }) => `network ${Name}`),
     ...volumes.map(({ Name }) => `volume ${Name}`),
   ];
+}
+
+/** Unlike `requireEngine`, this waits for a slow engine. Giving up would leave the run's resources behind. */
+async function openEngine(): Promise<Docker> {
+  return (await getContainerRuntimeClient()).container.dockerode;
 }
 
 async function find(engine: Docker, runId: string) {
