@@ -43,7 +43,7 @@ help: ## # lists the targets
 
 .PHONY: jepsen
 jepsen: ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEMESIS= MUTANT=
-	@$(MAKE) --silent --no-print-directory --jobs 2 $(RUNTIME) $(if $(wildcard $(RUNTIME))$(filter process,$(CLUSTER)),,fetch-images)
+	@$(MAKE) --no-print-directory --jobs 2 $(RUNTIME) $(if $(wildcard $(RUNTIME)),--silent,$(if $(filter process,$(CLUSTER)),,fetch-images))
 	@$(RAFT_LAB) test --cluster $(CLUSTER) --nodes $(NODES) --time $(TIME) --nemesis $(NEMESIS) $(if $(SEED),--seed $(SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 # Runs beside the first install.

@@ -90,9 +90,9 @@ export default {
         'lab/conformance/crash/crash.long.test.ts',
         'lab/sim/playground/playground.browser.long.test.ts',
         'lab/cluster/docker/docker-failures.long.test.ts',
-        'lab/cli/main.test.ts',
+        'lab/cli/main.long.test.ts',
         'lab/jest/cluster.long.test.ts',
-        'node/node.test.ts',
+        'node/node.long.test.ts',
         'lab/cluster/process/process-cluster.test.ts',
         'lab/cluster/docker/docker-cluster.test.ts',
         'lab/cluster/network/toxiproxy.test.ts',
@@ -100,6 +100,9 @@ export default {
       ],
     },
   ],
+  // A worker with a low priority needs more than the default half second to exit. `.ci/test-environment.mjs` finds
+  // real leaks.
+  workerGracefulExitTimeout: 10_000,
   maxWorkers: availableParallelism(),
   // Run even a file's `test.concurrent` tests one at a time. On two cores, each worker can run only one
   // cluster.

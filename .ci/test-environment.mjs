@@ -7,6 +7,9 @@ import { TestEnvironment } from 'jest-environment-node';
 const closeWithinMs = 3_000;
 const pollIntervalMs = 20;
 
+// Node opens the standard streams on first use, which would look like a leak of the file that uses them.
+void [process.stdin, process.stdout, process.stderr];
+
 /**
  * Jest's Node environment with an ordinary global object. Jest's default is a contextified object, which
  * intercepts every lookup of a global such as `Math` or `Map` and makes CPU-bound tests two to three times

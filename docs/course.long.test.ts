@@ -141,7 +141,7 @@ for (const language of languages) {
         expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
       });
 
-      for (const command of isComplete ? solvedCommands : solvedCommands.slice(0, 1))
+      for (const command of solvedCommands.filter((each) => isComplete || each.endsWith(' election')))
         test(`passes ${command}`, () => expectPass(command, folder));
 
       for (const command of isComplete ? laterCommands : [])

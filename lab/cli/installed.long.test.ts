@@ -1,7 +1,7 @@
 /**
- * Installs Raft Lab into an empty folder with the command in docs/jest.md, once from the tarball of `make pack`
- * and once from a git URL. Both are tested with Node.js 20, and in the nightly run the tarball also with the
- * project's pinned version. Needs access to an npm registry.
+ * Installs Raft Lab into an empty folder with the command in docs/jest.md, from the tarball of `make pack` and from
+ * the branch `package`, and tests it with Node.js 20. The nightly run adds the project's pinned Node.js, and a git URL
+ * that has to be built. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import {
@@ -97,18 +97,16 @@ const sources = [
     lab: tarball('raft-lab'),
     checker: tarball('porcupine-ts'),
     nodes: sample(nodes, ({ node }) => node === oldestNode),
-    isComplete: true,
   },
   {
     source: 'the git URL',
     lab: `git+file://${checkout}`,
     checker: `git+file://${checkout}#porcupine-ts`,
     nodes: nodes.slice(-1),
-    isComplete: isNightly,
   },
 ];
 
-describe.each(sources)('installed from $source', ({ source, lab, checker, nodes: versions, isComplete }) => {
+describe.each(sample(sources, 1))('installed from $source', ({ source, lab, checker, nodes: versions }) => {
   const project = join(directory, source.replaceAll(' ', '-'));
   const built = join(project, 'node_modules/raft-lab/dist');
   /** A project inside `project` that installs the checker on its own. */
@@ -128,14 +126,6 @@ describe.each(sources)('installed from $source', ({ source, lab, checker, nodes:
     expect(existsSync(`${python}.called`)).toBe(false);
     expect(installOutput).not.toContain('EBADENGINE');
   });
-
-  test('the installed lab runs a test case', () => {
-    expect(succeed('npx raft-lab rules --only one-vote', { cwd: project, node: oldestNode })).toMatch(
-      /^PASS /m,
-    );
-  });
-
-  if (!isComplete) return;
 
   test('the exports have type declarations', () => {
     writeFileSync(

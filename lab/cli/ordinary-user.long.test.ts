@@ -143,10 +143,11 @@ test('a node whose file operations the recorder cannot follow neither passes nor
   });
 });
 
-test('a Jest test can cut the power, and sees that a node which never flushes loses writes', async () => {
-  writeFileSync(
-    join(user.checkout, 'lab/mine.test.ts'),
-    `import { expect, test } from '@jest/globals';
+if (isNightly)
+  test('a Jest test can cut the power, and sees that a node which never flushes loses writes', async () => {
+    writeFileSync(
+      join(user.checkout, 'lab/mine.test.ts'),
+      `import { expect, test } from '@jest/globals';
 import { runWorkload, startCluster } from 'raft-lab/jest';
 
 test('power cut', async () => {
@@ -164,7 +165,7 @@ test('power cut', async () => {
   expect(history).not.toBeLinearizable();
 });
 `,
-  );
-  const { stdout, stderr } = await user.run('make test TESTS=lab/mine.test.ts');
-  expect({ stdout, stderr }).toMatchObject({ stdout: expect.stringContaining('\n1 passed, 0 failed') });
-});
+    );
+    const { stdout, stderr } = await user.run('make test TESTS=lab/mine.test.ts');
+    expect({ stdout, stderr }).toMatchObject({ stdout: expect.stringContaining('\n1 passed, 0 failed') });
+  });

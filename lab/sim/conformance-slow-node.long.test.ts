@@ -5,6 +5,7 @@ import type { Harness } from '../conformance/harness/harness.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 /**
  * Returns the named test cases, changed so that the harness is impatient: every wait below one second is a
@@ -37,8 +38,11 @@ test.each([
   expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
 });
 
-test('a slow node passes the read index test cases', async () => {
-  const names = casesWithoutCrashPoints.map(({ name }) => name).filter((name) => name.includes('read-index'));
-  const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
-  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-});
+if (isNightly)
+  test('a slow node passes the read index test cases', async () => {
+    const names = casesWithoutCrashPoints
+      .map(({ name }) => name)
+      .filter((name) => name.includes('read-index'));
+    const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
+    expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  });

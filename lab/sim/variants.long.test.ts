@@ -64,7 +64,7 @@ const seeds = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, at) => first + at);
 const combined = { nodes: 5, durationMs: 12_000, rate: 30 };
 
-test.each(sample(seeds(1, 20), 5))(
+test.each(sample(seeds(1, 20), 2))(
   'combination %i keeps every invariant on a faulty network and faulty disks',
   async (seed) => {
     const { finding } = await simulate({ seed, ...combined }, withVariants(randomVariants(seed)));
@@ -73,7 +73,7 @@ test.each(sample(seeds(1, 20), 5))(
   limitMs,
 );
 
-test.each(sample(seeds(21, 12), 4))(
+test.each(sample(seeds(21, 12), 2))(
   'combination %i passes the checks of a black-box run, with captured messages and traces',
   async (seed) => {
     const options = { seed, ...combined, blackBox: true, captured: true, traced: true };

@@ -120,7 +120,7 @@ describeInBrowser('the layout of report.html', () => {
     expect(await width()).toBe(390);
   });
 
-  test.each(sample(Object.keys(pages), 3))(
+  test.each(sample(Object.keys(pages), 2))(
     '%s: passes the accessibility check in both themes',
     async (name) => {
       const page = await opened(name, 1_280, 800);

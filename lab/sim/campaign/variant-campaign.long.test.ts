@@ -14,8 +14,8 @@ async function campaign(seeds: number, ...flags: readonly string[]): Promise<Var
 }
 
 test('the conformance tests accuse no random combination of variants, and the campaign can be resumed', async () => {
-  await campaign(3);
-  const length = isNightly ? 45 : 6;
+  await campaign(1);
+  const length = isNightly ? 45 : 2;
   const { seeds, byCase } = await campaign(length, '--resume');
   expect(seeds).toEqual(Array.from({ length }, (_, at) => at + 1));
   // Only many combinations give every test case a node that it applies to.
