@@ -1,5 +1,4 @@
-import { randomBytes } from 'node:crypto';
-import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -68,7 +67,9 @@ test('measures a readable volume without the engine, which would walk all its vo
   const { mock, volumes } = await engineWith(older({ a: 10, b: 3 }));
   await using _ = mock;
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-volume-'));
-  await writeFile(join(folder.path, 'log'), randomBytes(65_536));
+  await writeFile(join(folder.path, 'log'), '');
+  // The file is sparse, and counts with its full length.
+  await truncate(join(folder.path, 'log'), 65_536);
   const readable = { name: 'a', directory: folder.path };
   expect(await volumes.measure([readable])).toBe(65_536);
   expect(mock.requests).toEqual([]);

@@ -69,10 +69,13 @@ export class VolumeSizes {
   }
 }
 
-/** Returns Infinity if the directory, or a part of it, cannot be read from this machine. */
+/**
+ * Counts sparse files at their full length, as the container engine does. Returns Infinity if the directory, or a
+ * part of it, cannot be read from this machine.
+ */
 function readableBytesIn(directory: string): Promise<number> {
   return access(directory, constants.R_OK).then(
-    async () => (await diskUseOf(directory)).bytes,
+    async () => (await diskUseOf(directory, ({ size }) => size)).bytes,
     () => Infinity,
   );
 }

@@ -1,4 +1,4 @@
-import type { Dirent } from 'node:fs';
+import type { Dirent, Stats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -15,8 +15,12 @@ export interface DiskUse {
  * Returns the disk usage of a directory, recursively. Symlinks are counted but not followed, because they may
  * lead outside the directory. A file that is deleted during the scan counts as 0 bytes. An unreadable folder
  * counts as infinitely large.
+ * @param sizeOf returns a file's size. By default, the holes of a sparse file do not count.
  */
-export async function diskUseOf(directory: string): Promise<DiskUse> {
+export async function diskUseOf(
+  directory: string,
+  sizeOf = ({ blocks }: Stats): number => blocks * blockBytes,
+): Promise<DiskUse> {
   let bytes = 0;
   let files = 0;
   const open = [directory];
@@ -29,14 +33,11 @@ export async function diskUseOf(directory: string): Promise<DiskUse> {
     files += entries.length;
     open.push(...entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(within, name)));
     const sizes = await Promise.all(
-      entries.filter((entry) => entry.isFile()).map(({ name }) => bytesOf(join(within, name))),
+      entries
+        .filter((entry) => entry.isFile())
+        .map(({ name }) => lstat(join(within, name)).then(sizeOf, () => 0)),
     );
     bytes = sizes.reduce((sum, size) => sum + size, bytes);
   }
   return { bytes, files };
-}
-
-async function bytesOf(path: string): Promise<number> {
-  const file = await lstat(path).catch(() => undefined);
-  return (file?.blocks ?? 0) * blockBytes;
 }
