@@ -187,7 +187,10 @@ describeContainers('from inside a node', (echoImage) => {
 
   async function publishedPortsOf(container: string): Promise<number[]> {
     const { NetworkSettings: settings } = await engine.getContainer(containerName(container)).inspect();
-    return Object.values(settings.Ports).map((bindings) => Number(bindings[0]?.HostPort));
+    // A port that the image exposes but the lab does not publish has `null` for its bindings.
+    return Object.values(settings.Ports)
+      .filter(Boolean)
+      .map((bindings) => Number(bindings[0]?.HostPort));
   }
 });
 

@@ -50,7 +50,7 @@ describeContainers('a cluster whose messages are captured', (image) => {
 
   const toxiproxy = () => {
     const container = started.get(proxyName);
-    return connectToxiproxy(`http://127.0.0.1:${container?.getMappedPort(adminPort)}`);
+    return connectToxiproxy(`http://${container?.getIpAddress(`raft-lab-${runId}-front`)}:${adminPort}`);
   };
 
   test('Testcontainers started every container', async () => {
@@ -66,9 +66,9 @@ describeContainers('a cluster whose messages are captured', (image) => {
       expect(container.getLabels()).not.toHaveProperty([LABEL_TESTCONTAINERS_SESSION_ID]);
   });
 
-  test('only the API of Toxiproxy is published, and only on the loopback interface', async () => {
+  test('no port of Toxiproxy is published, also if the lab and the engine run in one container', async () => {
     const { HostConfig: config } = await (await requireEngine()).getContainer(proxyName.slice(1)).inspect();
-    expect(config.PortBindings).toEqual({ [`${adminPort}/tcp`]: [{ HostIp: '127.0.0.1', HostPort: '' }] });
+    expect(config.PortBindings).toEqual({});
   });
 
   test('cluster.proxy reports the version of the running Toxiproxy', async () => {

@@ -46,12 +46,12 @@ export function portOf({ nodes }: LabNetworks, node: NodeId, via: AccessPath | '
 
 /**
  * Returns the Toxiproxy ports to publish on this machine. If the lab can connect to the container's own address,
- * only Testcontainers needs a published port, to wait for the API. That saves a hop through the engine's proxy.
+ * there are none. That keeps the API private, and saves a hop through the engine's proxy.
  * @param withReturnPorts whether to include the ports on which captured messages return to Toxiproxy
  */
 export function publishedPorts(networks: LabNetworks, withReturnPorts: boolean): number[] {
   const { nodes, isRouted } = networks;
-  if (isRouted) return [adminPort];
+  if (isRouted) return [];
   const ofNodes = Object.values(firstPortTo).flatMap((first) => nodes.map((_, index) => first + index));
   const ofPairs = withReturnPorts ? pairsOf(networks).map((pair) => returnPortOf(networks, pair)) : [];
   return [adminPort, probePort, ...ofNodes, ...ofPairs];

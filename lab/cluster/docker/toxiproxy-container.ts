@@ -1,9 +1,10 @@
 import type Docker from 'dockerode';
-import { Wait, type StartedTestContainer } from 'testcontainers';
+import type { StartedTestContainer } from 'testcontainers';
 import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import { retry } from '../../support/retry.ts';
 import { connectToxiproxy } from '../network/toxiproxy-client.ts';
-import type { OutputSink } from './container-output.ts';
+import type { ContainerEnd, OutputSink } from './container-output.ts';
 import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
 import { adminPort } from './ports.ts';
@@ -14,8 +15,7 @@ import { publishedAddress, type PublishedAddress } from './published-address.ts'
  * slowly on a busy machine.
  */
 const startupTimeoutMs = 60_000;
-/** Both the interval and the timeout of a readiness probe. */
-const probeMs = 250;
+const probeIntervalMs = 50;
 
 const kernelSettings = {
   // The container must not route between the nodes' networks.
@@ -45,7 +45,7 @@ export interface ToxiproxyOptions {
   readonly labels: Record<string, string>;
   readonly image: string;
   readonly networks: LabNetworks;
-  /** The ports to publish, including the API's. */
+  /** The ports to publish. They include the API's, unless the lab has a route to the container. */
   readonly ports: readonly number[];
   /** Receives Toxiproxy's output, which consists only of errors. */
   readonly log: OutputSink;
@@ -63,16 +63,25 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
   let pid = 0;
   let lastRestart: Promise<void> | undefined;
 
+  const urlOf = (started: StartedTestContainer, port: number): string =>
+    networks.isRouted
+      ? `http://${networks.front.subnet.proxy}:${port}`
+      : `http://${address.host}:${started.getMappedPort(port)}`;
+
   async function start(previous?: StartedTestContainer): Promise<StartedTestContainer> {
     const container = toxiproxyContainer(options, address, previous);
-    const started = await container.start().catch((cause: unknown) => {
+    try {
+      const started = await container.start();
+      const ended = container.waitForEnd();
+      void ended.then(({ code }) => {
+        if (!replaced.has(started)) exited.resolve(code);
+      });
+      await waitForApi(urlOf(started, adminPort), ended);
+      pid = (await engine.getContainer(started.getId()).inspect()).State.Pid;
+      return started;
+    } catch (cause) {
       throw new LabError('links', `The proxy (${image}) did not start: ${messageOf(cause)}`, { cause });
-    });
-    void container.waitForEnd().then(({ code }) => {
-      if (!replaced.has(started)) exited.resolve(code);
-    });
-    pid = (await engine.getContainer(started.getId()).inspect()).State.Pid;
-    return started;
+    }
   }
 
   let current = await start();
@@ -84,18 +93,26 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
     current = await start(current);
   }
 
-  const urlOf = (port: number): string =>
-    networks.isRouted
-      ? `http://${networks.front.subnet.proxy}:${port}`
-      : `http://${address.host}:${current.getMappedPort(port)}`;
   return {
     pid: () => pid,
     exited: exited.promise,
-    toxiproxy: connectToxiproxy(urlOf(adminPort)),
-    urlOf,
+    toxiproxy: connectToxiproxy(urlOf(current, adminPort)),
+    urlOf: (port) => urlOf(current, port),
     restart: () => (lastRestart = restart()),
     lastRestart: () => lastRestart,
   };
+}
+
+/** Testcontainers' own HTTP wait strategy would need a published port. */
+async function waitForApi(url: string, ended: Promise<ContainerEnd>): Promise<void> {
+  const toxiproxy = connectToxiproxy(url);
+  const deadline = performance.now() + startupTimeoutMs;
+  let end: ContainerEnd | undefined;
+  void ended.then((value) => (end = value));
+  const mayRepeat = (): boolean => end === undefined && performance.now() < deadline;
+  await retry(() => toxiproxy.getAll(), mayRepeat, probeIntervalMs).catch((error: unknown) => {
+    throw end === undefined ? error : new Error(`it exited with code ${end.code}. See toxiproxy.log.`);
+  });
 }
 
 /** @param previous a container whose published ports the new one takes over */
@@ -114,8 +131,5 @@ function toxiproxyContainer(
       .withExposedPortsOn(address.bind, ports, previous && ((port) => previous.getMappedPort(port)))
       // Set no CPU limit, because a throttled proxy would slow down all links.
       .withHostConfig({ Sysctls: kernelSettings })
-      // With `allowInsecure` the probe gets its own HTTP agent, which ignores the machine's HTTP proxy.
-      .withWaitStrategy(Wait.forHttp('/proxies', adminPort).withReadTimeout(probeMs).allowInsecure())
-      .withStartupTimeout(startupTimeoutMs)
   );
 }
