@@ -7,7 +7,7 @@ import { nemesisFor } from './nemesis/nemeses.ts';
 import type { Context, Resolution, ResolvedFault, View } from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
-import { affectsDisks, impairsNodes, type Fault, type Step } from '../formats/plan/plan.ts';
+import { affectsDisks, impairsNodes, stepNamed, type Fault, type Step } from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
 import type { Stage } from './stage.ts';
 import { StepClock } from './step-clock.ts';
@@ -41,6 +41,9 @@ const retryWithinMs = 15_000;
  */
 const doneEveryMs = 20;
 
+/** Returns the id under which a plan step is repeated. */
+const again = (id: string): string => `${id}, again`;
+
 /**
  * Executes a plan's schedule of faults. The steps run concurrently, and the nodes that each step affects are
  * recorded in the history.
@@ -66,11 +69,31 @@ export class NemesisRunner {
    * and active faults are healed immediately. If a fault could not be injected or healed, stops the run and
    * rejects with a `LabError`.
    */
-  async run(signal: AbortSignal): Promise<void> {
+  run(signal: AbortSignal): Promise<void> {
     const { clock, plan } = this.stage;
     const beganNs = clock.nowNs();
     this.#clock.startSchedule(beganNs);
-    const steps = plan.schedule.map((step) => this.runStep(step, beganNs, signal));
+    return this.#awaitSteps(plan.schedule.map((step) => this.runStep(step, beganNs, signal)));
+  }
+
+  /** Runs plan steps once more after the schedule has ended, with the same intervals between them. */
+  async repeat(steps: readonly Step[], signal: AbortSignal): Promise<void> {
+    const firstMs = Math.min(...steps.map(({ afterMs }) => afterMs));
+    const running = steps.map(async (step) => {
+      if (step.afterMs > firstMs) await this.#clock.sleep(step.afterMs - firstMs, signal);
+      const { target } = step.fault;
+      const followsRepeated = steps.some(({ id }) => id === stepNamed(target));
+      const fault = followsRepeated ? { ...step.fault, target: again(target) } : step.fault;
+      await this.runStep(
+        { ...step, id: again(step.id), afterMs: 0, fault },
+        this.stage.clock.nowNs(),
+        signal,
+      );
+    });
+    await this.#awaitSteps(running);
+  }
+
+  async #awaitSteps(steps: readonly Promise<void>[]): Promise<void> {
     for (const step of steps) step.catch((error: unknown) => this.stage.fail(error));
     const ended = await Promise.allSettled(steps);
     const failed = ended.find((result) => result.status === 'rejected');
@@ -90,7 +113,7 @@ export class NemesisRunner {
     for (const step of plan.schedule) {
       if (signal.aborted || clock.nowNs() > untilNs) return;
       if (!needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
-      await this.runStep({ ...step, id: `${step.id}, again`, afterMs: 0 }, clock.nowNs(), signal);
+      await this.runStep({ ...step, id: again(step.id), afterMs: 0 }, clock.nowNs(), signal);
       wanted = lacking();
     }
   }
@@ -106,6 +129,8 @@ export class NemesisRunner {
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
     await this.#clock.untilDue(step.afterMs, beganNs, signal);
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
+    // Plans request a change shortly after a partition begins. The checks need that partition to be in effect.
+    if (step.fault.kind === 'membership' && !this.stage.isSimulated) await this.#clock.untilLinksChanged();
     if (signal.aborted) return;
     const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
     const pin = this.#pins.get(step.id);

@@ -6,6 +6,7 @@ import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
 import type { Pins } from './nemesis/pins.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { Clients } from './clients.ts';
+import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
@@ -60,14 +61,14 @@ export interface PhaseSettings {
    * Returns whether the history proves that the cluster has stopped serving although it should be available.
    */
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
-  /** Returns how long the clients must continue without faults, so that availability can be checked. */
-  readonly quietMsNeeded?: (history: readonly HistoryEvent[]) => number;
+  /** Returns what the run must still do, so that no check is skipped. */
+  readonly checkNeeds?: (history: readonly HistoryEvent[]) => CheckNeeds;
 }
 
 export async function runPhases(
   stage: Stage,
   durationsMs: { start: number; run: number },
-  { pins, conductor: driver, lacking, isStuck, quietMsNeeded }: PhaseSettings,
+  { pins, conductor: driver, lacking, isStuck, checkNeeds }: PhaseSettings,
 ): Promise<void> {
   const { plan, recorder, observer, signal } = stage;
   const operator = new Operator(stage);
@@ -101,10 +102,8 @@ export async function runPhases(
         if (lacking !== undefined && recorder.hasAll && !isOver(stage))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
         const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
-        if (quietMsNeeded !== undefined && isComplete && !isOver(stage)) {
-          await operator.provokeRejection();
-          await stage.sleep(quietMsNeeded(recorder.events));
-        }
+        if (checkNeeds !== undefined && isComplete && !isOver(stage))
+          await completeChecks(stage, nemesis, operator, checkNeeds(recorder.events));
       }
       recorder.enter('heal');
       if (stage.failure === undefined) await stage.unlessFailed(heal(stage));

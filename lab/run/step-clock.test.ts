@@ -35,11 +35,16 @@ async function timesOf(schedule: Step[], parts: object) {
   await stage.start();
   Object.assign(cluster, parts);
   Object.defineProperty(recorder, 'openOperations', { value: 1 });
+  Object.defineProperties(stage.observer, {
+    leader: { value: 'n1' },
+    status: { value: () => ({ features: ['membership'] }) },
+  });
+  const operator = { change: () => Promise.resolve({ kind: 'done' }) };
   const times: Record<string, number> = {};
   recorder.onEvent((event) => {
     if (event.process === 'nemesis') times[`${event.value.step} ${event.value.stage}`] = Date.now();
   });
-  const running = new NemesisRunner(stage, {} as never).run(stage.signal).catch(() => undefined);
+  const running = new NemesisRunner(stage, { operator } as never).run(stage.signal).catch(() => undefined);
   void running.then(() => (times.end = Date.now()));
   await jest.runAllTimersAsync();
   return { times, failure: stage.failure };
@@ -65,6 +70,16 @@ test('they do not wait for ever, since the node may need a fault to end', async 
 test('a simulated run keeps its timing', async () => {
   const { times } = await timesOf(schedule, { kind: 'sim', start: () => sleep(2_000) });
   expect(times).toMatchObject({ 'after begins': 800, 'around ends': 1_000 });
+});
+
+test('a membership change waits for the partition that it is planned in', async () => {
+  const remove = { kind: 'membership', change: 'remove', target: 'n3' } as const;
+  const steps = [
+    { id: 'cut', afterMs: 0, forMs: 1_000, fault: isolate('n2') },
+    { id: 'change', afterMs: 100, forMs: 100, fault: remove },
+  ];
+  const { times } = await timesOf(steps, { links: { impose: () => sleep(250), lift: done } });
+  expect(times).toMatchObject({ 'cut in-force': 250, 'change begins': 250 });
 });
 
 test('an error of the lab stops all steps at once, even one that hangs', async () => {

@@ -22,6 +22,7 @@ export class StepClock {
   readonly #stage: Stage;
   /** Undefined if faults are injected manually. */
   #time: ScheduleTime | undefined;
+  #linkChanges = Promise.resolve();
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -52,7 +53,14 @@ export class StepClock {
     if (restartsNodes(fault)) return this.waitForNodes(change);
     // A `message` fault spends its injection time waiting for a node to send a matching message.
     const changesLinks = rules.length > 0 && fault.kind !== 'message';
-    return changesLinks ? (this.#time?.during(change) ?? change) : change;
+    if (!changesLinks) return change;
+    this.#linkChanges = Promise.allSettled([this.#linkChanges, change]).then(() => undefined);
+    return this.#time?.during(change) ?? change;
+  }
+
+  /** Waits for the changes of links that are in progress, however short they are. */
+  untilLinksChanged(): Promise<void> {
+    return this.#stage.unlessFailed(this.#linkChanges);
   }
 
   /** Awaits work that kills or starts nodes, and lets the schedule wait for it. */

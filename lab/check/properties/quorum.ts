@@ -145,7 +145,7 @@ function minorityInformedOf(
  * Finds membership changes that succeeded although too few nodes could have received them. A change of one
  * voter needs a majority of the old or the new configuration. A change of several voters needs both.
  */
-function changesWithoutQuorum(facts: Facts): Check {
+export function changesWithoutQuorum(facts: Facts): Check {
   const times = connectivityOf(facts, []);
   let changes = 0;
   const findings = facts.tries.flatMap(({ invoke, completion }) => {

@@ -6,7 +6,8 @@ import type { RunInfo } from '../report/run-info.ts';
 import { writeReports } from '../report/write-reports.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
-import { isStuck, quietMsNeeded } from '../../check/properties/available.ts';
+import { checkNeeds } from '../../check/check-needs.ts';
+import { isStuck } from '../../check/properties/available.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { factsOf, type Run } from '../../check/facts/facts.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
@@ -21,8 +22,7 @@ import { simulatorViolationIn, readStoredResults } from './stored-results.ts';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 
-type OwnSettings =
-  'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'quietMsNeeded' | 'openHistory';
+type OwnSettings = 'createCluster' | 'clusterOptions' | 'lacking' | 'isStuck' | 'checkNeeds' | 'openHistory';
 
 export interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
   /** Overrides of the default cluster options. */
@@ -55,7 +55,7 @@ export async function runInto(
       ...clusterOptions,
     },
     lacking: (history) => unmetRequirements({ plan, history }),
-    quietMsNeeded: (history) => quietMsNeeded(factsOf({ plan, history })),
+    checkNeeds: (history) => checkNeeds({ plan, history }),
     ...(settings.keepGoing === true ? {} : { isStuck: (history) => isStuck(factsOf({ plan, history })) }),
     openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
   });

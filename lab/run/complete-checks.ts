@@ -1,0 +1,37 @@
+/** Ends the faults of a long run by giving each check something to examine, if the schedule has not. */
+import type { Step } from '../formats/plan/plan.ts';
+import type { NemesisRunner } from './nemesis-runner.ts';
+import type { Operator } from './operator.ts';
+import type { Stage } from './stage.ts';
+
+/** What the checks still need from a run. */
+export interface CheckNeeds {
+  /** How long the clients must continue without faults, so that availability can be checked. */
+  readonly quietMs: number;
+  /** Whether a membership change must still be requested from a leader that has no quorum for it. */
+  readonly changeWithoutQuorum: boolean;
+}
+
+export async function completeChecks(
+  stage: Stage,
+  nemesis: NemesisRunner,
+  operator: Operator,
+  needs: CheckNeeds,
+): Promise<void> {
+  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(stage.plan.schedule), stage.signal);
+  if (stage.signal.aborted) return;
+  await operator.provokeRejection();
+  await stage.sleep(needs.quietMs);
+}
+
+/** Returns the steps that isolate some followers and remove the others, if the plan has them. */
+function changeWithoutQuorum(schedule: readonly Step[]): Step[] {
+  for (const partition of schedule.filter(({ fault }) => fault.kind === 'partition')) {
+    const change = schedule.find(
+      ({ fault }) =>
+        fault.kind === 'membership' && fault.stays !== true && fault.target === `unlike:${partition.id}`,
+    );
+    if (change !== undefined) return [partition, change];
+  }
+  return [];
+}
