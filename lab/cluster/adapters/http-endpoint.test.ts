@@ -166,6 +166,17 @@ describe('a request fails', () => {
   });
 });
 
+test('disposing ends a connection attempt that hangs, so that the process can exit', async () => {
+  await using listener = await fullListener();
+  const attempts = () => process.getActiveResourcesInfo().filter((kind) => kind === 'ConnectWrap').length;
+  const before = attempts();
+  const hanging = new HttpEndpoint(`http://127.0.0.1:${listener.port}`);
+  await expect(hanging.send(get({ timeoutMs: 50 }))).rejects.toMatchObject({ code: 'not-sent' });
+  await eventually(() => expect(attempts()).toBe(before + 1));
+  await hanging[Symbol.asyncDispose]();
+  await eventually(() => expect(attempts()).toBe(before));
+});
+
 /**
  * Returns a listener on which connection attempts hang: its process is paused with SIGSTOP, and its backlog
  * is full.

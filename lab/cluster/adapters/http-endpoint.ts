@@ -1,4 +1,5 @@
-import { Pool, type Dispatcher } from 'undici';
+import type { Socket } from 'node:net';
+import { buildConnector, Pool, type Dispatcher } from 'undici';
 import {
   EndpointError,
   type Endpoint,
@@ -12,23 +13,36 @@ const connectionsMax = 256;
 /** The size limit for a response body. A larger body fails the request; no correct node sends one. */
 const responseBytesMax = 1024 * 1024;
 
+/** undici's types omit that its connector returns the socket. */
+const connect = buildConnector({ timeout: 0, allowH2: false }) as (
+  ...args: Parameters<buildConnector.connector>
+) => Socket;
+
 /**
  * HTTP/1.1 over a pool of keep-alive connections. Each request is sent at most once: undici's pool does not
  * resend while pipelining is off, and undici's retry interceptor is not used.
  */
 export class HttpEndpoint implements Endpoint, AsyncDisposable {
   readonly #pool: Pool;
+  /** The pool does not end its connection attempts. One to a removed container would last two minutes. */
+  readonly #connecting = new Set<Socket>();
   readonly origin: string;
 
   /** @param origin a URL without a path, such as `http://127.0.0.1:8080` */
   constructor(origin: string) {
     this.origin = origin;
     this.#pool = new Pool(origin, {
+      connect: (options, callback) => {
+        const socket = connect(options, (...result) => {
+          this.#connecting.delete(socket);
+          callback(...result);
+        });
+        this.#connecting.add(socket);
+      },
       connections: connectionsMax,
       pipelining: 1,
       allowH2: false,
       // Turn off undici's timeouts. `Call` applies a single timeout to the whole request and response.
-      connectTimeout: 0,
       headersTimeout: 0,
       bodyTimeout: 0,
     });
@@ -49,6 +63,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#pool.destroy();
+    for (const socket of this.#connecting) socket.destroy();
   }
 }
 

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { Socket } from 'node:net';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import type { Leftover, WatchdogMessage } from './clear.ts';
@@ -56,6 +57,7 @@ export class Watchdog implements AsyncDisposable {
     }
     child.stdout.destroy();
     child.unref();
+    if (child.stdin instanceof Socket) child.stdin.unref();
     return new Watchdog(child);
   }
 
