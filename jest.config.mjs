@@ -45,6 +45,8 @@ export default {
   runner: [
     '<rootDir>/.ci/test-runner.mjs',
     {
+      // A smaller pool spreads the long CPU-bound tests over the whole run, where they fill the clusters' idle time.
+      computingWorkers: Math.ceil(availableParallelism() / (namesLongTests ? 2 : 1)),
       computing: [
         'checker/',
         'workloads/',

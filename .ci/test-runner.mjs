@@ -1,5 +1,5 @@
 /**
- * Runs two pools of test files in parallel, each with one worker per core. Tests with real clusters often wait.
+ * Runs two pools of test files in parallel. Tests with real clusters get one worker per core, and often wait.
  * CPU-bound tests run at a lower priority and use the idle time without slowing the clusters down.
  */
 import { existsSync } from 'node:fs';
@@ -19,7 +19,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
   /**
    * @param options `computing` lists the path prefixes of the CPU-bound test files. `longest` lists the
    * slowest files, which start first. `exclusive` lists the files that need an idle machine, run
-   * two clusters at once, or saturate the CPU on purpose. They run last, one at a time.
+   * two clusters at once, or saturate the CPU on purpose. They run last, one at a time. `computingWorkers` is
+   * the size of the CPU-bound pool.
    */
   constructor(globalConfig, context, options) {
     super(globalConfig, context, options);
@@ -30,7 +31,8 @@ export default class WaitingBesideComputing extends EmittingTestRunner {
       throw new Error(`jest.config.mjs lists paths that do not exist: ${missing.join(', ')}`);
     this.#options = options;
     this.#waiting = new TestRunner(globalConfig, context);
-    this.#computing = new TestRunner(globalConfig, context);
+    const maxWorkers = Math.min(options.computingWorkers, globalConfig.maxWorkers);
+    this.#computing = new TestRunner({ ...globalConfig, maxWorkers }, context);
   }
 
   on(event, listener) {

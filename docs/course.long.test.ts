@@ -126,7 +126,7 @@ for (const language of languages) {
     });
 
     if (isComplete)
-      test.each([firstRun, ...solvedCommands.slice(0, 1)])(
+      test.each(sample([firstRun, ...solvedCommands.slice(0, 1)], 1))(
         'the starter has no leader for %s',
         async (command) => {
           const { exitCode, stages } = await verify(command, folder);
@@ -141,7 +141,7 @@ for (const language of languages) {
         expect(run(`git apply '${patch}'`, folder)).toMatchObject({ status: 0, stderr: '' });
       });
 
-      for (const command of solvedCommands.filter((each) => isComplete || each.endsWith(' election')))
+      for (const command of solvedCommands.filter((each) => isComplete || each.endsWith(' contract')))
         test(`passes ${command}`, () => expectPass(command, folder));
 
       for (const command of isComplete ? laterCommands : [])
@@ -176,7 +176,7 @@ function casesOf(command: string): string[] {
 describe('the example bug', () => {
   const newFolder = (): string => mkdtempSync(join(checkout, 'example-'));
 
-  for (const { commands, examples } of labs)
+  for (const { commands, examples } of sample(labs, 2))
     for (const { command, output } of examples) {
       const mutant = flagValue('--mutant', command);
 

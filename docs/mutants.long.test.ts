@@ -58,7 +58,7 @@ async function isViolated(rule: InvariantName, mutant: string): Promise<boolean>
 
 describe('the page of mutants', () => {
   const finders = new Set<string | undefined>();
-  test.each(sample(findable, (_, at) => at % 12 === 0))(
+  test.each(sample(findable, (_, at) => at % 36 === 0))(
     '$mutant is caught',
     async (row) => {
       const finder = await checkThatCatches(row);

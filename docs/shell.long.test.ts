@@ -21,7 +21,7 @@ import { writeSolution } from '../examples/mit/write-solution.ts';
 import { password, RedisServer } from '../lab/grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../lab/grade/queue/testdata/with-redis.ts';
 import { commandCellsIn, commandsIn, fencesIn } from './testing/markdown.ts';
-import { isNightly } from '../lab/support/testing/nightly.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '..');
 const interruptAfterSeconds = isNightly ? 8 : 4;
@@ -69,6 +69,10 @@ const distinct = [
 ].toReversed();
 const usesQueue = ({ commands }: (typeof fences)[number]) =>
   commands.some((each) => each.includes('--queue'));
+
+/** Only the nightly run tries the commands of the reference pages too. */
+const isInGuide = ({ file }: (typeof fences)[number]) =>
+  /(README|students|instructors|engineers)\.md$/.test(file);
 
 function isRunElsewhere(command: string): boolean {
   return Object.values(runElsewhere).some((pattern) => pattern.test(command));
@@ -162,7 +166,10 @@ if (!hasPython)
   process.stderr.write("SKIPPED: the pages' commands were not run, since their nodes need python3.\n");
 
 (hasPython ? describe : describe.skip)('commands in the docs', () => {
-  for (const { file, line, commands } of distinct.filter((fence) => !usesQueue(fence)))
+  for (const { file, line, commands } of sample(
+    distinct.filter((fence) => !usesQueue(fence)),
+    isInGuide,
+  ))
     test(`${file}:${line}: ${commands[0]}`, () => runCommands(commands), limitMs(commands));
 });
 

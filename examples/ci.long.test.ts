@@ -39,7 +39,7 @@ beforeAll(() => {
     return Object.entries(devDependencies).map(([name, version]) => `${name}@${version}`);
   });
   const tarball = join(sharedPacks(), 'raft-lab-0.1.0.tgz');
-  succeed(`npm install --prefix . --prefer-offline '${tarball}' ${packages.join(' ')}`, { cwd: directory });
+  succeed(`npm install --prefix . '${tarball}' ${packages.join(' ')}`, { cwd: directory });
 }, installTimeoutMs);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 

@@ -9,6 +9,7 @@ import { requireEngine } from '../lab/cluster/docker/engine.ts';
 import { describeWithEngine } from '../lab/cluster/docker/testing/test-engine.ts';
 import { hasInEnvironment, livingProcesses } from '../lab/cluster/process/proc.ts';
 import { eventually } from '../lab/cluster/testdata/eventually.ts';
+import { isNightly, sample } from '../lab/support/testing/nightly.ts';
 
 const describeContainers = await describeWithEngine();
 const examples = import.meta.dirname;
@@ -31,6 +32,9 @@ const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'odd-size': /\b1024 MiB[^<]*\bcore\b[^<]*\b3072/,
   'shared-file': /one-leader/,
 };
+/** These take minutes to grade. For every change, the tests of the cluster and of runs cover what stops them. */
+const nightlyOnly = ['endless-build', 'log-flooder', 'memory-hog', 'network-prober', 'shared-file'];
+const attackers = sample(Object.entries(expectedOnPage), ([id]) => !nightlyOnly.includes(id));
 const correct = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
 
 describeContainers('a hostile class', () => {
@@ -46,6 +50,7 @@ describeContainers('a hostile class', () => {
     const folder = join(directory, 'class');
     await cp(join(examples, 'hostile'), folder, { recursive: true, verbatimSymlinks: true });
     expect(await run(process.execPath, [join(folder, 'create-odd-folders.mjs'), folder])).toBe(0);
+    if (!isNightly) for (const id of nightlyOnly) await rm(join(folder, id), { recursive: true });
     const lab = ['--conditions=raft-lab:source', join(examples, '../lab/cli/main.ts')];
     const options = ['--cluster', 'docker', '--rubric', 'class/rubric.yaml', '--out', 'out'];
     const watch = setInterval(() => running().forEach(({ pid }) => started.add(pid)), 500);
@@ -75,7 +80,7 @@ describeContainers('a hostile class', () => {
   test('is graded completely, except for the submissions with names that are not UTF-8', () => {
     expect(exitCode).toBe(3);
     expect(rows.map(({ submission }) => submission).toSorted()).toEqual(
-      [...Object.keys(expectedOnPage), ...correct].toSorted(),
+      [...attackers.map(([id]) => id), ...correct].toSorted(),
     );
     expect(rows.filter(({ finished }) => finished !== 'yes')).toEqual([]);
     const ungraded = rows.filter((row) => row['not graded'] !== '0').map(({ submission }) => submission);
@@ -94,7 +99,7 @@ describeContainers('a hostile class', () => {
     expect(hostile.map(({ serves }) => serves)).toEqual(hostile.map(() => '0'));
   });
 
-  test.each(Object.entries(expectedOnPage))('the page of %s shows what happened', async (id, pattern) => {
+  test.each(attackers)('the page of %s shows what happened', async (id, pattern) => {
     expect(await readFile(join(directory, 'out/submissions', id, 'index.html'), 'utf8')).toMatch(pattern);
   });
 

@@ -238,16 +238,17 @@ testWith('etcd')('etcd passes a run with partitions and membership changes', asy
   );
 });
 
-testWith('etcd')('the serializable reads of etcd are stale', () => {
-  const { status, stdout } = runLab(
-    '--json',
-    '--adapter',
-    '../released/etcd/serializable.ts',
-    '--cmd',
-    'etcd',
-    '--plan',
-    '../released/etcd/cut-off.yaml',
-  );
-  expect({ status, stdout }).toMatchObject({ status: 1 });
-  expect(propertiesWith('fail', stdout)).toContain('linearizable');
-});
+if (isNightly)
+  testWith('etcd')('the serializable reads of etcd are stale', () => {
+    const { status, stdout } = runLab(
+      '--json',
+      '--adapter',
+      '../released/etcd/serializable.ts',
+      '--cmd',
+      'etcd',
+      '--plan',
+      '../released/etcd/cut-off.yaml',
+    );
+    expect({ status, stdout }).toMatchObject({ status: 1 });
+    expect(propertiesWith('fail', stdout)).toContain('linearizable');
+  });

@@ -254,21 +254,27 @@ function firstDisagreement(among: number, object = 'cas-register'): string {
   return `${stdout}${stderr}`.trim();
 }
 
+/** The nightly run injects every defect. */
+const stride = process.env.RAFT_LAB_NIGHTLY === '1' ? 1 : 6;
+
 describe('an injected defect is detected', () => {
-  test.each(Object.entries(defects))('%s', (_name, { file, from, to, object }) => {
-    const right = readFileSync(join(home, file), 'utf8');
-    // The text to replace must occur exactly once, so that the defect is injected where it was intended.
-    expect(right.split(from)).toHaveLength(2);
-    writeFileSync(
-      join(directory, file),
-      right.replace(from, () => to),
-    );
-    try {
-      expect(firstDisagreement(histories, object)).toMatch(/: |Error/);
-    } finally {
-      writeFileSync(join(directory, file), right);
-    }
-  });
+  test.each(Object.entries(defects).filter((_, at) => at % stride === stride - 1))(
+    '%s',
+    (_name, { file, from, to, object }) => {
+      const right = readFileSync(join(home, file), 'utf8');
+      // The text to replace must occur exactly once, so that the defect is injected where it was intended.
+      expect(right.split(from)).toHaveLength(2);
+      writeFileSync(
+        join(directory, file),
+        right.replace(from, () => to),
+      );
+      try {
+        expect(firstDisagreement(histories, object)).toMatch(/: |Error/);
+      } finally {
+        writeFileSync(join(directory, file), right);
+      }
+    },
+  );
 
   test.each(['cas-register', 'etcd', 'multi-register'])(
     'but the unmodified checker has no disagreement: %s',

@@ -92,21 +92,22 @@ describe.each(sample(skeletonYears, (year) => year === skeletonYears.at(-1)))(
 describe('a correct solution', () => {
   testWithGo('with unusual fields and files passes without hints', async () => {
     const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
-    for (const name of ['one-vote', 'acknowledges-what-came', 'snapshot-brings-state'])
+    for (const name of sample(['snapshot-brings-state', 'one-vote', 'acknowledges-what-came'], 1))
       expect(await runSuite(folder, '--only', name)).toMatchObject({
         code: 0,
         results: [{ outcome: 'kept' }],
       });
   });
 
-  testWithGo('with its own conventions and Persister method passes', async () => {
-    const folder = await writeSolution(join(directory, 'conventions'), { quirk: 'own-conventions' });
-    for (const name of ['log-survives-restart', 'followers-at-snapshot-end-go-on'])
-      expect(await runSuite(folder, '--only', name)).toMatchObject({
-        code: 0,
-        results: [{ outcome: 'kept' }],
-      });
-  });
+  if (isNightly)
+    testWithGo('with its own conventions and Persister method passes', async () => {
+      const folder = await writeSolution(join(directory, 'conventions'), { quirk: 'own-conventions' });
+      for (const name of ['log-survives-restart', 'followers-at-snapshot-end-go-on'])
+        expect(await runSuite(folder, '--only', name)).toMatchObject({
+          code: 0,
+          results: [{ outcome: 'kept' }],
+        });
+    });
 
   testWithGo('with an unknown field skips only the test cases that need it', async () => {
     const folder = await writeSolution(join(directory, 'checksum'), { quirk: 'snapshot-with-checksum' });
@@ -162,7 +163,7 @@ test('every bug has a test', () => {
   expect(Object.keys({ ...foundBySuite, ...foundByRun }).toSorted()).toEqual(Object.keys(bugs).toSorted());
 });
 
-describe.each(sample(Object.entries(foundBySuite), 2))('%s', (name, [testCase, rule]) => {
+describe.each(sample(Object.entries(foundBySuite), 1))('%s', (name, [testCase, rule]) => {
   testWithGo('is reported by the conformance tests', async () => {
     const folder = await writeSolution(join(directory, name), { bug: name as BugName });
     expect(await runSuite(folder, '--only', testCase)).toMatchObject({
@@ -183,8 +184,12 @@ describe.each(sample(Object.entries(foundByRun), ([name]) => name === 'applies-t
   },
 );
 
-testWithGo('applying entries twice is only a note in a year whose tester ignores it', async () => {
-  const folder = await writeSolution(join(directory, 'twice-in-2021'), { year: 2021, bug: 'applies-twice' });
-  const exit = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
-  expect(exit).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
-});
+if (isNightly)
+  testWithGo('applying entries twice is only a note in a year whose tester ignores it', async () => {
+    const folder = await writeSolution(join(directory, 'twice-in-2021'), {
+      year: 2021,
+      bug: 'applies-twice',
+    });
+    const exit = await runUntil(0, '--course', folder, '--nemesis', 'snapshot', '--time', '5');
+    expect(exit).toMatchObject({ code: 0, stdout: expect.stringMatching(/applyCh\s+delivered\s+entry/) });
+  });

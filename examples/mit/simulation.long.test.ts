@@ -18,7 +18,7 @@ import { explainFailure } from '../../lab/sim/course-search/explain-failure.ts';
 import { sourcesOf } from '../../lab/sim/course-search/source-lines.ts';
 import { leadsToLine, rareBugs, type RareBugName } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
-import { isNightly, sample } from '../../lab/support/testing/nightly.ts';
+import { isNightly } from '../../lab/support/testing/nightly.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
@@ -80,14 +80,13 @@ async function search(bug: RareBugName): Promise<{ course: string; seed: number 
 const race = 'goroutine-uses-current-term';
 
 describeWithGo('a rare bug', () => {
-  test.each(
-    sample(
-      Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[],
-      (bug) => bug === 'blocks-with-lock',
-    ),
-  )('%s leads to its line', async (bug) => {
-    expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
-  });
+  if (isNightly)
+    test.each(Object.keys(rareBugs).filter((bug) => bug !== race) as RareBugName[])(
+      '%s leads to its line',
+      async (bug) => {
+        expect(await search(bug)).toMatchObject({ seed: expect.any(Number) });
+      },
+    );
 
   test(`${race} leads to its stall, and its stored run can be checked and replayed with prints`, async () => {
     const { course, seed } = await search(race);

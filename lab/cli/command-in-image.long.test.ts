@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { requireEngine } from '../cluster/docker/engine.ts';
 import { importRoot } from '../cluster/docker/images/base-image.ts';
 import { describeWithEngine } from '../cluster/docker/testing/test-engine.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const home = join(import.meta.dirname, '../..');
 const containerCases = await describeWithEngine();
@@ -69,17 +70,18 @@ containerCases('in a container', (echoImage) => {
 
   const inImage = ['--cmd', 'python3 node.py', '--image', image];
 
-  test('drills the Python starter in place, and leaves no extra files', () => {
-    raftLab(['new', 'python', 'mine']);
-    const cwd = join(directory, 'mine');
-    const { stdout } = raftLab(['drill', ...inImage], { cwd });
-    expect(stdout).toContain(`python3 node.py in ${image}`);
-    expect(stdout).toContain('one-leader');
-    expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
-    // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
-    const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
-    expect(left.sort()).toEqual([...readdirSync(join(home, 'examples/starters/python')), 'store'].sort());
-  });
+  if (isNightly)
+    test('drills the Python starter in place, and leaves no extra files', () => {
+      raftLab(['new', 'python', 'mine']);
+      const cwd = join(directory, 'mine');
+      const { stdout } = raftLab(['drill', ...inImage], { cwd });
+      expect(stdout).toContain(`python3 node.py in ${image}`);
+      expect(stdout).toContain('one-leader');
+      expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
+      // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
+      const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
+      expect(left.sort()).toEqual([...readdirSync(join(home, 'examples/starters/python')), 'store'].sort());
+    });
 
   test('a correct node passes and a faulty node fails', () => {
     const brief = ['--nodes', '1', '--time', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../grade/testdata/write-class.ts';
 import { probeMachine } from '../grade/work/probe-disks.ts';
+import { isNightly } from '../support/testing/nightly.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 const powerCut = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
@@ -53,15 +54,19 @@ function lab(...args: string[]) {
 
 const announced = /persistence\/vote \(2[^]*persistence\/dark \(3/;
 
-test('grade awards no points for persistence, and a second call runs nothing', async () => {
-  const { status, stderr } = lab('grade', 'class', '-j', '1');
-  expect(announced.test(stderr.split('Calibrating')[0] ?? '')).toBe(!hasDisks);
-  expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
-    hasDisks ? { score: '1', maximum: '6', persistence: '0' } : { score: '1', maximum: '1', persistence: '' },
-  ]);
-  expect(status).toBe(hasDisks ? 0 : 3);
-  expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');
-});
+// ordinary-user.long.test.ts grades the same node for every change.
+if (isNightly)
+  test('grade awards no points for persistence, and a second call runs nothing', async () => {
+    const { status, stderr } = lab('grade', 'class', '-j', '1');
+    expect(announced.test(stderr.split('Calibrating')[0] ?? '')).toBe(!hasDisks);
+    expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
+      hasDisks
+        ? { score: '1', maximum: '6', persistence: '0' }
+        : { score: '1', maximum: '1', persistence: '' },
+    ]);
+    expect(status).toBe(hasDisks ? 0 : 3);
+    expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');
+  });
 
 test('drill stops at the persistence part, or skips it and continues', () => {
   const { status, stdout, stderr } = lab('drill', '--mutant', 'never-flushes', '--json');

@@ -1,7 +1,7 @@
 /**
- * Installs Raft Lab into an empty folder with the command in docs/jest.md, from the tarball of `make pack` and from
- * the branch `package`, and tests it with Node.js 20. The nightly run adds the project's pinned Node.js, and a git URL
- * that has to be built. Needs access to an npm registry.
+ * Installs Raft Lab from the tarball of `make pack` with the command in docs/jest.md, and the checker from its branch,
+ * and tests them with Node.js 20. The nightly run adds the project's pinned Node.js, the branch `package`, and a git
+ * URL that has to be built. Needs access to an npm registry.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import {
@@ -44,7 +44,7 @@ beforeAll(() => {
   const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
   const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
   if (!isNightly) cpSync(sharedPacks(), join(checkout, '.cache/packs'), { recursive: true });
-  const make = `make --silent ${isNightly ? '' : '--assume-old=pack'} checker-branch package-branch`;
+  const make = `make --silent checker-branch ${isNightly ? 'package-branch' : '--assume-old=pack'}`;
   succeed(`git init -q . && git add -A && git commit -qm all && ${make}`, {
     cwd: checkout,
     node: oldestNode,
@@ -67,18 +67,19 @@ test('installing only the runtime removes no tools', () => {
   expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });
 });
 
-test('the branch "package" installs the same files as the tarball', () => {
-  const cwd = join(directory, 'from-branch');
-  mkdirSync(cwd);
-  succeed(`npm install --prefix . 'git+file://${checkout}#package'`, { cwd });
-  const packed = succeed(`tar -tzf '${tarball('raft-lab')}'`, { cwd })
-    .trim()
-    .split('\n');
-  const isInstalled = (file: string): boolean =>
-    existsSync(join(cwd, file.replace(/^package/, 'node_modules/raft-lab')));
-  expect(packed.filter((file) => !isInstalled(file))).toEqual([]);
-  succeed('npx raft-lab rules --only one-vote', { cwd });
-});
+if (isNightly)
+  test('the branch "package" installs the same files as the tarball', () => {
+    const cwd = join(directory, 'from-branch');
+    mkdirSync(cwd);
+    succeed(`npm install --prefix . 'git+file://${checkout}#package'`, { cwd });
+    const packed = succeed(`tar -tzf '${tarball('raft-lab')}'`, { cwd })
+      .trim()
+      .split('\n');
+    const isInstalled = (file: string): boolean =>
+      existsSync(join(cwd, file.replace(/^package/, 'node_modules/raft-lab')));
+    expect(packed.filter((file) => !isInstalled(file))).toEqual([]);
+    succeed('npx raft-lab rules --only one-vote', { cwd });
+  });
 
 /** Returns a code block of docs/jest.md, by its position among the blocks of that language. */
 function printed(language: string, position = 0): string {
@@ -95,13 +96,13 @@ const sources = [
   {
     source: 'the tarball',
     lab: tarball('raft-lab'),
-    checker: tarball('porcupine-ts'),
+    checker: `git+file://${checkout}#porcupine-ts`,
     nodes: sample(nodes, ({ node }) => node === oldestNode),
   },
   {
     source: 'the git URL',
     lab: `git+file://${checkout}`,
-    checker: `git+file://${checkout}#porcupine-ts`,
+    checker: tarball('porcupine-ts'),
     nodes: nodes.slice(-1),
   },
 ];
@@ -229,11 +230,13 @@ describe.each(sample(sources, 1))('installed from $source', ({ source, lab, chec
       expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
     });
 
-    test('the first example of docs/jest.md fails with stale reads', async () => {
-      const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
-      expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
-      expect(failedPropertiesIn(project)).toContain('linearizable');
-    });
+    // examples/ci.long.test.ts has failing tests with the same tarball.
+    if (isNightly)
+      test('the first example of docs/jest.md fails with stale reads', async () => {
+        const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
+        expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
+        expect(failedPropertiesIn(project)).toContain('linearizable');
+      });
 
     test("the project's own scripts keep their Node, also after the lab has run", () => {
       succeed(`npx raft-lab --version && npm pkg set scripts.version-of-node='node --version'`, user);

@@ -14,7 +14,7 @@ import {
   troubles,
   type Results,
 } from './testdata/jepsen-run.ts';
-import { isNightly } from '../support/testing/nightly.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
 // A run takes up to two minutes on a busy machine, and may be attempted three times.
 jest.setTimeout(600_000);
@@ -54,32 +54,42 @@ describe('in processes', () => {
     evidenceOf(results, 'linearizable').some(({ summary }) =>
       /(stale read|lost update|new then old).*\bx\d/i.test(summary),
     );
-  test.each([
-    ['stale-reads', 'deposed-leader.yaml', outOfDate],
-    ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
-    ['never-flushes', 'power-cut.yaml', showsLostWrite],
-  ])('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
+  test.each(
+    sample<[string, string, typeof outOfDate]>(
+      [
+        ['stale-reads', 'deposed-leader.yaml', outOfDate],
+        ['early-ack', 'lost-acknowledgement.yaml', outOfDate],
+        ['never-flushes', 'power-cut.yaml', showsLostWrite],
+      ],
+      1,
+    ),
+  )('the mutant %s is caught by %s, with evidence of the lost value', async (mutant, plan, isExpected) => {
     const results = await caught(mutant, plan, isExpected);
     expect(results.exitCode).toBe(1);
   });
 
-  test('an unreachable new node is promoted only after it catches up, and promotes-laggards is caught', async () => {
-    const plan = ['unreachable-newcomer.yaml', '--cluster', 'process'] as const;
-    expect(troubles(await decided(...plan))).toEqual([]);
-    const mutant = await jepsen(...plan, '--mutant', 'promotes-laggards');
-    expect(propertyOf(mutant, 'membership')?.verdict).toBe('fail');
-    expect(evidenceOf(mutant, 'membership')[0]).toMatchObject({
-      rule: 'promotes-caught-up',
-      summary: expect.stringContaining('n4'),
+  if (isNightly)
+    test('an unreachable new node is promoted only after it catches up, and promotes-laggards is caught', async () => {
+      const plan = ['unreachable-newcomer.yaml', '--cluster', 'process'] as const;
+      expect(troubles(await decided(...plan))).toEqual([]);
+      const mutant = await jepsen(...plan, '--mutant', 'promotes-laggards');
+      expect(propertyOf(mutant, 'membership')?.verdict).toBe('fail');
+      expect(evidenceOf(mutant, 'membership')[0]).toMatchObject({
+        rule: 'promotes-caught-up',
+        summary: expect.stringContaining('n4'),
+      });
+      expect(mutant.exitCode).toBe(1);
     });
-    expect(mutant.exitCode).toBe(1);
-  });
 });
 
 (await describeWithEngine())('in containers', () => {
-  test('the reference node passes, and a mutant is caught', async () => {
-    // These two runs are sequential to limit the load, because each starts all its containers at once.
-    expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
+  // ordinary-user-jepsen.long.test.ts has a passing run for every change.
+  if (isNightly)
+    test('the reference node passes', async () => {
+      expect(troubles(await decided('power-cut.yaml', '--cluster', 'docker'))).toEqual([]);
+    });
+
+  test('a mutant is caught', async () => {
     const mutant = await caught('forgets-log', 'power-cut.yaml', () => true, 'docker');
     expect(mutant.exitCode).toBe(1);
   });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { createReproducer, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { directory, raftLab } from './testdata/command-line.ts';
+import { sample } from '../support/testing/nightly.ts';
 
 beforeAll(async () => {
   await mkdir(join(directory, 'a-run'));
@@ -43,11 +44,14 @@ test.each(['missing.json', 'empty.json', 'bug.json'])(
   },
 );
 
-test.each(['replay', 'again'])('%s fails for each reproducer whose bug the node has', async (command) => {
-  const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', `${command}.xml`];
-  const { exitCode, stdout } = await raftLab([command, 'bug.json', 'bug.json', ...flags]);
-  expect(stdout.match(/^bug\.json: failed$/gm)).toHaveLength(2);
-  expect(stdout.match(/^FAIL /gm)).toHaveLength(1);
-  expect(await readFile(join(directory, `${command}.xml`), 'utf8')).toContain('failures="2"');
-  expect(exitCode).toBe(1);
-});
+test.each(sample(['replay', 'again'], 1))(
+  '%s fails for each reproducer whose bug the node has',
+  async (command) => {
+    const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', `${command}.xml`];
+    const { exitCode, stdout } = await raftLab([command, 'bug.json', 'bug.json', ...flags]);
+    expect(stdout.match(/^bug\.json: failed$/gm)).toHaveLength(2);
+    expect(stdout.match(/^FAIL /gm)).toHaveLength(1);
+    expect(await readFile(join(directory, `${command}.xml`), 'utf8')).toContain('failures="2"');
+    expect(exitCode).toBe(1);
+  },
+);

@@ -96,8 +96,9 @@ describe('no test case passes for a node that', () => {
   ];
 
   test.each(sample(defects, 1))('%s', async (_, defect) => {
-    const results = await runWithDefect(casesWithoutCrashPoints, defect);
-    expect(results).toHaveLength(casesWithoutCrashPoints.length);
+    const cases = sample(casesWithoutCrashPoints, (_case, at) => at % 4 === 0);
+    const results = await runWithDefect(cases, defect);
+    expect(results).toHaveLength(cases.length);
     expect(namesOf(results, 'passed')).toEqual([]);
   });
 });

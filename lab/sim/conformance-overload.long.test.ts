@@ -28,7 +28,7 @@ const busy = {
   disk: { ...realConditions.disk, slow: 0.05, slowMsMax: 300 },
 };
 
-test.each(sample(seeds, 2))(
+test.each(sample(seeds, 1))(
   'a correct node on an overloaded machine fails no test case (seed %i)',
   async (seed) => {
     const random = seededRandom(seed);

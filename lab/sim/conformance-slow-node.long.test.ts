@@ -5,7 +5,7 @@ import type { Harness } from '../conformance/harness/harness.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
-import { isNightly } from '../support/testing/nightly.ts';
+import { isNightly, sample } from '../support/testing/nightly.ts';
 
 /**
  * Returns the named test cases, changed so that the harness is impatient: every wait below one second is a
@@ -24,12 +24,17 @@ function hurried(names: readonly string[]): readonly TestCase[] {
   }));
 }
 
-test.each([
-  ['early-ack', 'write-waits-for-majority'],
-  ['stale-reads', 'read-confirms-leadership'],
-  ['votes-before-disk', 'vote-waits-for-disk'],
-  ['commits-earlier-terms', 'earlier-terms-not-counted'],
-])('%s fails %s even if it is slower than the harness expects', async (name, caseName) => {
+test.each(
+  sample<[string, string]>(
+    [
+      ['early-ack', 'write-waits-for-majority'],
+      ['stale-reads', 'read-confirms-leadership'],
+      ['votes-before-disk', 'vote-waits-for-disk'],
+      ['commits-earlier-terms', 'earlier-terms-not-counted'],
+    ],
+    1,
+  ),
+)('%s fails %s even if it is slower than the harness expects', async (name, caseName) => {
   const results = await runCasesInVirtualTime({
     seed: 1,
     mutant: mutantNamed(name),

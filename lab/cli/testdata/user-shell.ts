@@ -22,11 +22,14 @@ interface Result {
 /** The variables with which npm reaches its registry. */
 const registrySettings = /^(HOME|NODE_EXTRA_CA_CERTS|(https?|no)_proxy|npm_config_(registry|cafile|cache))$/i;
 
+/** Saves the requests to the registry that no test needs. */
+const quickInstall = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_update_notifier: 'false' };
+
 function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
   const { PATH = '' } = process.env;
   const path = [dirname(node), ...PATH.split(delimiter).filter((folder) => !folder.includes('node_modules'))];
   const kept = Object.entries(process.env).filter(([name]) => registrySettings.test(name));
-  return { ...Object.fromEntries(kept), PATH: path.join(delimiter) };
+  return { ...Object.fromEntries(kept), ...quickInstall, PATH: path.join(delimiter) };
 }
 
 export function run(

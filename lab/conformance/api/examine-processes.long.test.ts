@@ -9,6 +9,7 @@ import { catalogue } from './catalogue.ts';
 import { examine, examinedEnvironment } from './examine.ts';
 import type { FailedCheck, CheckFinding } from './finding.ts';
 import type { DoctorLimits } from './limits.ts';
+import { isNightly } from '../../support/testing/nightly.ts';
 
 /** These tests mostly wait, so they run concurrently, each with its own cluster. */
 const test = jestTest.concurrent;
@@ -51,15 +52,17 @@ const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
   findings.filter((finding): finding is FailedCheck => finding.outcome === 'fail');
 
 describe('the doctor', () => {
-  test('passes the reference node', async () => {
-    const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
-    expect(failuresIn(findings)).toEqual([]);
-    const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
-    // The reference node forwards writes, so it never responds with `not-leader`.
-    expect(skipped.filter(({ cause }) => cause !== 'feature')).toMatchObject([
-      { check: 'refusal-names-the-leader', cause: 'no-evidence' },
-    ]);
-  });
+  // The tests of grading run the same checks on the reference node for every change.
+  if (isNightly)
+    test('passes the reference node', async () => {
+      const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
+      expect(failuresIn(findings)).toEqual([]);
+      const skipped = findings.filter((finding) => finding.outcome === 'not-tried');
+      // The reference node forwards writes, so it never responds with `not-leader`.
+      expect(skipped.filter(({ cause }) => cause !== 'feature')).toMatchObject([
+        { check: 'refusal-names-the-leader', cause: 'no-evidence' },
+      ]);
+    });
 
   /** Short timeouts, because the broken programs make many checks time out. */
   const limits = { callMs: 2_000, leaderMs: 500, effectMs: 500 };

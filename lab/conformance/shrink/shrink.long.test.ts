@@ -8,6 +8,7 @@ import { candidatesOf, stepCandidatesOf, type Candidate } from './candidates.ts'
 import { failedRun, type FailedRun } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import { commonSupply, replayWith } from './replay-with.ts';
+import { sample } from '../../support/testing/nightly.ts';
 
 const settings = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, captured: true };
 
@@ -27,10 +28,15 @@ async function search(groups: readonly (readonly Candidate[])[], { violations }:
   });
 }
 
-test.each([
-  ['votes-for-any-log', 'votes-for-newer-logs', 3],
-  ['stale-reads', 'answers', 5],
-])('the steps of a run of %s shrink to a few', async (mutant, rule, stepsMax) => {
+test.each(
+  sample<[string, string, number]>(
+    [
+      ['votes-for-any-log', 'votes-for-newer-logs', 3],
+      ['stale-reads', 'answers', 5],
+    ],
+    ([mutant]) => mutant === 'stale-reads',
+  ),
+)('the steps of a run of %s shrink to a few', async (mutant, rule, stepsMax) => {
   const run = await failedRunOf(mutant);
   const found = await search([stepCandidatesOf(run)], run, mutant);
   if (!('scenario' in found)) throw new Error(JSON.stringify(found));
