@@ -1,6 +1,6 @@
 /** Tests the end of a long run (`lab/run/complete-checks.ts`) in virtual time. */
 import { expect, test } from '@jest/globals';
-import { checkNeeds } from '../check/check-needs.ts';
+import { checkNeeds } from '../results/run-store/check-needs.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { run } from '../run/run.ts';

@@ -6,7 +6,7 @@ import type { RunInfo } from '../report/run-info.ts';
 import { writeReports } from '../report/write-reports.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
-import { checkNeeds } from '../../check/check-needs.ts';
+import { checkNeeds } from './check-needs.ts';
 import { isStuck } from '../../check/properties/available.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { factsOf, type Run } from '../../check/facts/facts.ts';

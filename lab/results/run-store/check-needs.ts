@@ -1,7 +1,7 @@
-import type { CheckNeeds } from '../run/complete-checks.ts';
-import { factsOf, type Run } from './facts/facts.ts';
-import { quietMsNeeded } from './properties/available.ts';
-import { changesWithoutQuorum } from './properties/quorum.ts';
+import type { CheckNeeds } from '../../run/complete-checks.ts';
+import { factsOf, type Run } from '../../check/facts/facts.ts';
+import { quietMsNeeded } from '../../check/properties/available.ts';
+import { changesWithoutQuorum } from '../../check/properties/quorum.ts';
 
 /** Returns what a run in progress must still do, so that no check is skipped. */
 export function checkNeeds(run: Run): CheckNeeds {
