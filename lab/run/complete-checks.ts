@@ -1,4 +1,6 @@
 /** Ends the faults of a long run by giving each check something to examine, if the schedule has not. */
+import { possibleVoters } from '../formats/history/configurations.ts';
+import type { NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { Operator } from './operator.ts';
@@ -18,20 +20,33 @@ export async function completeChecks(
   operator: Operator,
   needs: CheckNeeds,
 ): Promise<void> {
-  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(stage.plan.schedule), stage.signal);
+  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(stage), stage.signal);
   if (stage.signal.aborted) return;
   await operator.provokeRejection();
   await stage.sleep(needs.quietMs);
 }
 
 /** Returns the steps that isolate some followers and remove the others, if the plan has them. */
-function changeWithoutQuorum(schedule: readonly Step[]): Step[] {
+function changeWithoutQuorum(stage: Stage): Step[] {
+  const { schedule } = stage.plan;
   for (const partition of schedule.filter(({ fault }) => fault.kind === 'partition')) {
     const change = schedule.find(
       ({ fault }) =>
         fault.kind === 'membership' && fault.stays !== true && fault.target === `unlike:${partition.id}`,
     );
-    if (change !== undefined) return [partition, change];
+    if (change === undefined) continue;
+    const target = followersToIsolate(stage).join('+') || partition.fault.target;
+    return [{ ...partition, fault: { ...partition.fault, target } }, change];
   }
   return [];
+}
+
+/**
+ * Returns all followers but the two to remove. Those must be initial voters: a spare node may have joined by now,
+ * and no other step removes it.
+ */
+function followersToIsolate({ plan, configurations, observer }: Stage): NodeId[] {
+  const followers = possibleVoters(configurations.possible).filter((node) => node !== observer.leader);
+  const removed = followers.filter((node) => plan.voters.includes(node)).slice(0, 2);
+  return followers.filter((node) => !removed.includes(node));
 }

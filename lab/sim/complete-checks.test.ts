@@ -19,8 +19,19 @@ const obstacle: Step[] = [
   { id: 'add', afterMs: 1_200, forMs: 100, fault: { ...remove, change: 'add', target: 'spare' } },
 ];
 
+/** Default plans end with such a change. */
+const replace = (target: string): Step => ({
+  id: 'replace',
+  afterMs: 20_000,
+  forMs: 100,
+  fault: { ...remove, change: 'replace', target, stays: true },
+});
+const both = ['cut, again', 'change, again'];
+
 test.each([
-  ['repeats a change that missed its partition', [...obstacle, ...steps], ['cut, again', 'change, again']],
+  ['repeats a change that missed its partition', [...obstacle, ...steps], both],
+  ['repeats it after a spare has replaced n1', [...obstacle, ...steps, replace('n1')], both],
+  ['repeats it after a spare has replaced n3', [...obstacle, ...steps, replace('n3')], both],
   ['repeats nothing if the change met its partition', steps, []],
 ])('a long run %s', async (_, schedule, repeated) => {
   const generated = generatePlan({ seed: 1, nodes: 5, durationMs: 40_000, kinds: ['membership'], rate: 20 });
