@@ -27,8 +27,17 @@ async function startCluster(kind: 'process' | 'docker', disks: 'loop' | 'recorde
   await makeFolder(join(logs, runId));
   process.env.RAFT_LAB_DISKS = disks;
   const cluster = await create({
-    ...{ runId, source, nodes, voters: nodes, logDirectory: join(logs, runId), env: {}, powerCuts: true },
-    ...{ heartbeatMs: 250, electionMs: [2_000, 3_000], snapshotEntries: 1_000, readyTimeoutMs: 60_000 },
+    runId,
+    source,
+    nodes,
+    voters: nodes,
+    logDirectory: join(logs, runId),
+    env: {},
+    powerCuts: true,
+    heartbeatMs: 250,
+    electionMs: [2_000, 3_000],
+    snapshotEntries: 1_000,
+    readyTimeoutMs: 60_000,
   });
   try {
     if (cluster.steadyPower !== undefined) throw new Error(cluster.steadyPower);

@@ -57,8 +57,13 @@ async function measure({ program, folder }: BuiltCourse, bug: RareBugName, searc
     return Math.round((user + system) / 1e5) / 10;
   };
   const { worst, info } = await searchSeeds(program, {
-    ...{ ...courseDefaults, kinds: courseKinds, stalls: 'all', workers: 1, signal },
-    ...{ firstSeed: firstSeed + search * seedsPerSearch, seeds: seedsPerSearch },
+    ...courseDefaults,
+    kinds: courseKinds,
+    stalls: 'all',
+    workers: 1,
+    signal,
+    firstSeed: firstSeed + search * seedsPerSearch,
+    seeds: seedsPerSearch,
     isTimeUp: () => elapsed() >= cpuSecondsMax,
   });
   const result = { bug, search, runs: info.runs, cpuSeconds: elapsed(), isRightLine: false };

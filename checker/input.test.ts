@@ -13,8 +13,13 @@ import { goldenFile } from './testing/golden.ts';
 const { expectGolden, expectError } = goldenFile(import.meta.dirname, 'input');
 const key = 'x';
 const one = (input: unknown, output: unknown, id = 0): Operation<never, never> => ({
-  ...{ id, process: id, call: id * 2, return: id * 2 + 1, outcome: 'ok' },
-  ...{ input: input as never, output: output as never },
+  id,
+  process: id,
+  call: id * 2,
+  return: id * 2 + 1,
+  outcome: 'ok',
+  input: input as never,
+  output: output as never,
 });
 
 describe('a malformed output', () => {
@@ -90,7 +95,8 @@ describe('with many keys', () => {
     };
     const hard = Array.from({ length: 12 }, (_, id) => ({
       ...one({ key: 'hard' }, id === 0 ? 'never' : `${id} `, id),
-      ...{ call: 0, return: id === 0 ? 1_000 : 2_000 },
+      call: 0,
+      return: id === 0 ? 1_000 : 2_000,
     }));
     const history = [...hard, one({ key: 'easy' }, 'never', 1_000)];
     let polls = 0;

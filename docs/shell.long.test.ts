@@ -56,7 +56,8 @@ const pages = [
 const fences = [...pages.flatMap(fencesIn), ...commandCellsIn('../README.md')]
   .filter(({ language }) => language === 'sh')
   .map((fence) => ({
-    ...{ file: fence.file, line: fence.line },
+    file: fence.file,
+    line: fence.line,
     commands: commandsIn(fence).filter((command) => !isRunElsewhere(command)),
   }))
   .filter(({ commands }) => commands.length > 0);
@@ -82,8 +83,13 @@ const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
 /** Input files that the docs assume: a stored run, and a reproducer. */
 const finishedRun = join(home, 'docs/released/testdata/6d462f2c/runs/reference-messages');
 const reproducer = {
-  ...{ format: 'raft-lab small test', version: 1, mistake: 'answers', seen: 'stale read on key x' },
-  ...{ voters: 3, snapshotEntries: 8, steps: [{ do: 'write', key: 'x' }] },
+  format: 'raft-lab small test',
+  version: 1,
+  mistake: 'answers',
+  seen: 'stale read on key x',
+  voters: 3,
+  snapshotEntries: 8,
+  steps: [{ do: 'write', key: 'x' }],
 };
 
 let checkout: string;

@@ -21,16 +21,17 @@ export function porcupineCells(): readonly Cell[] {
   const filesIn = (folder: string) => readdirSync(join(data, folder)).map((file) => join(data, folder, file));
   return [
     ...filesIn('kv').map((file): Cell => ({
-      ...{
-        object: 'text',
-        clients: Number(/\d+/.exec(parse(file).name)?.[0]),
-        detail: parse(file).name,
-        isRecorded: true,
-      },
+      object: 'text',
+      clients: Number(/\d+/.exec(parse(file).name)?.[0]),
+      detail: parse(file).name,
+      isRecorded: true,
       history: () => read(file, 'edn', 'kv-empty', withNumberedMarks()),
     })),
     ...filesIn('jepsen').map((file): Cell => ({
-      ...{ object: 'register', clients: 5, detail: parse(file).name, isRecorded: true },
+      object: 'register',
+      clients: 5,
+      detail: parse(file).name,
+      isRecorded: true,
       history: () => read(file, 'txt', 'cas-register', asRegisterEvent),
     })),
   ];

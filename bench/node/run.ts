@@ -71,7 +71,8 @@ for (const { operation, clients } of cells) {
   const middle = (all: readonly Figures[], figure: keyof Figures): number =>
     Math.round(median(all.map((figures) => figures[figure])));
   const row = {
-    ...{ operation, clients },
+    operation,
+    clients,
     oursPerSecond: middle(ours, 'opsPerSecond'),
     etcdPerSecond: middle(theirs, 'opsPerSecond'),
     oursCpuMicros: middle(ours, 'cpuMicrosPerOp'),

@@ -397,7 +397,12 @@ describe('explanations', () => {
   test('name command-line flags instead of library options', () => {
     const reasonOf = (options: CheckOptions) => {
       const history = [1, 2, 3].map((id) => ({
-        ...{ id, process: id, call: id, return: Infinity, outcome: 'info', output: undefined },
+        id,
+        process: id,
+        call: id,
+        return: Infinity,
+        outcome: 'info',
+        output: undefined,
         input: { f: 'put', key: 'x', value: `${id}` },
       })) as Operation<KvInput, KvOutput>[];
       const get = { ...history[0], id: 9, return: 9, outcome: 'ok', input: { f: 'get', key: 'x' }, output: { value: '9' } } as Operation<KvInput, KvOutput>; // prettier-ignore

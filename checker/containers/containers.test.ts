@@ -114,7 +114,7 @@ describe('a pass comes with a valid linearization', () => {
 describe('the single-pass check applies', () => {
   const model = queue();
   const at = (id: number, input: QueueInput, output: QueueOutput, call = 2 * id): Operation<QueueInput, QueueOutput> => ({
-    ...{ id, process: id, input, output, call, return: call + 1, outcome: 'ok' },
+     id, process: id, input, output, call, return: call + 1, outcome: 'ok',
   }); // prettier-ignore
   const twice = [
     at(1, { f: 'enqueue', key, value: 'a' }, {}),
@@ -160,7 +160,13 @@ test('a peek may see an equal element that was enqueued after the queue was empt
     [{ f: 'peek', key }, { value: 1 }, 10, 12],
   ];
   const history = calls.map(([input, output, call, end], id): Operation<QueueInput, QueueOutput> => ({
-    ...{ id, process: id, input, output, call, return: end, outcome: 'ok' },
+    id,
+    process: id,
+    input,
+    output,
+    call,
+    return: end,
+    outcome: 'ok',
   }));
   expect(checkOperations(queue(), history).verdict).toBe('linearizable');
 });

@@ -3,7 +3,9 @@ import { FreeSlots } from './free-slots.ts';
 import type { Rules, Lifetimes } from './lifetimes.ts';
 
 export const priorityQueueRules: Rules = {
-  ...{ put: 'insert', take: 'extract', isLastFirst: false },
+  put: 'insert',
+  take: 'extract',
+  isLastFirst: false,
   ranks: places,
   bars: places,
   place: ({ inBefore, outAfter, outBefore, elements, values, never }) => {

@@ -3,7 +3,9 @@ import { FreeSlots } from './free-slots.ts';
 import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
 
 export const queueRules: Rules = {
-  ...{ put: 'enqueue', take: 'dequeue', isLastFirst: false },
+  put: 'enqueue',
+  take: 'dequeue',
+  isLastFirst: false,
   ranks: ({ inAfter }) => inAfter,
   bars: ({ inBefore }) => inBefore,
   place: (lifetimes) => {

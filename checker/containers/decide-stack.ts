@@ -6,7 +6,10 @@ import { Highest } from './highest.ts';
 import { bySlot, type Placement, type Rules, type Lifetimes } from './lifetimes.ts';
 
 export const stackRules: Rules = {
-  ...{ put: 'push', take: 'pop', peek: 'peek', isLastFirst: true },
+  put: 'push',
+  take: 'pop',
+  peek: 'peek',
+  isLastFirst: true,
   ranks: ({ inBefore }) => inBefore.map((slot) => -slot),
   bars: ({ inAfter }) => inAfter.map((slot) => -slot),
   place: nest,

@@ -65,12 +65,12 @@ export function pairUp(operations: readonly ContainerOperation[]): Decision {
     visited.add(state);
     const open = takes.open(responded);
     const reach = (by: ContainerOperation): PairingState => ({
-      ...{
-        enqueued,
-        responded: takes.after(responded, by),
-        held: by.input.f === 'dequeue' ? undefined : held,
-      },
-      ...{ latestResponseCall: Math.max(latestResponseCall, by.call), by, before: at },
+      enqueued,
+      responded: takes.after(responded, by),
+      held: by.input.f === 'dequeue' ? undefined : held,
+      latestResponseCall: Math.max(latestResponseCall, by.call),
+      by,
+      before: at,
     });
     // Shortcut: if an operation fits the current queue and changes nothing, linearize it without trying
     // alternatives. It is either a peek that saw the front element, or an operation that found the queue

@@ -82,7 +82,10 @@ test('the initial pass in call order stops when the caller aborts', () => {
   };
   const completed = { input: 'next', output: 'ok', outcome: 'ok' } as const;
   const history = Array.from({ length: 10_000 }, (_, id) => ({
-    ...{ id, process: 0, call: 2 * id, return: 2 * id + 1 },
+    id,
+    process: 0,
+    call: 2 * id,
+    return: 2 * id + 1,
     ...completed,
   }));
   const counter = { name: 'counter', init: () => 0, step: (state: number) => state + 1 };

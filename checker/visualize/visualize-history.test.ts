@@ -77,7 +77,12 @@ describe('the visualization', () => {
 
   test('stores each state as a difference from the previous one', () => {
     const put = (value: string, call: number): Operation<QueueInput, QueueOutput> => ({
-      ...{ id: call, process: 1, call, return: call, outcome: 'ok', output: {} },
+      id: call,
+      process: 1,
+      call,
+      return: call,
+      outcome: 'ok',
+      output: {},
       input: { f: 'enqueue', key: 'jobs', value },
     });
     const puts = [put('menu', 0), put('men', 1), put('paint', 2)];

@@ -10,8 +10,14 @@ import { suiteToJson } from '../../lab/conformance/report/render-results.ts';
 import { examinedOf } from '../../lab/conformance/testdata/examined.ts';
 
 const line: Required<TranscriptEntry> = {
-  ...{ atMs: 0, from: 'n1', to: 'n2', says: '', kind: 'call', topic: 'election' },
-  ...{ isPreVote: true, isLost: true },
+  atMs: 0,
+  from: 'n1',
+  to: 'n2',
+  says: '',
+  kind: 'call',
+  topic: 'election',
+  isPreVote: true,
+  isLost: true,
 };
 const evidence = { expected: '', seen: '', transcript: [line] };
 const passed = { outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) } as const;
@@ -38,7 +44,11 @@ const results = selectCases('one-vote').flatMap((testCase): TestResult[] => {
 
 export const rulesJson = JSON.parse(
   suiteToJson(results, {
-    ...{ passed: 1, inconclusive: [], examined: passed.examined, skipped: skip, skippedDiskSteps: skip },
+    passed: 1,
+    inconclusive: [],
+    examined: passed.examined,
+    skipped: skip,
+    skippedDiskSteps: skip,
     failure: { seed: 1, rule: 'one-vote-a-term', steps: [], ...evidence },
   }),
 ) as { readonly answers: readonly { readonly outcome: string }[] };

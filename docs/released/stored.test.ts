@@ -103,7 +103,11 @@ test.each(['7d7b012', 'd14cd4e', '6d462f2c'])(
       await grade({
         submissions: await findSubmissions(join(stored, 'class'), copy),
         rubric: await readRubric(join(stored, 'class-rubric.yaml')),
-        ...{ out: copy, workers: 1, queue: undefined, cluster: 'process', signal: stopping.signal },
+        out: copy,
+        workers: 1,
+        queue: undefined,
+        cluster: 'process',
+        signal: stopping.signal,
         // The grader calibrates the machine only if it has a job to run. All jobs here are already finished,
         // so stop if it starts to calibrate.
         logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),

@@ -40,7 +40,11 @@ export function commandCellsIn(file: string): Fence[] {
     .split('\n')
     .flatMap((row, position) =>
       [...row.matchAll(/\| `((?:make|\.\/raft-lab) [^`]+)`/g)].map(([, text = '']) => ({
-        ...{ file, line: position + 1, language: 'sh', marks: [], text },
+        file,
+        line: position + 1,
+        language: 'sh',
+        marks: [],
+        text,
       })),
     );
 }

@@ -53,7 +53,9 @@ testWithGo('skips the test cases if the messages cannot be mapped, and does not 
   expect(await verify(repository, '--stage', 'conformance,crash-points')).toMatchObject({
     exitCode: 3,
     stages: ['conformance', 'crash-points'].map((name) => ({
-      ...{ name, outcome: 'skipped', notTested: [{ remedy: expect.stringContaining('--hint') }] },
+      name,
+      outcome: 'skipped',
+      notTested: [{ remedy: expect.stringContaining('--hint') }],
     })),
   });
 });

@@ -91,8 +91,11 @@ export const adapter: Adapter = {
   async status(node) {
     const { raft, leader } = (await node.http('GET', '/status?key=store')).json as StoreStatus;
     return {
-      ...{ role: roles[raft.state], term: raft.term, leader: leader.node_id || null },
-      ...{ commitIndex: raft.commit_index, appliedIndex: raft.applied_index },
+      role: roles[raft.state],
+      term: raft.term,
+      leader: leader.node_id || null,
+      commitIndex: raft.commit_index,
+      appliedIndex: raft.applied_index,
       lastLogIndex: Math.max(raft.last_log_index, raft.last_snapshot_index),
       snapshotIndex: raft.last_snapshot_index,
     };

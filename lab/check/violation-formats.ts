@@ -34,7 +34,9 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
   if (last === undefined) return details;
   const vote = proof?.find(({ event }) => event !== last && event.line.raft === 'vote');
   return {
-    ...{ ...details, atNs: last.timeNs, line: last.line },
+    ...details,
+    atNs: last.timeNs,
+    line: last.line,
     ...(last.line.raft === 'vote' &&
       vote && { vote: { node: vote.node, atNs: vote.event.timeNs, line: vote.event.line } }),
   };

@@ -68,9 +68,17 @@ async function drill(options: DrillOptions): Promise<number> {
   const node = { ...(await chooseNode(choice, logLine, signal)), choice, env };
   const command = [labCommand, 'drill', ...flags].join(' ');
   const context: StageContext = {
-    ...{ choice, env, record: nodeRecord(choice, node, env), node: () => Promise.resolve(node) },
-    ...{ out, command, signal, simulated: notSimulated },
-    ...{ isCoursework: true, isThorough: false, expected: undefined },
+    choice,
+    env,
+    record: nodeRecord(choice, node, env),
+    node: () => Promise.resolve(node),
+    out,
+    command,
+    signal,
+    simulated: notSimulated,
+    isCoursework: true,
+    isThorough: false,
+    expected: undefined,
   };
   const noDiskFaults = await announceSkips(partsLeft(rubric, passed, only), node, json);
   // An earlier drill may have skipped rubric items because disk faults were unavailable. If they are still

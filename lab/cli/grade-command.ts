@@ -150,7 +150,11 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
     slurm === undefined
       ? await grade({ submissions, rubric, out, workers, queue, cluster, clock, regrade, signal, logLine })
       : await gradeWithSlurm({
-          ...{ gradedClass: { submissions, rubric, cluster, clock }, out, regrade, signal, logLine },
+          gradedClass: { submissions, rubric, cluster, clock },
+          out,
+          regrade,
+          signal,
+          logLine,
           ...slurmJobs(options, directory, submissions.length, workers),
         });
   if (signal.aborted) {

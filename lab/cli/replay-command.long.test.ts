@@ -15,7 +15,11 @@ beforeAll(async () => {
   await writeReproducer(
     join(directory, 'bug.json'),
     createReproducer({
-      ...{ mistake: 'log-remembered', seen: '', voters: 5, snapshotEntries: 8, node: undefined },
+      mistake: 'log-remembered',
+      seen: '',
+      voters: 5,
+      snapshotEntries: 8,
+      node: undefined,
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),
   );

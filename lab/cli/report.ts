@@ -142,7 +142,14 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
   if (stored === undefined) return killedRunInfo(directory, history);
   const { run: runId, cluster, node, durationsMs, replay, notes, smallTest, source, search } = stored;
   return {
-    ...{ runId, cluster, node, directory, command: labCommand, durationsMs, source, search },
+    runId,
+    cluster,
+    node,
+    directory,
+    command: labCommand,
+    durationsMs,
+    source,
+    search,
     notes: notes.filter((note) => !isPowerEstimate(note)),
     ...(replay !== null && { replay }),
     ...(smallTest !== null && { smallTest }),

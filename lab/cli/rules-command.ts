@@ -154,8 +154,12 @@ async function rules(options: RulesOptions): Promise<number> {
   const fuzzSummary = fuzzed?.summary;
   const comparison = compareSuite(expected, results, fuzzSummary);
   const report = await writeSuiteReports(options.out, {
-    ...{ results, record, comparison, fuzz: fuzzSummary },
-    ...{ command: rerunCommand, ms: performance.now() - began },
+    results,
+    record,
+    comparison,
+    fuzz: fuzzSummary,
+    command: rerunCommand,
+    ms: performance.now() - began,
   });
   const reproducerFile = join(options.out, 'small-test.json');
   if (fuzzed?.reproducer !== undefined) await writeReproducer(reproducerFile, fuzzed.reproducer);

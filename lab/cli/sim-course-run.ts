@@ -115,7 +115,12 @@ export async function explainCourseRun(
   return {
     run,
     info: {
-      ...{ runId: directory.runId, cluster: 'sim', node: testedNode(record), replay, source, search },
+      runId: directory.runId,
+      cluster: 'sim',
+      node: testedNode(record),
+      replay,
+      source,
+      search,
       directory: join(out, directory.runId),
       durationsMs: { start: 0, run: Math.round(run.virtualSeconds * msPerSecond) },
       command: labCommand,

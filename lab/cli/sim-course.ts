@@ -123,7 +123,11 @@ async function search(
   };
   using _ = progressLine(progress);
   const result = await searchSeeds(program, {
-    ...{ ...planShape(options, given), firstSeed, seeds, workers, signal },
+    ...planShape(options, given),
+    firstSeed,
+    seeds,
+    workers,
+    signal,
     stalls: options.stalls ? 'all' : 'none',
     isTimeUp: () => elapsedMs() >= limitMs,
     onRun({ virtualSeconds }) {

@@ -91,7 +91,11 @@ async function testOnce(options: TestOptions & { readonly isQuietIfPassed?: bool
   const leftOut = isDefaultPlan ? await unsupportedFaultsOf(options.adapter) : [];
   const kinds = nemesis.filter((kind) => !leftOut.includes(kind));
   const wanted: PlanOptions = {
-    ...{ seed, nodes, durationMs: options.time * 1_000, kinds, rate },
+    seed,
+    nodes,
+    durationMs: options.time * 1_000,
+    kinds,
+    rate,
     ...(concurrency === undefined ? {} : { concurrency }),
     ...(await planOptionsForAdapter(options.adapter)),
   };

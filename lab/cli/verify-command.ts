@@ -109,7 +109,8 @@ async function verify(folder: string | undefined, options: VerifyOptions): Promi
   const choice = await buildNode(found, signal);
   const choose = async () => ({
     ...(await chooseNode(choice, (line) => logLine(line, 'progress'), signal)),
-    ...{ choice, env },
+    choice,
+    env,
   });
   let chosen: ReturnType<typeof choose> | undefined;
   const node = () => (chosen ??= choose());
@@ -119,8 +120,17 @@ async function verify(folder: string | undefined, options: VerifyOptions): Promi
   const command = [labCommand, 'verify', ...sameFlags(folder, options)].join(' ');
   const record = nodeRecord(choice, { kind: choice.cluster }, env);
   const context = {
-    ...{ choice, env, record, node, simulated, out, command, expected, signal },
-    ...{ isCoursework: found.isCoursework, isThorough: options.thorough },
+    choice,
+    env,
+    record,
+    node,
+    simulated,
+    out,
+    command,
+    expected,
+    signal,
+    isCoursework: found.isCoursework,
+    isThorough: options.thorough,
   };
   const selected =
     parts === undefined

@@ -55,7 +55,9 @@ test('starts the command of a manifest in its folder, and gives it an image in c
 
 test('--cmd replaces the search, and starts in the folder', async () => {
   expect((await find({ 'raft.go': mit }, { cmd: './mine' })).choice).toMatchObject({
-    ...{ cmd: './mine', directory: folder, course: undefined },
+    cmd: './mine',
+    directory: folder,
+    course: undefined,
   });
 });
 

@@ -48,15 +48,20 @@ test.each([
   ['handed in', 'handed in', { root: 'handed in', source: 'handed in', module: '6.824', isGenerated: true }],
 ])('%s', async (named, folder, { root, source, ...expected }) => {
   expect(await readCourseFolder(join(home, named))).toMatchObject({
-    ...{ folder: join(home, folder), root: join(home, root), source: join(home, source) },
+    folder: join(home, folder),
+    root: join(home, root),
+    source: join(home, source),
     ...expected,
   });
 });
 
 test('recognises TinyKV by its messages, and detects that snapshots are not implemented', async () => {
   expect(await readCourseFolder(join(home, 'tinykv'))).toMatchObject({
-    ...{ skeleton: 'tinykv', folder: join(home, 'tinykv/raft'), root: join(home, 'tinykv') },
-    ...{ module: 'github.com/pingcap-incubator/tinykv', hasSnapshots: false },
+    skeleton: 'tinykv',
+    folder: join(home, 'tinykv/raft'),
+    root: join(home, 'tinykv'),
+    module: 'github.com/pingcap-incubator/tinykv',
+    hasSnapshots: false,
   });
 });
 

@@ -56,7 +56,10 @@ export async function readCourseFolder(named: string, top?: string): Promise<Cou
     );
   const raft = files.find(({ path }) => basename(path) === 'raft.go')?.text ?? '';
   return {
-    ...{ skeleton: 'mit', folder, files, packageName: packageOf(raft) },
+    skeleton: 'mit',
+    folder,
+    files,
+    packageName: packageOf(raft),
     ...(await moduleOf(folder, dirname(labrpc), limit)),
     hasSnapshots: !files.some(({ text }) => hasEmptyBody(text, 'Snapshot')),
   };
@@ -80,7 +83,11 @@ async function readTinyKv(
       `${folder} is not inside the module ${module} with ${tinyKvMessages.slice(1)}. Pass your whole copy of TinyKV to --course.`,
     );
   return {
-    ...{ skeleton: 'tinykv', folder, files, packageName: 'raft', ...place },
+    skeleton: 'tinykv',
+    folder,
+    files,
+    packageName: 'raft',
+    ...place,
     source: join(place.root, 'raft-lab'),
     hasSnapshots: !files.some(({ text }) => hasEmptyBody(text, 'handleSnapshot')),
   };

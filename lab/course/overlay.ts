@@ -136,7 +136,8 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }, []));
   const program = await addNode(overlay, course, {
     ...Object.fromEntries(Object.keys(packages).map((name) => [name, join(source, name)])),
-    ...{ student: folder, eraftpb: join(root, 'proto/pkg/eraftpb') },
+    student: folder,
+    eraftpb: join(root, 'proto/pkg/eraftpb'),
   });
   return { overlay, program };
 }

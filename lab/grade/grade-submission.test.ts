@@ -49,7 +49,9 @@ async function gradeWith(pool: Pick<WorkerPool, 'do'>, signal = new AbortControl
   const about = { rubric: smallRubric, cluster: 'process' } as const;
   const logLine = (line: string): void => void printed.push(line);
   await using journal = await Journal.open({
-    ...{ path: join(out, 'journal.jsonl'), key: Buffer.alloc(32), logLine },
+    path: join(out, 'journal.jsonl'),
+    key: Buffer.alloc(32),
+    logLine,
     circumstances: circumstancesOf(about),
   });
   const write = (): Promise<void> => Promise.resolve();

@@ -155,7 +155,9 @@ function taskOf(
   const { id, digest, manifest } = submission;
   const progress = journal.progressOf(submission);
   const about = {
-    ...{ submission: { id, digest, manifest }, cluster, buildSeconds: rubric.buildSeconds },
+    submission: { id, digest, manifest },
+    cluster,
+    buildSeconds: rubric.buildSeconds,
     ...(clock === 'virtual' && simulationOf(submission, progress)),
   };
   switch (job.kind) {

@@ -13,7 +13,11 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   await writeReproducer(
     file,
     createReproducer({
-      ...{ mistake: 'log-remembered', seen: '', voters: 5, snapshotEntries: 8, node: undefined },
+      mistake: 'log-remembered',
+      seen: '',
+      voters: 5,
+      snapshotEntries: 8,
+      node: undefined,
       steps: [{ do: 'append', writes: 1, peers: 'all' }, { do: 'restart' }],
     }),
   );

@@ -38,14 +38,12 @@ test.each(sample(seeds, 1))(
       open: ({ nodes, voters, snapshotEntries, ...settings }) => {
         const conditions = { ...busy, snapshotEntries };
         const cluster = new SimCluster({
-          ...{
-            seed,
-            nodes,
-            voters: nodes.slice(0, voters),
-            snapshotEntries,
-            conditions,
-            checksInvariants: false,
-          },
+          seed,
+          nodes,
+          voters: nodes.slice(0, voters),
+          snapshotEntries,
+          conditions,
+          checksInvariants: false,
           ...settings,
         });
         const { clock } = cluster;

@@ -33,7 +33,9 @@ test('the reference node passes every test case, and those with crash points are
 
 test('a voter that rejects a log equal to its own fails', async () => {
   const mutant = {
-    ...{ name: 'wants-longer-logs', does: 'refuses its vote to an equal log', source: 'Raft §5.4.1' },
+    name: 'wants-longer-logs',
+    does: 'refuses its vote to an equal log',
+    source: 'Raft §5.4.1',
     rules: { isUpToDate: (candidate: Position, voter: Position) => candidate.index > voter.index },
   };
   const results = await runCasesInVirtualTime({

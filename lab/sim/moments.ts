@@ -254,9 +254,16 @@ function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<Node
       const { base, entries, hardState } = event.recovered;
       const last = entries.at(-1)?.index ?? base.index;
       return {
-        ...{ entries: entries.map(logged), lastIndex: last, flushedIndex: last, writes: [] },
-        ...{ term: hardState.term, votedFor: hardState.votedFor, registers: new Map(), role: 'follower' },
-        ...{ snapshotIndex: base.index, commitIndex: base.index },
+        entries: entries.map(logged),
+        lastIndex: last,
+        flushedIndex: last,
+        writes: [],
+        term: hardState.term,
+        votedFor: hardState.votedFor,
+        registers: new Map(),
+        role: 'follower',
+        snapshotIndex: base.index,
+        commitIndex: base.index,
       };
     }
     case 'status': {
@@ -266,7 +273,14 @@ function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<Node
       const isDecided = !isCampaign(role) && (role !== 'leader' || commitIndex > node.commitIndex);
       const entries = node.entries.filter(({ index }) => index > snapshotIndex);
       return {
-        ...{ role, term, leader, commitIndex, snapshotIndex, voters, outgoing, entries },
+        role,
+        term,
+        leader,
+        commitIndex,
+        snapshotIndex,
+        voters,
+        outgoing,
+        entries,
         ...(isDecided ? { votes: [] } : {}),
       };
     }
@@ -280,7 +294,9 @@ function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<Node
         entries.length === 0 && truncateFrom === null ? node.entries : [...kept, ...entries.map(logged)];
       const last = Math.max(all.at(-1)?.index ?? 0, base?.position.index ?? 0, node.snapshotIndex);
       return {
-        ...{ entries: all, lastIndex: last, writes: [...node.writes, { sequence, last }] },
+        entries: all,
+        lastIndex: last,
+        writes: [...node.writes, { sequence, last }],
         flushedIndex: Math.min(node.flushedIndex, from - 1),
         ...(hardState === null ? {} : { votedFor: hardState.votedFor }),
       };

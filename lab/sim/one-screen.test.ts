@@ -58,7 +58,12 @@ test('a failure with too much of everything still fits, in every budget and widt
   const many = Array.from({ length: 50 }, () => long);
   const rows = many.map((text) => ['label', text] as const);
   const failure: FailureScreen = {
-    ...{ headline: long, output: many, others: many, facts: rows, counts: rows, notes: rows },
+    headline: long,
+    output: many,
+    others: many,
+    facts: rows,
+    counts: rows,
+    notes: rows,
     steps: many.map((text, at) => ({ label: `${at}.`, text, isKey: at === 7, quote: () => [long] })),
     links: [['replay', 'raft-lab replay x']],
   };

@@ -66,7 +66,9 @@ export class SimMessageCapture {
       this.passed.push({ time, re: this.#idOf(to, from, line.re), answer: compactResponse({ ...line }) });
     else if (isCall(line.type))
       this.passed.push({
-        ...{ time, from, to },
+        time,
+        from,
+        to,
         id: this.#idOf(from, to, line.id),
         call: compactRequest(line as unknown as Call),
       });

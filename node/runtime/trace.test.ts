@@ -5,8 +5,13 @@ import { traced, type TraceLine } from './trace.ts';
 /** A fake Raft core. `step` takes changes to the status instead of real inputs. */
 class FakeCore {
   status = {
-    ...{ role: 'leader', term: 3, commitIndex: 0, lastLogIndex: 5 },
-    ...{ configIndex: 0, voters: ['n1', 'n2', 'n3'], outgoing: [] },
+    role: 'leader',
+    term: 3,
+    commitIndex: 0,
+    lastLogIndex: 5,
+    configIndex: 0,
+    voters: ['n1', 'n2', 'n3'],
+    outgoing: [],
   };
 
   step(change: Partial<FakeCore['status']>): void {

@@ -28,7 +28,11 @@ const configuration = votersOnly(['n1', 'n2', 'n3']);
 function followerAfter({ createRaft, rules }: Composition, message: Message): Core {
   const entries = [1, 2].map((index): Entry => ({ index, term: 3, payload: { kind: 'no-op' } }));
   const raft = createRaft({
-    ...{ id: 'n1', incarnation: 1, keptEntries: 0, rules, random: () => 0 },
+    id: 'n1',
+    incarnation: 1,
+    keptEntries: 0,
+    rules,
+    random: () => 0,
     timing: { heartbeatTicks: 1, electionTicksMin: 5, electionTicksMax: 10, catchUpTicks: 10 },
     recovered: {
       hardState: { term: 3, votedFor: null, commit: 0 },

@@ -18,8 +18,11 @@ type RegisterOperation = Operation<RegisterInput<string | null>, RegisterOutput<
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'stale'];
 const history = keys.flatMap((key, place): RegisterOperation[] => {
   const operation = (step: number) => ({
-    ...{ id: place * 3 + step, process: step, outcome: 'ok' as const },
-    ...{ call: step * 20, return: step * 20 + 10 },
+    id: place * 3 + step,
+    process: step,
+    outcome: 'ok' as const,
+    call: step * 20,
+    return: step * 20 + 10,
   });
   return [
     { ...operation(0), input: { f: 'write', key, value: 'old' }, output: {} },

@@ -11,7 +11,11 @@ const ruleNamed = (run: RunBuilder): string | undefined => {
   return judge(facts).cause?.rule;
 };
 const applied = (index: number, hash: string, snapshotIndex = 0) => ({
-  ...{ appliedIndex: index, commitIndex: index, lastLogIndex: index, appliedHash: hash, snapshotIndex },
+  appliedIndex: index,
+  commitIndex: index,
+  lastLogIndex: index,
+  appliedHash: hash,
+  snapshotIndex,
 });
 
 test('different hashes suggest different logs, unless a node restored a snapshot', () => {

@@ -5,7 +5,12 @@ import { RunBuilder } from '../testdata/run-builder.ts';
 import { findRelatedViolation } from './related-violation.ts';
 
 const violation = (term: number, more: Partial<Violation> = {}): Violation => ({
-  ...{ rule: 'answered-when-committed', node: 'n1', term, message: '', proof: [], ...more },
+  rule: 'answered-when-committed',
+  node: 'n1',
+  term,
+  message: '',
+  proof: [],
+  ...more,
 });
 const facts = new RunBuilder()
   .phase(0, 'faults')

@@ -16,7 +16,8 @@ interface RaftRule {
 }
 
 const rule = (source: string, says: string, reports?: readonly string[]): RaftRule => ({
-  ...{ source, says },
+  source,
+  says,
   ...(reports && { reports }),
 });
 

@@ -126,7 +126,9 @@ async function runRound({ name, cases, ...choice }: CorrectNode, round: number):
     for (const loop of loops) loop.kill('SIGKILL');
   }
   return {
-    ...{ node: name, round, seconds: Math.round((performance.now() - began) / 1_000) },
+    node: name,
+    round,
+    seconds: Math.round((performance.now() - began) / 1_000),
     passed: results.filter(({ outcome }) => outcome === 'passed').length,
     falsePositive: failedCases(results).length > 0 ? renderSuiteResult(results, name) : '',
     inconclusive: results.flatMap((result) =>

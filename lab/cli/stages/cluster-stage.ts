@@ -54,8 +54,11 @@ async function runOnce(
   const { runId, path } = await createRunDirectory(out, node.name, plan, record);
   const progress = new Progress();
   const { history, rest, durationsMs, failure, removed, interrupted } = await runInto(path, node, {
-    ...{ plan, signal, clusterOptions: { env: node.env } },
-    ...{ keepGoing: needsWholeRun(expected), diskFaultsOptional: true },
+    plan,
+    signal,
+    clusterOptions: { env: node.env },
+    keepGoing: needsWholeRun(expected),
+    diskFaultsOptional: true,
     onEvent(event) {
       progress.see(event);
       const limit = progress.phase === 'faults' ? ` for ${plan.durationMs / 1_000} s` : '';
@@ -72,14 +75,12 @@ async function runOnce(
     {
       expected,
       info: {
-        ...{
-          runId,
-          cluster: node.kind,
-          node: testedNode(record),
-          directory,
-          durationsMs,
-          command: labCommand,
-        },
+        runId,
+        cluster: node.kind,
+        node: testedNode(record),
+        directory,
+        durationsMs,
+        command: labCommand,
         replay: canReplay ? replayCommand(directory) : `${context.command} --stage cluster`,
         notes: interrupted
           ? ['The run was interrupted. The verdict covers the history up to that point.']

@@ -76,8 +76,13 @@ async function runPart(
       // A run in which the node did too little loses its points, but it is no evidence of a bug.
       const outcome = exitCode === 1 || exitCode === 2 ? 'failed' : 'inconclusive';
       return {
-        ...{ outcome, exitCode, summary: `${item.name}: ${item.says}`, notTested, blocks: true },
-        ...{ items: { ...items, [item.name]: outcome }, ...itemFailure(context, part, explained, file) },
+        outcome,
+        exitCode,
+        summary: `${item.name}: ${item.says}`,
+        notTested,
+        blocks: true,
+        items: { ...items, [item.name]: outcome },
+        ...itemFailure(context, part, explained, file),
       };
     }
     if (status.state === 'skipped') notTested.push({ what: item.name, ...status.skipped });

@@ -97,7 +97,13 @@ async function runStage(stage: Stage, signal: AbortSignal): Promise<EndedStage |
 
 function toJson(exitCode: number, ended: readonly EndedStage[], failure: FailureScreen | undefined): string {
   const stages = ended.map(({ name, outcome, summary, failed, expectedFailures, items, notTested }) => ({
-    ...{ name, outcome, summary, failed, expectedFailures, items, notTested },
+    name,
+    outcome,
+    summary,
+    failed,
+    expectedFailures,
+    items,
+    notTested,
   }));
   return JSON.stringify({ exitCode, stages, failure }, undefined, 2);
 }

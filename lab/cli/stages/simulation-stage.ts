@@ -23,8 +23,13 @@ export async function runSimulationStage(
   const endMs = performance.now() + searchMs[isThorough ? 'thorough' : 'normal'];
   let runs = 0;
   const { worst, info: search } = await searchSeeds(simulated.program, {
-    ...{ ...courseDefaults, kinds: courseKinds, stalls: 'all', signal },
-    ...{ firstSeed, seeds: seedMax + 1 - firstSeed, workers: availableParallelism() },
+    ...courseDefaults,
+    kinds: courseKinds,
+    stalls: 'all',
+    signal,
+    firstSeed,
+    seeds: seedMax + 1 - firstSeed,
+    workers: availableParallelism(),
     isTimeUp: () => performance.now() >= endMs && runs >= seedsMin,
     onRun: () => showProgress(countOf((runs += 1), 'seed')),
   });
@@ -40,14 +45,15 @@ export async function runSimulationStage(
   }
   showProgress(`explaining seed ${seed}`);
   const { run, info } = await explainCourseRun(simulated, generateCoursePlan({ seed }), {
-    ...{
-      course: choice.course ?? simulated.folder.folder,
-      hint: choice.hint,
-      stalls: true,
-      shrink: true,
-      out,
-    },
-    ...{ replay: `${command} --seed ${seed}`, signal, search, first: worst },
+    course: choice.course ?? simulated.folder.folder,
+    hint: choice.hint,
+    stalls: true,
+    shrink: true,
+    out,
+    replay: `${command} --seed ${seed}`,
+    signal,
+    search,
+    first: worst,
   });
   return runStageResult(await recordVerdict(run, { judgement: run.judgement, info }), seed);
 }

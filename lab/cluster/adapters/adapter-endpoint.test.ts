@@ -53,17 +53,25 @@ test('translates the requests of the contract into adapter calls', async () => {
   const swap = { from: 'one', to: 'two' };
   expect(await call(node, 'POST', '/registers/a.b/cas', swap)).toEqual({ status: 200, swapped: true });
   expect(await call(node, 'POST', '/registers/a.b/cas', swap)).toEqual({
-    ...{ status: 200, swapped: false, value: 'two' },
+    status: 200,
+    swapped: false,
+    value: 'two',
   });
   expect(await call(node, 'GET', '/status')).toEqual({
-    ...{ status: 200, id: 'n1', role: 'leader', leader: 'n1', term: 3, features: [] },
+    status: 200,
+    id: 'n1',
+    role: 'leader',
+    leader: 'n1',
+    term: 3,
+    features: [],
   });
 });
 
 test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
   const membership = { isOutside: false, timesJoined: 0, term: 7 };
   const joins = {
-    ...{ isOutside: () => membership.isOutside, timesJoined: () => membership.timesJoined },
+    isOutside: () => membership.isOutside,
+    timesJoined: () => membership.timesJoined,
     membership: () => Promise.resolve({}),
   } as unknown as JoinCoordinator;
   const status = () => Promise.resolve({ role: 'follower', leader: null, term: membership.term } as const);
@@ -95,11 +103,15 @@ test('returns a definite error only if the adapter refuses the request', async (
     write: (node) => Promise.resolve().then(() => node.refuse('not-leader', 'try n2', 'n2')),
   });
   expect(await call(refusing, 'PUT', '/registers/x', { value: 'v' })).toMatchObject({
-    ...{ status: 503, type: 'not-leader', leader: 'n2' },
+    status: 503,
+    type: 'not-leader',
+    leader: 'n2',
   });
   const failing = endpoint({ write: () => Promise.reject(new TypeError('no such field')) });
   expect(await call(failing, 'PUT', '/registers/x', { value: 'v' })).toMatchObject({
-    ...{ status: 500, type: 'about:blank', title: 'no such field' },
+    status: 500,
+    type: 'about:blank',
+    title: 'no such field',
   });
   expect(await call(failing, 'POST', '/snapshot')).toMatchObject({ status: 501, type: 'unsupported' });
 });

@@ -190,7 +190,9 @@ function createHandle({ id, token, client, peer }: AdaptedNode, timeoutMs: numbe
       const isJson = body !== undefined && typeof body !== 'string';
       try {
         const response = await { client, peer }[port].send({
-          ...{ method, path, timeoutMs: Math.min(withinMs, this.leftMs) },
+          method,
+          path,
+          timeoutMs: Math.min(withinMs, this.leftMs),
           headers: { ...(isJson && { 'content-type': 'application/json' }), ...headers },
           ...(body !== undefined && { body: isJson ? JSON.stringify(body) : body }),
         });

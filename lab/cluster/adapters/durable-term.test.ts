@@ -3,7 +3,10 @@ import type { AdapterStatus } from './adapter.ts';
 import { DurableTerm } from './durable-term.ts';
 
 const follower = (term: number, appliedIndex: number): AdapterStatus => ({
-  ...{ role: 'follower', leader: 'n2', term, appliedIndex },
+  role: 'follower',
+  leader: 'n2',
+  term,
+  appliedIndex,
 });
 
 /** Feeds the statuses to one `DurableTerm` in order, and returns the term that it reports after each. */

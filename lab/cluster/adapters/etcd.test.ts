@@ -14,7 +14,11 @@ test('reports the status of a learner, although a learner refuses to list the me
   ]);
   const learner = { http: (_method: string, path: string) => Promise.resolve(responses.get(path)) };
   expect(await etcd.status(learner as unknown as NodeHandle)).toEqual({
-    ...{ role: 'follower', term: 4, commitIndex: 9, appliedIndex: 8, leader: null },
+    role: 'follower',
+    term: 4,
+    commitIndex: 9,
+    appliedIndex: 8,
+    leader: null,
   });
 });
 

@@ -105,7 +105,10 @@ export const etcd: Adapter = {
     const memberList = lead === '0' ? [] : await members(node).catch(() => []);
     const leader = memberList.find(({ ID }) => BigInt(ID) === BigInt(`0x${lead}`));
     return {
-      ...{ role: roles[raftState], term, commitIndex, appliedIndex },
+      role: roles[raftState],
+      term,
+      commitIndex,
+      appliedIndex,
       leader: leader === undefined ? null : nameOf(leader),
     } satisfies AdapterStatus;
   },

@@ -24,7 +24,10 @@ function system(changes: Partial<Members> = {}) {
     ...changes,
   };
   const control = {
-    ...{ names: new Map([['n4', 'n4:7004']]), start: act('start'), wipe: act('wipe'), kill: act('kill') },
+    names: new Map([['n4', 'n4:7004']]),
+    start: act('start'),
+    wipe: act('wipe'),
+    kill: act('kill'),
     expectExit: (id: string) => void done.push(`expectExit ${id}`),
     isReached: () => Promise.resolve(true),
   };

@@ -33,7 +33,10 @@ export async function runRecorded(
   const start = () => {
     using ends = channel.openForRecorder();
     return spawn(program, [directory, '3', '4', ...argv], {
-      ...{ cwd: directory, timeout: runTimeoutMs, killSignal: 'SIGKILL', signal },
+      cwd: directory,
+      timeout: runTimeoutMs,
+      killSignal: 'SIGKILL',
+      signal,
       stdio: ['ignore', 'ignore', 'pipe', ...ends.descriptors],
     });
   };

@@ -112,7 +112,13 @@ export const createDockerCluster: CreateCluster = async (options) => {
         const network = networks.ofNode.get(id);
         if (network === undefined) throw new Error(`${id} has no network`);
         const host = new ContainerHost({
-          ...{ ...hosted, engine, cpus: info, labels, network, folder, volumeSizes },
+          ...hosted,
+          engine,
+          cpus: info,
+          labels,
+          network,
+          folder,
+          volumeSizes,
           init: usableInit,
           image: source.image,
           command: source.command ?? [],

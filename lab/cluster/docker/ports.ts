@@ -119,7 +119,9 @@ export function extraPortsOf(
 export function adapterProxies(networks: LabNetworks, { extraPorts = [] }: Adapter): DirectedProxy[] {
   const running = [...networks.ofNode.keys()];
   const link = (from: NodeId, to: NodeId, offset: number): DirectedProxy => ({
-    ...{ from, to, listen: linkAt(networks, from, to, offset) },
+    from,
+    to,
+    listen: linkAt(networks, from, to, offset),
     upstream: peerAddressOf(networks, to, offset),
   });
   return running.flatMap((from) => [

@@ -25,12 +25,11 @@ selectDisks('recorder');
       const cluster = resources.use(
         await createDockerCluster({
           ...optionsOf('n1', 'n2', 'n3'),
-          ...{
-            runId: `recorded-${process.pid}`,
-            source: { kind: 'image', image },
-            logDirectory,
-            powerCuts: true,
-          },
+
+          runId: `recorded-${process.pid}`,
+          source: { kind: 'image', image },
+          logDirectory,
+          powerCuts: true,
         }),
       );
       const exits: NodeExit[] = [];

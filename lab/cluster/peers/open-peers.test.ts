@@ -127,8 +127,14 @@ test('the RPCs after a compressed snapshot use a new connection, and stay in ord
     });
   });
   const snapshot: Call = {
-    ...{ type: 'InstallSnapshot', term: 3, lastIncludedIndex: 9, lastIncludedTerm: 2, offset: 0, done: true },
-    ...{ data: gzipSync(Buffer.alloc(999)).toString('latin1'), uncompressedSize: 999 },
+    type: 'InstallSnapshot',
+    term: 3,
+    lastIncludedIndex: 9,
+    lastIncludedTerm: 2,
+    offset: 0,
+    done: true,
+    data: gzipSync(Buffer.alloc(999)).toString('latin1'),
+    uncompressedSize: 999,
   };
   const calls: Call[] = [snapshot, vote, { type: 'TimeoutNow', term: 3 }];
   await Promise.all(calls.map((call) => mock.peers.call('n2', call)));

@@ -95,7 +95,11 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     }),
     hostOf: (hosted) =>
       processHost({
-        ...{ ...hosted, command: argv, directory, user, watchdog },
+        ...hosted,
+        command: argv,
+        directory,
+        user,
+        watchdog,
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressIn(topology.clientAddresses, hosted.id),
         hostsFile: join(runDirectory, hosted.id, 'hosts'),

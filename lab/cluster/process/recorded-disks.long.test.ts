@@ -76,7 +76,11 @@ describeAsRoot('a submission that runs as a sandbox user', () => {
     const source = { kind: 'command', argv: ['sh', '-c', script], directory } as const;
     await using cluster = await createProcessCluster({
       ...optionsOf('n1'),
-      ...{ runId, source, logDirectory: directory, alone: 'n1', powerCuts: true },
+      runId,
+      source,
+      logDirectory: directory,
+      alone: 'n1',
+      powerCuts: true,
     });
     await cluster.start('n1');
     await cluster.cutPower('n1');

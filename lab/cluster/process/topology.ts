@@ -55,7 +55,9 @@ export function createTopology(
     nodes.flatMap((to, toAt) => {
       const port = next++;
       const link = (from: string, host: string, upstream = upstreams.get(to) ?? ''): DirectedProxy => ({
-        ...{ from, to, upstream },
+        from,
+        to,
+        upstream,
         listen: `${host}:${port}`,
       });
       const hostAt = (fromAt: number): string => `127.0.${fromAt}.${toAt + 1}`;

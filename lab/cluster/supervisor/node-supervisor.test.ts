@@ -10,7 +10,9 @@ async function reportsFor(end: NodeEnd): Promise<unknown[]> {
   const nothing = () => Promise.resolve();
   const reports: unknown[] = [];
   const supervisor = new NodeSupervisor({
-    ...{ id: 'n1', disk: undefined, readyTimeoutMs: 1_000 },
+    id: 'n1',
+    disk: undefined,
+    readyTimeoutMs: 1_000,
     host: {
       start: () =>
         Promise.resolve({

@@ -216,7 +216,11 @@ export class SupervisedCluster implements Cluster {
       adapter === undefined
         ? httpAt(via)
         : new AdapterEndpoint(adapter, {
-            ...{ id, token, client: httpAt(via), peer: httpAt('peers'), joins },
+            id,
+            token,
+            client: httpAt(via),
+            peer: httpAt('peers'),
+            joins,
             hasFakePeers: this.#hasFakePeers,
             preparation: this.#hasFakePeers ? undefined : this.#preparation,
           });

@@ -27,7 +27,9 @@ const restart: Move = (random) => [{ do: 'restart', ...maybe(random, { power: tr
 const voteRequest: Move = (random) => [{ do: 'ask', peer: random.pick(peers) }];
 const write: Move = (random) => [
   {
-    ...{ do: 'write', key: random.pick(['x', 'y']), ...maybe(random, { open: true }) },
+    do: 'write',
+    key: random.pick(['x', 'y']),
+    ...maybe(random, { open: true }),
     ...(random.chance(1 / 5) && { large: true }),
   },
 ];
@@ -49,7 +51,9 @@ const asLeader: readonly Move[] = [
   ...[restart, voteRequest, sleep],
   (random) => [
     {
-      ...{ do: 'connect', to: some(random, [1, 1, 2, 2, 3]), ...maybe(random, { open: true }) },
+      do: 'connect',
+      to: some(random, [1, 1, 2, 2, 3]),
+      ...maybe(random, { open: true }),
       ...maybe(random, { beats: peers }),
     },
     { do: 'write', key: 'x', ...maybe(random, { open: true }) },

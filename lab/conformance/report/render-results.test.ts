@@ -131,8 +131,12 @@ test('the page shows the steps of a fuzzing failure', () => {
 
 test('the wording of the terminal output', () => {
   const testCase = (name: string, fields: Partial<TestCase> = {}): TestCase => ({
-    ...{ name, rule: 'one-vote-a-term', source: 'Raft §5.2', says: `<description of ${name}>` },
-    ...{ run: () => Promise.resolve(), ...fields },
+    name,
+    rule: 'one-vote-a-term',
+    source: 'Raft §5.2',
+    says: `<description of ${name}>`,
+    run: () => Promise.resolve(),
+    ...fields,
   });
   const vote = { kind: 'call', topic: 'election', to: 'n1', says: '<request>' } as const;
   const transcript: TranscriptEntry[] = [

@@ -111,9 +111,15 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
   const last = transcript.findLast(({ from, kind }) => from === realNode && kind !== 'event');
   const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last.says}"`;
   return {
-    ...{ testCase, ms, transcript, outcome: 'failed', rule: requiredBy },
-    ...{ expected: precondition, seen: `${result.seen}; ${lastMessage}` },
-    ...{ isTimingIndependent: false, stepsRun: 1 },
+    testCase,
+    ms,
+    transcript,
+    outcome: 'failed',
+    rule: requiredBy,
+    expected: precondition,
+    seen: `${result.seen}; ${lastMessage}`,
+    isTimingIndependent: false,
+    stepsRun: 1,
     ...(crash && { crash }),
   };
 }

@@ -37,9 +37,16 @@ test('a membership change is also tried without leaving the joint configuration'
     { voters: ['n1', 'n2'], learners: [], joint: null },
   ];
   const configurationChanges = configurations.map((configuration, at): CapturedExchange => ({
-    ...{ from: 'n2', to: 'n1', timeNs: at, responses: [] },
+    from: 'n2',
+    to: 'n1',
+    timeNs: at,
+    responses: [],
     request: {
-      ...{ type: 'AppendEntries', term: 1, prevLogIndex: at, prevLogTerm: 1, leaderCommit: 0 },
+      type: 'AppendEntries',
+      term: 1,
+      prevLogIndex: at,
+      prevLogTerm: 1,
+      leaderCommit: 0,
       entries: [{ term: 1, configuration }],
     },
   }));
@@ -90,7 +97,9 @@ function runOf(exchanges: readonly CapturedExchange[]): FailedRun {
   return {
     facts: { plan: { voters }, history: [], operations: [], features: new Set(['membership', 'joint']) },
     exchanges,
-    ...{ untilNs: Infinity, proof: new Set(), suspects: ['n1'] },
+    untilNs: Infinity,
+    proof: new Set(),
+    suspects: ['n1'],
   } as unknown as FailedRun;
 }
 

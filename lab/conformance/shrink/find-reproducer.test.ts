@@ -16,12 +16,20 @@ type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | P
 const common = { testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
 const passed: Result = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
 const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result => ({
-  ...{ ...common, outcome: 'failed', rule, stepsRun },
-  ...{ expected: '', seen: '', isTimingIndependent: true },
+  ...common,
+  outcome: 'failed',
+  rule,
+  stepsRun,
+  expected: '',
+  seen: '',
+  isTimingIndependent: true,
 });
 const inconclusive = (wasOverloaded: boolean): Result => ({
   ...common,
-  ...{ outcome: 'inconclusive', precondition: '', seen: '', wasOverloaded },
+  outcome: 'inconclusive',
+  precondition: '',
+  seen: '',
+  wasOverloaded,
 });
 
 const candidateOf = (steps: readonly Step[]): Candidate => ({ voters: 3, snapshotEntries: 8, steps });
@@ -41,7 +49,10 @@ async function search(
   graceMs = 60_000,
 ) {
   const outcome = await findReproducer(groups, {
-    ...{ violations: ['log-remembered'], concurrency: 4, stop, graceMs },
+    violations: ['log-remembered'],
+    concurrency: 4,
+    stop,
+    graceMs,
     async replay({ steps }, cancelled) {
       await setImmediate();
       return cancelled.aborted ? inconclusive(false) : node(namesOf(steps), cancelled);
@@ -75,7 +86,9 @@ test('shrinks to no steps if the violation needs none', async () => {
 test('removes every optional field that the violation does not need', async () => {
   const steps: Step[] = [{ do: 'connect', to: [], beats: ['n2'], late: ['n3'], open: true }];
   const outcome = await findReproducer([[candidateOf(steps)]], {
-    ...{ violations: ['log-remembered'], concurrency: 4, stop: new AbortController().signal },
+    violations: ['log-remembered'],
+    concurrency: 4,
+    stop: new AbortController().signal,
     replay: ({ steps: [step] }) => Promise.resolve(step?.do === 'connect' && step.open ? failed(1) : passed),
   });
   expect('scenario' in outcome && outcome.scenario.steps).toEqual([{ do: 'connect', to: [], open: true }]);

@@ -4,18 +4,21 @@ import type { NotFound } from './find-reproducer.ts';
 import { describeNoReproducer, type NoReproducer } from './no-reproducer.ts';
 
 const stopped: NotFound = {
-  ...{ wasStopped: true, tried: 12, unconfirmed: 0, overloadedReplays: 0, inconclusive: 0 },
-  ...{ otherViolations: [], skippedDiskFaults: undefined },
+  wasStopped: true,
+  tried: 12,
+  unconfirmed: 0,
+  overloadedReplays: 0,
+  inconclusive: 0,
+  otherViolations: [],
+  skippedDiskFaults: undefined,
 };
 const exhausted: NotFound = {
-  ...{
-    wasStopped: false,
-    tried: 80,
-    unconfirmed: 2,
-    overloadedReplays: 4,
-    inconclusive: 3,
-    otherViolations: ['one-vote-a-term', 'runs-on'],
-  },
+  wasStopped: false,
+  tried: 80,
+  unconfirmed: 2,
+  overloadedReplays: 4,
+  inconclusive: 3,
+  otherViolations: ['one-vote-a-term', 'runs-on'],
   skippedDiskFaults: { reason: 'disk faults need root', remedy: 'Run as root.' },
 };
 

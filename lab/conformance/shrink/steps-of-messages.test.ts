@@ -14,7 +14,10 @@ function stepsAfter(counts: number[]) {
     leaderCommit: 0,
   } as const;
   const exchanges = counts.map((count, timeNs): CapturedExchange => ({
-    ...{ from: 'n2', to: 'n1', timeNs, responses: [] },
+    from: 'n2',
+    to: 'n1',
+    timeNs,
+    responses: [],
     request: { ...before, entries: Array.from({ length: count }, () => ({ term: 1, command: 'x' })) },
   }));
   const mapping: NodeMapping = {
@@ -39,7 +42,9 @@ test('a duplicated append repeats the entries up to the end of the log', () => {
 
 test('pre-vote responses beyond the majority are delivered late, during the election', () => {
   const voteRequestTo = (to: string, preVote: boolean, timeNs: number): CapturedExchange => ({
-    ...{ from: 'n1', to, timeNs },
+    from: 'n1',
+    to,
+    timeNs,
     request: { type: 'RequestVote', term: preVote ? 1 : 2, lastLogIndex: 0, lastLogTerm: 0, preVote },
     responses: [{ timeNs: timeNs + 1, response: { term: 1, voteGranted: true } }],
   });

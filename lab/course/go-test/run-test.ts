@@ -70,8 +70,13 @@ async function runProgram(
       env: {
         // Many solutions enable their prints with an environment variable.
         ...process.env,
-        ...{ PWD: cwd, TMPDIR: folder, [programVariable]: program },
-        ...{ GOMAXPROCS: '1', GOGC: 'off', GOMEMLIMIT: 'off', GOTRACEBACK: 'single' },
+        PWD: cwd,
+        TMPDIR: folder,
+        [programVariable]: program,
+        GOMAXPROCS: '1',
+        GOGC: 'off',
+        GOMEMLIMIT: 'off',
+        GOTRACEBACK: 'single',
         GODEBUG: 'randseednop=0,asyncpreemptoff=1',
         RAFT_LAB_SEED: String(seed),
         RAFT_LAB_STALLS: stalls ? '1' : '0',

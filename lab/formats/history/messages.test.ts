@@ -5,7 +5,11 @@ import { readMessages, compactRequest } from './messages.ts';
 
 const vote: Call = { type: 'RequestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 };
 const append: Call = {
-  ...{ type: 'AppendEntries', term: 1, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 },
+  type: 'AppendEntries',
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  leaderCommit: 0,
   entries: [{ term: 1, command: { write: 'x', value: 'one' } }],
 };
 const messages = [

@@ -71,7 +71,13 @@ export function compactRequest(call: Call): Call {
     case 'InstallSnapshot': {
       const { lastIncludedIndex, lastIncludedTerm, offset, data, done, configuration } = call;
       return {
-        ...{ type, term, lastIncludedIndex, lastIncludedTerm, offset, done, configuration },
+        type,
+        term,
+        lastIncludedIndex,
+        lastIncludedTerm,
+        offset,
+        done,
+        configuration,
         data: data.slice(0, storedLengthMax),
       };
     }

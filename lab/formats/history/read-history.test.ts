@@ -79,7 +79,13 @@ describe('reading a history', () => {
       const file = join(directory, 'history.jsonl');
       // The file spans three chunks and is full of two-byte characters.
       const long = Array.from({ length: 3_000 }, (_, index) => ({
-        ...{ index, time: index, process: index, type: 'invoke', f: 'write', key: 'k', node: 'n1' },
+        index,
+        time: index,
+        process: index,
+        type: 'invoke',
+        f: 'write',
+        key: 'k',
+        node: 'n1',
         value: 'ü'.repeat(6_000),
       }));
       await writeFile(file, `${long.map((event) => JSON.stringify(event)).join('\n')}\n`);

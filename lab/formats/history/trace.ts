@@ -51,8 +51,11 @@ const fields: Readonly<Record<TraceLine['raft'], Fields>> = {
   vote: { term: 'number', vote: 'name' },
   leader: { term: 'number' },
   append: {
-    ...{ index: 'number', term: 'number', command: 'string' },
-    ...{ voters: 'names or nothing', outgoing: 'names or nothing' },
+    index: 'number',
+    term: 'number',
+    command: 'string',
+    voters: 'names or nothing',
+    outgoing: 'names or nothing',
   },
   truncate: { index: 'number' },
   ack: { term: 'number', index: 'number' },

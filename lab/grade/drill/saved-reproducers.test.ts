@@ -17,7 +17,8 @@ test('a failed test case is saved only for the node and the stage that failed', 
   const [saved, ...others] = await savedReproducersOf(store, mine, ['election']);
   expect(others).toEqual([]);
   expect(saved?.test).toMatchObject({
-    ...{ mistake: 'one-vote-a-term', seen: 'n1 voted twice' },
+    mistake: 'one-vote-a-term',
+    seen: 'n1 voted twice',
     steps: [{ do: 'question', name: 'one-vote' }],
   });
   const theirs = nodeRecord({ cmd: './theirs' }, { kind: 'process' }, {});

@@ -14,7 +14,7 @@ type Outcomes = Parameters<typeof progress>[0];
 const planned = smallRubric.parts[1]?.items[0];
 if (planned?.kind !== 'plan') throw new Error('expected a plan item in the small rubric');
 
-const alone = { kind: 'rules', ...{ name: 'deposed', points: 4, says: 'Keeps it.', needs: [] } } as const;
+const alone = { kind: 'rules', name: 'deposed', points: 4, says: 'Keeps it.', needs: [] } as const;
 const rubricWith = (item: Omit<RulesItem, 'questions'>): Rubric => {
   const part = { name: 'reads', says: 'Reads.', needs: [], judgedBy: ['linearizable'] };
   return { ...smallRubric, parts: [{ ...part, items: [{ ...item, questions: ['one-vote'] }] }] };

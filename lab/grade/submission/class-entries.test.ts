@@ -255,7 +255,11 @@ test('the listing shows one line per ordinary submission, followed by the specia
   const plain = Array.from({ length: 30 }, (_, at) => `s${at}/raft.go`);
   const found = await folder.read({
     ...Object.fromEntries(plain.map((path) => [path, raftGo()])),
-    ...{ 'a/raft.go': raftGo(), 'a/old\u001B[2J/raft.go': raftGo(), 'b.rar': '', 'x.pdf': '', 'y.pdf': '' },
+    'a/raft.go': raftGo(),
+    'a/old\u001B[2J/raft.go': raftGo(),
+    'b.rar': '',
+    'x.pdf': '',
+    'y.pdf': '',
   });
   const lines = classListing(found).map((line) => line.trim());
   expect(lines.slice(1, 31)).toEqual(plain.toSorted());

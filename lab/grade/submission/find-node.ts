@@ -63,7 +63,9 @@ function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged = false
   const place = isRaft ? courseFolders.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
   const skeleton = isUnchanged ? 'the unchanged skeleton' : undefined;
   return {
-    ...{ kind, entry, flaw: backups > 0 ? 'a backup' : skeleton },
+    kind,
+    entry,
+    flaw: backups > 0 ? 'a backup' : skeleton,
     rank: [backups, Number(isUnchanged), order, place, names.length],
   };
 }

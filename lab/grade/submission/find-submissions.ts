@@ -60,7 +60,9 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       `${options.out} is inside the submission ${enclosing.id}. Choose another output folder with --out.`,
     );
   return {
-    ...{ submissions, layoutNote, lookalikes: lookalikesAmong(students) },
+    submissions,
+    layoutNote,
+    lookalikes: lookalikesAmong(students),
     ignored: [...ignored, ...submissions.flatMap((submission) => submission.ignored)],
   };
 }

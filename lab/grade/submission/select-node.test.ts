@@ -64,9 +64,14 @@ test('the digest is that of the folder, unless earlier releases graded another R
 test('duplicate files that would break compilation are left out and reported', async () => {
   const util = 'package raft\nfunc DPrintf() {}\n';
   const found = await submissionOf({
-    ...{ 'raft.go': raftGo('kept'), 'raft (1).go': raftGo(), 'raft_v2.go': raftGo() },
-    ...{ 'util.go': util, 'util copy.go': util, 'raft_test (1).go': 'package raft\n' },
-    ...{ 'part-1.go': 'package raft\nfunc one() {}\n', 'part-2.go': 'package raft\nfunc two() {}\n' },
+    'raft.go': raftGo('kept'),
+    'raft (1).go': raftGo(),
+    'raft_v2.go': raftGo(),
+    'util.go': util,
+    'util copy.go': util,
+    'raft_test (1).go': 'package raft\n',
+    'part-1.go': 'package raft\nfunc one() {}\n',
+    'part-2.go': 'package raft\nfunc two() {}\n',
   });
   expect(await readdir(found.directory)).toEqual(['part-1.go', 'part-2.go', 'raft.go', 'util.go']);
   expect(await readFile(join(found.directory, 'raft.go'), 'utf8')).toContain('kept');
@@ -118,7 +123,8 @@ test('a submission without a node has its files listed', async () => {
 test('a Raft for TinyKV is graded in its module, and not graded without it', async () => {
   expect((await submissionOf({ 'raft/raft.go': tinyKv })).manifest).toHaveProperty('cause', 'lab');
   const found = await submissionOf({
-    ...{ 'go.mod': 'module example.org/tinykv\n', 'proto/pkg/eraftpb/eraftpb.go': 'package eraftpb\n' },
+    'go.mod': 'module example.org/tinykv\n',
+    'proto/pkg/eraftpb/eraftpb.go': 'package eraftpb\n',
     'kv/raft_client.go': tinyKv.replace('package raft', 'package raft_storage'),
   });
   expect(found.manifest).toEqual({ name: 'a', course: 'raft' });

@@ -79,8 +79,12 @@ async function inArchive(directory: string, archive: FolderEntry, search: Search
 async function inFolder(directory: string, search: Search): Promise<Selection> {
   const entries = await readFolder(directory, submissionLimits, isLeftOut);
   const without = async (node: ManifestProblem, isEmpty = false): Promise<Selection> => ({
-    ...{ directory, digest: await contentDigest(directory, entries), node },
-    ...{ selectedFile: undefined, others: [], isEmpty },
+    directory,
+    digest: await contentDigest(directory, entries),
+    node,
+    selectedFile: undefined,
+    others: [],
+    isEmpty,
   });
   const topNames = [...new Set(entries.map(({ path }) => path.replace(/\/.*/s, '')))];
   if (!topNames.includes(manifestName) && studentsAmong(topNames) > 1)

@@ -65,7 +65,10 @@ test('links in the archive of a class are not followed', async () => {
 test('an unsupported format is not graded, and a damaged archive earns nothing', async () => {
   const lzma = 14;
   const found = await folder.read({
-    ...{ 'a.rar': 'Rar!', 'b.7z': '', 'c.zip': 'Rar!', 'e.zip': 'damaged' },
+    'a.rar': 'Rar!',
+    'b.7z': '',
+    'c.zip': 'Rar!',
+    'e.zip': 'damaged',
     'd.zip': zipOf({ 'raft.go': raftGo() }, { method: lzma }),
   });
   expect(selectedIn(found)).toEqual({

@@ -24,8 +24,12 @@ test('a failure records the error that stopped the search for its reproducer', a
     options.alone === undefined ? node.create(options) : Promise.reject(new LabError('port', message));
   const task = {
     ...({ kind: 'plan', cluster: 'process', submission: submission(), buildSeconds: 1 } as const),
-    ...{ plan: { ...item.plan, seed: 1 }, judgedBy: ['linearizable', 'quorum', 'messages'] },
-    ...{ run: 'run', replay: 'replay', replayedFrom: out, again: 'again' },
+    plan: { ...item.plan, seed: 1 },
+    judgedBy: ['linearizable', 'quorum', 'messages'],
+    run: 'run',
+    replay: 'replay',
+    replayedFrom: out,
+    again: 'again',
   };
   const outcome = await runPlan(
     { ...node, create },

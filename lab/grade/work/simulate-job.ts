@@ -65,7 +65,12 @@ export async function simulatePlan(
   const { judgement } = await judgeAndReport(
     { plan, history: simulated.history },
     {
-      ...{ runId: run, cluster: 'sim', node: 'course', directory, command: labCommand, replay },
+      runId: run,
+      cluster: 'sim',
+      node: 'course',
+      directory,
+      command: labCommand,
+      replay,
       durationsMs: { start: 0, run: Math.round(simulated.virtualSeconds * 1_000) },
     },
   );

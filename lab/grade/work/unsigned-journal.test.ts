@@ -59,7 +59,11 @@ test('the jobs of an unsigned journal count, and are signed once', async () => {
   {
     await using journal = await open();
     expect(journal.progressOf(ada).get('reads/deposed/1')).toEqual({
-      ...{ outcome: fail, settled: true, attempts: 2, ms: 14, widening: 2 },
+      outcome: fail,
+      settled: true,
+      attempts: 2,
+      ms: 14,
+      widening: 2,
     });
     expect(journal.progressOf(ada).get('contract')?.outcome).toMatchObject({
       checks: before.checks.map(() => ({ section: 'outcomes' })),

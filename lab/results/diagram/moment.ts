@@ -50,9 +50,20 @@ export interface NodeMoment {
 /** Returns the state of a node that has not reported anything yet. */
 export function initialNode(id: string): NodeMoment {
   return {
-    ...{ id, state: 'down', role: 'idle', term: 0, votedFor: null, leader: null },
-    ...{ snapshotIndex: 0, entries: [], lastIndex: 0, flushedIndex: 0, commitIndex: 0 },
-    ...{ registers: new Map(), voters: [], outgoing: [] },
+    id,
+    state: 'down',
+    role: 'idle',
+    term: 0,
+    votedFor: null,
+    leader: null,
+    snapshotIndex: 0,
+    entries: [],
+    lastIndex: 0,
+    flushedIndex: 0,
+    commitIndex: 0,
+    registers: new Map(),
+    voters: [],
+    outgoing: [],
   };
 }
 

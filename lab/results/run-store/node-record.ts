@@ -91,7 +91,8 @@ function nodeOf(choice: Omit<NodeChoice, 'cluster'>): NodeRecord['node'] {
   const { cmd, directory, image, mutant, variant, course, hint } = choice;
   if (course !== undefined)
     return {
-      ...{ kind: 'course', folder: resolve(course) },
+      kind: 'course',
+      folder: resolve(course),
       ...(hint !== undefined && { hint: resolve(hint) }),
       ...(image !== undefined && { image }),
     };

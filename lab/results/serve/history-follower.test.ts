@@ -15,7 +15,12 @@ afterAll(() => rm(directory, { recursive: true }));
 test('follows a history that does not exist yet and is then appended in arbitrary chunks', async () => {
   const { history } = smallRun({ stale: false });
   const longest: HistoryEvent = {
-    ...{ index: history.length, time: 3e9, process: 'observer', type: 'info', f: 'exit', node: 'n1' },
+    index: history.length,
+    time: 3e9,
+    process: 'observer',
+    type: 'info',
+    f: 'exit',
+    node: 'n1',
     value: { code: 1, signal: null, output: 'é'.repeat(2 ** 20) },
   };
   const written = Buffer.from([...history, longest].map((event) => `${JSON.stringify(event)}\n`).join(''));

@@ -100,8 +100,13 @@ export class LiveRun {
         const { role, term, leader, voters, commitIndex = 0, snapshotIndex = 0 } = event.value.status;
         const { lastLogIndex: lastIndex = commitIndex } = event.value.status;
         this.#change(event.node, {
-          ...{ role, term, leader, commitIndex, snapshotIndex },
-          ...{ lastIndex, flushedIndex: lastIndex },
+          role,
+          term,
+          leader,
+          commitIndex,
+          snapshotIndex,
+          lastIndex,
+          flushedIndex: lastIndex,
           ...(voters === undefined ? {} : { voters }),
         });
         return;

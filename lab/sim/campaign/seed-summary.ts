@@ -34,7 +34,13 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
   const faultsNs = history.find((event) => event.f === 'phase' && event.value === 'faults')?.time ?? 0;
   const { cause, properties } = judgement;
   return {
-    ...{ seed, verdict, exitCode, finding, counts, virtualSeconds, digest },
+    seed,
+    verdict,
+    exitCode,
+    finding,
+    counts,
+    virtualSeconds,
+    digest,
     /**
      * Times of the invariant violations, in milliseconds since the faults started. Empty unless `keepGoing`
      * is set.

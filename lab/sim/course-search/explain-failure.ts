@@ -66,7 +66,11 @@ function sourceStoryOf(
 ): SourceStory {
   const stalls = shrunk?.needed.slice(0, stallsShownMax) ?? [];
   const step = (kind: SourceStep['kind'], who: string, { atNs, at }: Stall | Action, sentence: string) => ({
-    ...{ kind, node: who, atNs, sentence, ...at },
+    kind,
+    node: who,
+    atNs,
+    sentence,
+    ...at,
     excerpt: excerptOf(sources, at),
     printed: printsBefore(run, who, atNs),
   });

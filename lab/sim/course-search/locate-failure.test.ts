@@ -21,9 +21,22 @@ const stack = (line: number, state = 'running'): GoStack => ({ goroutine: 1, sta
 function runWith(parts: Partial<JudgedRun>): JudgedRun {
   const { plan, history } = staleRead.facts;
   return {
-    ...{ plan, history, judgement: staleRead, digest: '', virtualSeconds: 2, limit: undefined },
-    ...{ messages: [], stalls: [], prints: [], sent: [], applied: [], crashes: [], deadlocks: [] },
-    ...{ logs: new Map(), blockCounts: new Uint32Array(), ...parts },
+    plan,
+    history,
+    judgement: staleRead,
+    digest: '',
+    virtualSeconds: 2,
+    limit: undefined,
+    messages: [],
+    stalls: [],
+    prints: [],
+    sent: [],
+    applied: [],
+    crashes: [],
+    deadlocks: [],
+    logs: new Map(),
+    blockCounts: new Uint32Array(),
+    ...parts,
   };
 }
 

@@ -6,18 +6,20 @@ const failure = { atNs: 10e9, node: 'n1', goroutine: 7 };
 
 /** One stall of a millisecond on n2 every 10 ms, until a second after the failure. */
 const background: readonly Stall[] = Array.from({ length: 1_100 }, (_, at) => ({
-  ...{ id: `s${at}`, node: 'n2', atNs: at * 1e7, durationNs: 1e6 },
-  ...{ kind: 'lock', at: { file: 'raft.go', line: 1 } },
+  id: `s${at}`,
+  node: 'n2',
+  atNs: at * 1e7,
+  durationNs: 1e6,
+  kind: 'lock',
+  at: { file: 'raft.go', line: 1 },
 }));
 const ofSender: Stall = {
-  ...{
-    id: 'sender',
-    node: 'n1',
-    atNs: 9.5e9,
-    durationNs: 1e4,
-    kind: 'lock',
-    at: { file: 'raft.go', line: 2 },
-  },
+  id: 'sender',
+  node: 'n1',
+  atNs: 9.5e9,
+  durationNs: 1e4,
+  kind: 'lock',
+  at: { file: 'raft.go', line: 2 },
   stack: { goroutine: 7, state: 'running', frames: [] },
 };
 

@@ -44,8 +44,14 @@ export function courseSingleNode(program: CourseProgram, seed: number) {
   }: Parameters<TestTarget['open']>[0]): Promise<CourseCluster> =>
     Promise.resolve(
       new CourseCluster({
-        ...{ program, seed, nodes, voters: nodes.slice(0, voters), electionMs, snapshotEntries },
-        ...{ conditions: realConditions, stalls: 'none' },
+        program,
+        seed,
+        nodes,
+        voters: nodes.slice(0, voters),
+        electionMs,
+        snapshotEntries,
+        conditions: realConditions,
+        stalls: 'none',
       }),
     );
 }
@@ -83,12 +89,22 @@ export class CourseCluster implements Cluster {
         ? withStalls
         : undefined;
     this.observed = {
-      ...{ digest: new RunDigest(), blockCounts: new Uint32Array(program.blocks.length) },
-      ...{ messages: [], stalls: [], sent: [], applied: [], crashes: [], deadlocks: [] },
+      digest: new RunDigest(),
+      blockCounts: new Uint32Array(program.blocks.length),
+      messages: [],
+      stalls: [],
+      sent: [],
+      applied: [],
+      crashes: [],
+      deadlocks: [],
     };
     const allowed = new Set(typeof stalls === 'string' ? [] : stalls);
     this.#context = {
-      ...{ ...options, time, usage: new Usage(() => time.nowNs()), observed: this.observed, isFaulty: false },
+      ...options,
+      time,
+      usage: new Usage(() => time.nowNs()),
+      observed: this.observed,
+      isFaulty: false,
       allowsStall: (id) => stalls === 'all' || allowed.has(id),
     };
     this.#random = seededRandom(forkSeed(seed, 'cluster'));
@@ -212,7 +228,10 @@ export class CourseCluster implements Cluster {
     const endpoint =
       this.#endpoints.get(name) ??
       new SimEndpoint({
-        ...{ time: this.clock, links: this.links, node: this.#node(id), via },
+        time: this.clock,
+        links: this.links,
+        node: this.#node(id),
+        via,
         random: seededRandom(forkSeed(this.#context.seed, name)),
       });
     this.#endpoints.set(name, endpoint);

@@ -87,10 +87,15 @@ export class CourseNode {
     const seed = forkSeed(this.#context.seed, `${id} ${this.#starts}`);
     const observer = new SourceObserver(this.#context, id, this.#starts, seed);
     const instance = new GoInstance(program, {
-      ...{ seed, disk, usage },
+      seed,
+      disk,
+      usage,
       env: {
-        ...{ RAFT_ID: id, RAFT_VOTERS: voters.join(), RAFT_CLUSTER_TOKEN: clusterToken },
-        ...{ RAFT_ELECTION_MS: electionMs.join('-'), RAFT_SNAPSHOT_ENTRIES: snapshotEntries },
+        RAFT_ID: id,
+        RAFT_VOTERS: voters.join(),
+        RAFT_CLUSTER_TOKEN: clusterToken,
+        RAFT_ELECTION_MS: electionMs.join('-'),
+        RAFT_SNAPSHOT_ENTRIES: snapshotEntries,
         RAFT_LAB_STACKS: Number(recordsStacks === true),
       },
       print: (text) => {

@@ -32,7 +32,12 @@ export function generateCoursePlan(options: CoursePlanOptions): Plan {
   const { durationMs = courseDefaults.durationMs, rate = courseDefaults.rate } = options;
   const random = seededRandom(forkSeed(seed, 'course'));
   const plan = generatePlan({
-    ...{ seed, nodes, durationMs, rate, concurrency: 2 * nodes, keys: 2 },
+    seed,
+    nodes,
+    durationMs,
+    rate,
+    concurrency: 2 * nodes,
+    keys: 2,
     kinds: courseKinds.filter((kind) => kinds.includes(kind)),
     times: random.pick(typicalTimes),
   });

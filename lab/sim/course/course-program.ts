@@ -44,7 +44,12 @@ export function loadCourseProgram(bytes: Uint8Array): CourseProgram {
   try {
     // Without RAFT_ID, the program sends its source map, learns the traits, and exits.
     const instance = new GoInstance(compiled, {
-      ...{ env: {}, seed: 1, disk, usage: new Usage(() => nowNs), stall: () => 0, flushed: () => undefined },
+      env: {},
+      seed: 1,
+      disk,
+      usage: new Usage(() => nowNs),
+      stall: () => 0,
+      flushed: () => undefined,
       print: (text) => (output = (output + text.toString()).slice(-2_000)),
       receive: (kind, id, data) => {
         if (kind === Frame.sourceMap)

@@ -140,7 +140,10 @@ export class GoInstance {
       variables.map((variable) => variable.join('=')),
     );
     return {
-      ...{ args_sizes_get, args_get, environ_sizes_get, environ_get },
+      args_sizes_get,
+      args_get,
+      environ_sizes_get,
+      environ_get,
       sched_yield: () => 0,
       proc_exit: (code: number) => {
         throw new ProgramExit(code);

@@ -27,8 +27,11 @@ export async function simulateCourse(
     plan,
     createCluster: () => Promise.resolve(cluster),
     clusterOptions: {
-      ...{ runId: `course-${plan.seed}`, source: { kind: 'command', argv: ['course'] } },
-      ...{ logDirectory: '', env: {}, readyTimeoutMs: 10_000 },
+      runId: `course-${plan.seed}`,
+      source: { kind: 'command', argv: ['course'] },
+      logDirectory: '',
+      env: {},
+      readyTimeoutMs: 10_000,
     },
     openHistory: () => ({
       append: (line) => observed.digest.text(withoutOutput(line)),
@@ -48,7 +51,12 @@ export async function simulateCourse(
   const logs = new Map(plan.nodes.map((node) => [node, cluster.outputOf(node).log]));
   const printed = new Map([...logs].filter(([, log]) => hasFreeFormLines(log)));
   return {
-    ...{ ...observed, plan, history, logs, digest: observed.digest.hash, limit: cluster.limit },
+    ...observed,
+    plan,
+    history,
+    logs,
+    digest: observed.digest.hash,
+    limit: cluster.limit,
     virtualSeconds: clock.nowNs() / 1e9,
     prints: plan.nodes.flatMap((node) => cluster.outputOf(node).prints).toSorted((a, b) => a.atNs - b.atNs),
     judgement: judge({ plan, history, messages: observed.messages, logs: printed }),

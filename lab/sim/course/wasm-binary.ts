@@ -1,9 +1,23 @@
 /** Reads and writes the binary format of WebAssembly, as far as Go's linker uses it. */
 
 export const op = {
-  ...{ block: 0x02, loop: 0x03, if: 0x04, end: 0x0b, branch: 0x0c, branchTable: 0x0e, call: 0x10 },
-  ...{ getLocal: 0x20, setLocal: 0x21, getGlobal: 0x23, setGlobal: 0x24 },
-  ...{ constant: 0x41, float32: 0x43, float64: 0x44, isZero: 0x45, subtract: 0x6b, extended: 0xfc },
+  block: 0x02,
+  loop: 0x03,
+  if: 0x04,
+  end: 0x0b,
+  branch: 0x0c,
+  branchTable: 0x0e,
+  call: 0x10,
+  getLocal: 0x20,
+  setLocal: 0x21,
+  getGlobal: 0x23,
+  setGlobal: 0x24,
+  constant: 0x41,
+  float32: 0x43,
+  float64: 0x44,
+  isZero: 0x45,
+  subtract: 0x6b,
+  extended: 0xfc,
 } as const;
 
 /** Moves the reader past the operands of the opcode that it has just read. */

@@ -26,7 +26,9 @@ function captureOf(...rpcs: readonly Rpc[]): readonly MessageLine[] {
 }
 
 const vote = (from: string, to: string, term: number, voteGranted: boolean, last = 0): Rpc => ({
-  ...{ from, to, call: { type: 'RequestVote', term, lastLogIndex: last, lastLogTerm: last } },
+  from,
+  to,
+  call: { type: 'RequestVote', term, lastLogIndex: last, lastLogTerm: last },
   answer: { term, voteGranted },
 });
 const append = (
@@ -38,9 +40,15 @@ const append = (
   leaderCommit: number,
   answer?: RpcResponse,
 ): Rpc => ({
-  ...{ from, to, answer },
+  from,
+  to,
+  answer,
   call: {
-    ...{ type: 'AppendEntries', term, prevLogIndex: after[0], prevLogTerm: after[1], leaderCommit },
+    type: 'AppendEntries',
+    term,
+    prevLogIndex: after[0],
+    prevLogTerm: after[1],
+    leaderCommit,
     entries: entries.map((entry) => (typeof entry === 'number' ? { term: entry, command: 'x' } : entry)),
   },
 });
@@ -329,7 +337,8 @@ describe('an entry that a node has acknowledged', () => {
   const stored = append('n1', 'n2', 1, [0, 0], [1, 1], 0, { term: 1, success: true });
   const elected = [vote('n1', 'n2', 1, true), vote('n1', 'n3', 1, true), stored];
   const requestsVote = (lastLogIndex: number, term = 2): Rpc => ({
-    ...{ from: 'n2', to: 'n3' },
+    from: 'n2',
+    to: 'n3',
     call: { type: 'RequestVote', term, lastLogIndex, lastLogTerm: 1 },
   });
   const restart = { node: 'n2', timeNs: 6 };

@@ -5,10 +5,17 @@ import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
 const appendOf = (command?: unknown): AppendEntries => ({
   type: 'AppendEntries',
-  ...{ term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1, command }], leaderCommit: 0 },
+  term: 1,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [{ term: 1, command }],
+  leaderCommit: 0,
 });
 const voteRequest = (term: number, lastLogIndex: number): RequestVote => ({
-  ...{ type: 'RequestVote', term, lastLogIndex, lastLogTerm: lastLogIndex },
+  type: 'RequestVote',
+  term,
+  lastLogIndex,
+  lastLogTerm: lastLogIndex,
 });
 
 /** Sets up a message index in which n1 has sent one entry as the leader. */

@@ -33,7 +33,10 @@ function replicated(
       answer: { term: 2, success: true },
     })),
     {
-      ...{ time: committedMs * ms, from: 'n1', to: 'n2', id: 9 },
+      time: committedMs * ms,
+      from: 'n1',
+      to: 'n2',
+      id: 9,
       call: { ...call, prevLogIndex: 4, prevLogTerm: 2, entries: [], leaderCommit: 4 },
     },
   ].toSorted((a, b) => a.time - b.time);
@@ -140,7 +143,10 @@ test('reports a leadership transfer that succeeds although its target starts no 
   const messages = replicated('c1-1', { n2: 20, n3: 30 }, 35);
   const call = { type: 'RequestVote', term: 3, lastLogIndex: 4, lastLogTerm: 2 } as const;
   const election = (from: string, atMs: number): MessageLine => ({
-    ...{ time: atMs * ms, from, to: 'n1', id: atMs },
+    time: atMs * ms,
+    from,
+    to: 'n1',
+    id: atMs,
     call,
   });
   const response = { node: 'n1', sentNs: 40 * ms, timeNs: 50 * ms, successor: 'n2' };

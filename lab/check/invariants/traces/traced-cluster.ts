@@ -102,7 +102,12 @@ export class TracedCluster {
         return;
       case 'ack':
         keepHighest(this.acknowledgements, {
-          ...{ node, event, term: line.term, isLeader, voterConfig, index: line.index },
+          node,
+          event,
+          term: line.term,
+          isLeader,
+          voterConfig,
+          index: line.index,
           previousConfig: undefined,
           entryTerm: log.termAt(line.index),
         });

@@ -169,8 +169,13 @@ async function request(
 
 async function create(node: NodeHandle, connection: NatsConnection): Promise<void> {
   const wanted = {
-    ...{ name: stream, subjects: [subjectOf('*')], storage: 'file', retention: 'limits', discard: 'old' },
-    ...{ max_msgs_per_subject: 1, num_replicas: clusters.get(node.token)?.replicas ?? 1 },
+    name: stream,
+    subjects: [subjectOf('*')],
+    storage: 'file',
+    retention: 'limits',
+    discard: 'old',
+    max_msgs_per_subject: 1,
+    num_replicas: clusters.get(node.token)?.replicas ?? 1,
   };
   await connection.request(`$JS.API.STREAM.CREATE.${stream}`, JSON.stringify(wanted), 5_000);
 }

@@ -9,7 +9,11 @@ const addresses = new Map([...voters, 'n4'].map((name) => [name, `${name}:7000`]
 const newMembers = () => new FakeMembers('n1', voters, addresses, 'token');
 
 const append = (...configurations: readonly Configuration[]): AppendEntries => ({
-  ...{ type: 'AppendEntries', term: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 0 },
+  type: 'AppendEntries',
+  term: 2,
+  prevLogIndex: 3,
+  prevLogTerm: 1,
+  leaderCommit: 0,
   entries: configurations.map((configuration) => ({ term: 2, configuration })),
 });
 

@@ -83,6 +83,16 @@ test('matches each response to its RPC, and expands membership changes to whole 
 });
 
 const blank: Message = {
-  ...{ type: 0, to: '0', from: '0', term: 0, logTerm: 0, index: 0, commit: 0, rejectHint: 0 },
-  ...{ entries: [], snapshot: null, reject: false, context: Buffer.of() },
+  type: 0,
+  to: '0',
+  from: '0',
+  term: 0,
+  logTerm: 0,
+  index: 0,
+  commit: 0,
+  rejectHint: 0,
+  entries: [],
+  snapshot: null,
+  reject: false,
+  context: Buffer.of(),
 };

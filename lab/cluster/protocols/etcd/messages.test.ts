@@ -6,7 +6,9 @@ import { readMessage, writeMessage, type Message } from './raftpb.ts';
 const sent = (message: Partial<Message> | undefined) => readMessage(writeMessage(message ?? {}));
 const position = { prevLogIndex: 5, prevLogTerm: 2, leaderCommit: 4 };
 const append: Call = {
-  ...{ type: 'AppendEntries', term: 3, ...position },
+  type: 'AppendEntries',
+  term: 3,
+  ...position,
   entries: [
     { term: 2, command: null, kind: 1, own: 'n6\xff' },
     { term: 3, command: { data: 'x = one\xff' } },

@@ -7,8 +7,18 @@ import type { Entry, Message } from './raftpb.ts';
 
 /** The values of etcd's `MessageType`. */
 export const types = {
-  ...{ app: 3, appResp: 4, vote: 5, voteResp: 6, snap: 7, heartbeat: 8, heartbeatResp: 9 },
-  ...{ timeoutNow: 14, readIndex: 15, readIndexResp: 16, preVote: 17, preVoteResp: 18 },
+  app: 3,
+  appResp: 4,
+  vote: 5,
+  voteResp: 6,
+  snap: 7,
+  heartbeat: 8,
+  heartbeatResp: 9,
+  timeoutNow: 14,
+  readIndex: 15,
+  readIndexResp: 16,
+  preVote: 17,
+  preVoteResp: 18,
 };
 /** The context that marks a vote request as part of a leadership transfer. */
 const transfer = Buffer.from('CampaignTransfer');
@@ -89,8 +99,14 @@ export function readCall(message: Message, database = ''): Call | undefined {
       const { metadata, data } = snapshot;
       const own: Own = { confState: text(metadata.confState), state: text(data) };
       return {
-        ...{ type: 'InstallSnapshot', term, offset: 0, done: true, data: database, ...own },
-        ...{ lastIncludedIndex: metadata.index, lastIncludedTerm: metadata.term },
+        type: 'InstallSnapshot',
+        term,
+        offset: 0,
+        done: true,
+        data: database,
+        ...own,
+        lastIncludedIndex: metadata.index,
+        lastIncludedTerm: metadata.term,
       };
     }
     case types.timeoutNow:

@@ -17,7 +17,11 @@ const opened = (firstByte?: number) => {
   return protocol.open(ends);
 };
 const append: Call = {
-  ...{ type: 'AppendEntries', term: 7, prevLogIndex: 2, prevLogTerm: 5, leaderCommit: 2 },
+  type: 'AppendEntries',
+  term: 7,
+  prevLogIndex: 2,
+  prevLogTerm: 5,
+  leaderCommit: 2,
   entries: [
     { term: 6, command: null, kind: 1 },
     { term: 6, configuration: { voters: ['n1', 'n2'], learners: [] } },
@@ -97,15 +101,14 @@ test.each([
   'finds the end of a snapshot that was compressed %s, and keeps its stated size',
   (_, data, uncompressedSize) => {
     const snapshot: Call = {
-      ...{
-        type: 'InstallSnapshot',
-        term: 7,
-        lastIncludedIndex: 9,
-        lastIncludedTerm: 6,
-        offset: 0,
-        done: true,
-      },
-      ...{ data: data.toString('latin1'), uncompressedSize },
+      type: 'InstallSnapshot',
+      term: 7,
+      lastIncludedIndex: 9,
+      lastIncludedTerm: 6,
+      offset: 0,
+      done: true,
+      data: data.toString('latin1'),
+      uncompressedSize,
       configuration: { voters: ['n1', 'n2'], learners: [], index: 1 },
     };
     const bytes = opened().writeCall(1, snapshot, false) ?? Buffer.of();

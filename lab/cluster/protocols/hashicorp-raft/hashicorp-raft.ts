@@ -27,7 +27,9 @@ export function hashicorpRaft(
 ): PeerProtocol {
   const messages = new Messages(names);
   return {
-    ...{ respondsInOrder: true, tls, byteBeforeTls },
+    respondsInOrder: true,
+    tls,
+    byteBeforeTls,
     // A decompressor may read past the end of the snapshot. The library never reuses such a connection.
     endsConnection: (call) => call.uncompressedSize !== undefined,
     greeting: firstByte === undefined ? Buffer.of() : Buffer.of(firstByte),

@@ -54,7 +54,10 @@ export class Messages {
         const size = number(fields.Size);
         const data = readSnapshotData(from, size);
         return {
-          ...{ type, term, offset: 0, done: true },
+          type,
+          term,
+          offset: 0,
+          done: true,
           lastIncludedIndex: last.lastLogIndex,
           lastIncludedTerm: last.lastLogTerm,
           data: data.toString('latin1'),
@@ -88,7 +91,10 @@ export class Messages {
         // outside its main loop.
         const { prevLogIndex, prevLogTerm, leaderCommit, entries } = isHeartbeat ? heartbeat : call;
         return written('AppendEntries', {
-          ...{ Term, Leader, PrevLogEntry: prevLogIndex, PrevLogTerm: prevLogTerm },
+          Term,
+          Leader,
+          PrevLogEntry: prevLogIndex,
+          PrevLogTerm: prevLogTerm,
           Entries: entries.map((entry, at) => this.#writeEntry(entry, prevLogIndex + 1 + at)),
           LeaderCommitIndex: leaderCommit,
         });
@@ -97,8 +103,12 @@ export class Messages {
         const data = Buffer.from(call.data, 'latin1');
         const { configuration = { voters: [...this.#addresses.keys()], learners: [], index: 1 } } = call;
         const fields = {
-          ...{ SnapshotVersion: 1, Term, Leader, Size: Number(call.uncompressedSize ?? data.length) },
-          ...{ LastLogIndex: call.lastIncludedIndex, LastLogTerm: call.lastIncludedTerm },
+          SnapshotVersion: 1,
+          Term,
+          Leader,
+          Size: Number(call.uncompressedSize ?? data.length),
+          LastLogIndex: call.lastIncludedIndex,
+          LastLogTerm: call.lastIncludedTerm,
           Configuration: this.#writeConfiguration(configuration),
           ConfigurationIndex: configuration.index,
         };

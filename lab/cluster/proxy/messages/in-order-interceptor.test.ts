@@ -23,7 +23,11 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 const append = (index: number): Call => ({
-  ...{ type: 'AppendEntries', term: 2, prevLogIndex: index, prevLogTerm: 2, leaderCommit: index },
+  type: 'AppendEntries',
+  term: 2,
+  prevLogIndex: index,
+  prevLogTerm: 2,
+  leaderCommit: index,
   entries: [{ term: 2, command: { data: `x = ${index}`, extensions: '' } }],
 });
 const success: RpcResponse = { term: 2, success: true };

@@ -63,7 +63,11 @@ const textOf = (lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 const position = { prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 };
 const append = (id: number, ...commands: readonly string[]) => ({
-  ...{ type: 'AppendEntries', id, from: 'n1', term: 2, ...position },
+  type: 'AppendEntries',
+  id,
+  from: 'n1',
+  term: 2,
+  ...position,
   entries: commands.map((command) => ({ term: 2, command })),
 });
 const vote = (id: number) => ({
