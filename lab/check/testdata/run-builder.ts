@@ -2,7 +2,14 @@
  * Builds small runs for tests. Events may be added in any order, with times in milliseconds, and are sorted
  * into a history.
  */
-import { historyEventSchema, type HistoryEvent, type Phase, type Status, type LinkRule, type NodeId } from '../../formats/history/history.ts';
+import {
+  historyEventSchema,
+  type HistoryEvent,
+  type Phase,
+  type Status,
+  type LinkRule,
+  type NodeId,
+} from '../../formats/history/history.ts';
 import { planSchema, type Fault, type Plan } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
 
@@ -118,7 +125,11 @@ export class RunBuilder {
     step: string,
     stage: Stage,
     fault: Fault,
-    did: { readonly nodes?: readonly NodeId[]; readonly rules?: readonly LinkRule[]; readonly reason?: string } = {},
+    did: {
+      readonly nodes?: readonly NodeId[];
+      readonly rules?: readonly LinkRule[];
+      readonly reason?: string;
+    } = {},
   ): this {
     const { nodes = [], rules = [], ...rest } = did;
     const body: Body = {
@@ -161,10 +172,11 @@ export class RunBuilder {
     const line = { process: 'operator', f: 'change-membership', node } as const;
     this.#events.push({ ms: from, body: { ...line, type: 'invoke', value } });
     if (outcome === 'open') return this;
-const response = change.answer === undefined ? { index: onTopOf + 10, ...wanted, joint: null } : change.answer;
-const completed = outcome === 'ok' && response !== null ? { ...value, answer: response } : value;
-const errorField = error === undefined ? {} : { error };
-this.#events.push({ ms: to, body: { ...line, type: outcome, value: completed, ...errorField } });
+    const response =
+      change.answer === undefined ? { index: onTopOf + 10, ...wanted, joint: null } : change.answer;
+    const completed = outcome === 'ok' && response !== null ? { ...value, answer: response } : value;
+    const errorField = error === undefined ? {} : { error };
+    this.#events.push({ ms: to, body: { ...line, type: outcome, value: completed, ...errorField } });
     return this;
   }
 
@@ -173,7 +185,10 @@ this.#events.push({ ms: to, body: { ...line, type: outcome, value: completed, ..
     this.#requests += 1;
     const value = { step: 't', goal: this.#requests, request: this.#requests, to };
     const line = { process: 'operator', f: 'transfer-leadership', node: 'n1', value } as const;
-    this.#events.push({ ms, body: { ...line, type: 'invoke' } }, { ms: ms + 10, body: { ...line, type: 'ok' } });
+    this.#events.push(
+      { ms, body: { ...line, type: 'invoke' } },
+      { ms: ms + 10, body: { ...line, type: 'ok' } },
+    );
     return this;
   }
 
@@ -204,7 +219,10 @@ this.#events.push({ ms: to, body: { ...line, type: outcome, value: completed, ..
       const [target = '', ...result] = attempt.split(' ');
       return { node: target, time: nanoseconds(from), result: result.join(' ') };
     });
-    this.#events.push({ ms: to, body: { ...line, type: outcome, value, ...errorField, ...(sent && { attempts: sent }) } });
+    this.#events.push({
+      ms: to,
+      body: { ...line, type: outcome, value, ...errorField, ...(sent && { attempts: sent }) },
+    });
     return this;
   }
 }

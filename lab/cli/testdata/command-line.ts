@@ -28,7 +28,10 @@ export function raftLab(
   during: (pid: number, stdout: () => string, stderr: () => string) => void = () => undefined,
 ): Promise<Output> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], { cwd, env: process.env });
+    const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], {
+      cwd,
+      env: process.env,
+    });
     let stdout = '';
     let stderr = '';
     const notify = (): void => {

@@ -17,13 +17,18 @@ const peers = RAFT_PEERS.split(',').map((peer) => peer.split('='));
 writeFileSync(join(shared, `${RAFT_ID}.new`), RAFT_LISTEN_PEER);
 renameSync(join(shared, `${RAFT_ID}.new`), join(shared, RAFT_ID));
 while (!peers.every(([name]) => existsSync(join(shared, name)))) await sleep(20);
-process.env.RAFT_PEERS = peers.map(([name]) => `${name}=${readFileSync(join(shared, name), 'utf8')}`).join(',');
+process.env.RAFT_PEERS = peers
+  .map(([name]) => `${name}=${readFileSync(join(shared, name), 'utf8')}`)
+  .join(',');
 
 if (LINKS_TOO === '1')
   setInterval(() => {
     for (const [name, address] of peers) {
       const [host, port] = address.split(':');
-      if (name !== RAFT_ID) connect(Number(port), host).on('error', () => undefined).end('hello');
+      if (name !== RAFT_ID)
+        connect(Number(port), host)
+          .on('error', () => undefined)
+          .end('hello');
     }
   }, 500);
 

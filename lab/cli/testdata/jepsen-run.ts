@@ -24,7 +24,7 @@ export interface Results {
   readonly properties: readonly {
     readonly name: string;
     readonly verdict: string;
-readonly evidence: readonly { readonly summary: string; readonly events: readonly number[] }[];
+    readonly evidence: readonly { readonly summary: string; readonly events: readonly number[] }[];
   }[];
   readonly coverage: readonly { readonly name: string; readonly needed: number; readonly seen: number }[];
 }
@@ -56,7 +56,8 @@ export async function jepsen(plan: string, ...args: string[]): Promise<Results> 
   return { ...(JSON.parse(stdout) as Results), directory: join(out, 'latest') };
 }
 
-export const propertyOf = ({ properties }: Results, name: string) => properties.find((property) => property.name === name);
+export const propertyOf = ({ properties }: Results, name: string) =>
+  properties.find((property) => property.name === name);
 
 export const evidenceOf = (results: Results, name: string) => propertyOf(results, name)?.evidence ?? [];
 
@@ -64,11 +65,11 @@ const attemptsMax = 3;
 
 /** Runs a plan, and retries it if an overloaded machine makes the run inconclusive. A failure is never retried. */
 export function decided(plan: string, ...args: string[]): Promise<Results> {
-return retryTest(attemptsMax, async () => {
-const results = await jepsen(plan, ...args);
-retryIf(results.verdict === 'undecided', `inconclusive: ${troubles(results).join('; ')}`);
-return results;
-});
+  return retryTest(attemptsMax, async () => {
+    const results = await jepsen(plan, ...args);
+    retryIf(results.verdict === 'undecided', `inconclusive: ${troubles(results).join('; ')}`);
+    return results;
+  });
 }
 
 /**
@@ -76,21 +77,26 @@ return results;
  * without a violation is retried. A run can miss a lost write if no client reads the key in time, especially
  * on a busy machine.
  */
-export function caught(mutant: string, plan: string, isExpected: (results: Results) => boolean, cluster: 'process' | 'docker' = 'process'): Promise<Results> {
-return retryTest(attemptsMax, async () => {
-const results = await jepsen(plan, '--cluster', cluster, '--mutant', mutant);
-const isCaught = propertyOf(results, 'linearizable')?.verdict === 'fail' && isExpected(results);
-retryIf(!isCaught, `${mutant} did not show the expected violation: ${troubles(results).join('; ')}`);
-return results;
-});
+export function caught(
+  mutant: string,
+  plan: string,
+  isExpected: (results: Results) => boolean,
+  cluster: 'process' | 'docker' = 'process',
+): Promise<Results> {
+  return retryTest(attemptsMax, async () => {
+    const results = await jepsen(plan, '--cluster', cluster, '--mutant', mutant);
+    const isCaught = propertyOf(results, 'linearizable')?.verdict === 'fail' && isExpected(results);
+    retryIf(!isCaught, `${mutant} did not show the expected violation: ${troubles(results).join('; ')}`);
+    return results;
+  });
 }
 
 /** Whether the linearizability violation includes a read or compare-and-set that found its register empty. */
 export function showsLostWrite(results: Results): boolean {
-const lines = readFileSync(join(results.directory, 'history.jsonl'), 'utf8').split('\n');
-return evidenceOf(results, 'linearizable')
-.flatMap(({ events }) => events.map((index) => lines[index] ?? ''))
-.some((line) => line.includes('"type":"ok"') && line.includes('"value":null'));
+  const lines = readFileSync(join(results.directory, 'history.jsonl'), 'utf8').split('\n');
+  return evidenceOf(results, 'linearizable')
+    .flatMap(({ events }) => events.map((index) => lines[index] ?? ''))
+    .some((line) => line.includes('"type":"ok"') && line.includes('"value":null'));
 }
 
 /** Returns a line for each property that did not pass, or no lines if the run passed. */

@@ -18,21 +18,31 @@ export class OrdinaryUser implements Disposable {
   constructor() {
     mkdirSync(this.checkout);
     // Copy with tar, which keeps the modification times, so that `make` does not reinstall the dependencies.
-    const copy = '{ git ls-files -z -co --exclude-standard; printf "node_modules\\0"; } | tar -c --null -T - | tar -x -C "$0"';
+    const copy =
+      '{ git ls-files -z -co --exclude-standard; printf "node_modules\\0"; } | tar -c --null -T - | tar -x -C "$0"';
     execFileSync('bash', ['-o', 'pipefail', '-c', copy, this.checkout], { cwd: root });
     if (isRoot()) execFileSync('chown', ['-R', `${nobody}:${nobody}`, this.home]);
   }
 
   /** @param gid the group to run in, if the tests run as root */
-  async run(line: string, gid = nobody): Promise<{ exitCode: number | null; stdout: string; stderr: string }> {
+  async run(
+    line: string,
+    gid = nobody,
+  ): Promise<{ exitCode: number | null; stdout: string; stderr: string }> {
     const { DOCKER_HOST, PATH } = process.env;
     const child = spawn('sh', ['-c', line], {
       cwd: this.checkout,
-      env: isRoot() ? { HOME: this.home, PATH: '/usr/local/bin:/usr/bin:/bin', DOCKER_HOST } : { HOME: this.home, PATH, DOCKER_HOST },
+      env: isRoot()
+        ? { HOME: this.home, PATH: '/usr/local/bin:/usr/bin:/bin', DOCKER_HOST }
+        : { HOME: this.home, PATH, DOCKER_HOST },
       stdio: ['ignore', 'pipe', 'pipe'],
       ...(isRoot() && { uid: nobody, gid }),
     });
-    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    const [stdout, stderr] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'close'),
+    ]);
     return { exitCode: child.exitCode, stdout, stderr };
   }
 

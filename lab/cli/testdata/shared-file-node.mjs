@@ -8,7 +8,14 @@ import { connect, createServer as createPeerServer } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-const { RAFT_ID: id, RAFT_DATA, RAFT_PEERS, RAFT_LISTEN_CLIENT, RAFT_LISTEN_PEER, SHARED_FILE_NODE } = process.env;
+const {
+  RAFT_ID: id,
+  RAFT_DATA,
+  RAFT_PEERS,
+  RAFT_LISTEN_CLIENT,
+  RAFT_LISTEN_PEER,
+  SHARED_FILE_NODE,
+} = process.env;
 const leaseMs = 300;
 
 const file = new DatabaseSync(join(RAFT_DATA, '../..', 'shared.sqlite'));
@@ -23,7 +30,7 @@ const statements = Object.fromEntries(
   Object.entries({
     read: 'SELECT value FROM registers WHERE key = ?',
     write: 'INSERT OR REPLACE INTO registers VALUES (?, ?)',
-lastResponse: 'SELECT number, body FROM responses WHERE client = ?',
+    lastResponse: 'SELECT number, body FROM responses WHERE client = ?',
     remember: 'INSERT OR REPLACE INTO responses VALUES (?, ?, ?)',
     leader: 'SELECT id, term, seen FROM leader',
     lead: 'UPDATE leader SET id = ?, term = ?, seen = ?',
@@ -83,11 +90,16 @@ createServer((request, response) => {
 }).listen(...addressOf(RAFT_LISTEN_CLIENT));
 
 if (SHARED_FILE_NODE === 'chatters') {
-  createPeerServer((socket) => socket.on('error', () => undefined).resume()).listen(...addressOf(RAFT_LISTEN_PEER));
+  createPeerServer((socket) => socket.on('error', () => undefined).resume()).listen(
+    ...addressOf(RAFT_LISTEN_PEER),
+  );
   setInterval(() => {
     for (const peer of RAFT_PEERS.split(',')) {
       const [name, address] = peer.split('=');
-      if (name !== id) connect(...addressOf(address)).on('error', () => undefined).end('hello');
+      if (name !== id)
+        connect(...addressOf(address))
+          .on('error', () => undefined)
+          .end('hello');
     }
   }, 200);
 }

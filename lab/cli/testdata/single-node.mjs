@@ -39,7 +39,7 @@ const server = createServer((request, response) => {
   request.on('data', (chunk) => chunks.push(chunk));
   request.on('end', () => {
     response.setHeader('content-type', 'application/json');
-const send = () => response.end(respond(request.method, request.url, Buffer.concat(chunks).toString()));
+    const send = () => response.end(respond(request.method, request.url, Buffer.concat(chunks).toString()));
     if (bug === 'responds-late' && request.url !== '/status') setTimeout(send, 200);
     else send();
   });

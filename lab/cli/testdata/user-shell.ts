@@ -23,7 +23,11 @@ interface Result {
 const registrySettings = /^(HOME|NODE_EXTRA_CA_CERTS|(https?|no)_proxy|npm_config_(registry|cafile|cache))$/i;
 
 /** Saves the requests to the registry that no test needs. */
-const quickInstall = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_update_notifier: 'false' };
+const quickInstall = {
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  npm_config_update_notifier: 'false',
+};
 
 function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
   const { PATH = '' } = process.env;
@@ -32,10 +36,7 @@ function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(kept), ...quickInstall, PATH: path.join(delimiter) };
 }
 
-export function run(
-  command: string,
-  { cwd, node, env }: Shell,
-): Result {
+export function run(command: string, { cwd, node, env }: Shell): Result {
   const { status, stdout, stderr } = spawnSync('bash', ['-c', command], {
     cwd,
     encoding: 'utf8',

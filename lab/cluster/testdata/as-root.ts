@@ -7,6 +7,8 @@ export function describeAsRoot(name: string, cases: () => void): void {
     describe(name, cases);
     return;
   }
-  process.stderr.write(`\nSKIPPED: "${name}" did not run, since only root can give files and processes to other users.\n\n`);
+  process.stderr.write(
+    `\nSKIPPED: "${name}" did not run, since only root can give files and processes to other users.\n\n`,
+  );
   describe.skip(name, cases); // These tests need root.
 }

@@ -29,7 +29,8 @@ export async function singleNode(
   stack.defer(() => rm(logDirectory, { recursive: true }));
   const directory = join(logDirectory, 'work');
   await mkdir(directory);
-  for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text, { mode: 0o755 });
+  for (const [name, text] of Object.entries(files))
+    await writeFile(join(directory, name), text, { mode: 0o755 });
   const cluster = stack.use(
     await createProcessCluster({
       ...optionsOf('n1'),

@@ -2,7 +2,13 @@
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { noEvidence, type CheckResult, type JobOutcome, type SubmissionProgress, type JobProgress } from '../work/job.ts';
+import {
+  noEvidence,
+  type CheckResult,
+  type JobOutcome,
+  type SubmissionProgress,
+  type JobProgress,
+} from '../work/job.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { Manifest, Submission } from '../submission/submission.ts';
@@ -43,23 +49,39 @@ export const smallRubric: Rubric = {
   ],
 };
 
-export function submission(manifest: Partial<Manifest> | { readonly problem: string } = {}, id = 'ada'): Submission {
+export function submission(
+  manifest: Partial<Manifest> | { readonly problem: string } = {},
+  id = 'ada',
+): Submission {
   return {
     id,
     directory: `/class/${id}`,
     digest: 'digest',
-    manifest: 'problem' in manifest ? { problem: manifest.problem } : { name: 'Ada & Co', command: './node', ...manifest },
+    manifest:
+      'problem' in manifest
+        ? { problem: manifest.problem }
+        : { name: 'Ada & Co', command: './node', ...manifest },
   };
 }
 
 export const pass: JobOutcome = { verdict: 'pass', ...noEvidence };
 export const fail: JobOutcome = {
   verdict: 'fail',
-  findings: [{ property: 'linearizable', summary: 'Stale read of "x" < y.', details: ['process 1 at n2', 'process 3 at n1'] }],
+  findings: [
+    {
+      property: 'linearizable',
+      summary: 'Stale read of "x" < y.',
+      details: ['process 1 at n2', 'process 3 at n1'],
+    },
+  ],
   remarks: [{ property: 'budget', summary: 'Sent too much.', details: [] }],
   run: 'submissions/ada/runs/reads-deposed-1',
   replay: 'raft-lab replay submissions/ada/runs/reads-deposed-1',
-  smallTest: { steps: ['The others elect n2.', 'A client reads <x> at n1.'], seen: 'n1 = 4', again: 'raft-lab replay small.json' },
+  smallTest: {
+    steps: ['The others elect n2.', 'A client reads <x> at n1.'],
+    seen: 'n1 = 4',
+    again: 'raft-lab replay small.json',
+  },
 };
 export const undecided = (cause: 'lab' | 'node'): JobOutcome => ({
   verdict: 'undecided',
@@ -91,15 +113,25 @@ export function examined(
     checks: checks.map(([check, section]): CheckResult => {
       const what = overrides[check];
       const about = { check, section, says: `It must ${check}.`, text: check };
-      const failure = { link: `docs/contract.md#${section}`, expected: 'this', seen: 'that', calls: [], hint: 'Fix it.' };
+      const failure = {
+        link: `docs/contract.md#${section}`,
+        expected: 'this',
+        seen: 'that',
+        calls: [],
+        hint: 'Fix it.',
+      };
       if (what === undefined) return { ...about, outcome: 'pass' };
-      return what === 'fail' ? { ...about, outcome: 'fail', failure } : { ...about, outcome: 'not-tried', cause: what };
+      return what === 'fail'
+        ? { ...about, outcome: 'fail', failure }
+        : { ...about, outcome: 'not-tried', cause: what };
     }),
   };
 }
 
 /** Returns a submission's progress after these outcomes. An array lists successive attempts of one job. */
-export function progress(outcomes: Readonly<Record<string, JobOutcome | readonly JobOutcome[]>>): SubmissionProgress {
+export function progress(
+  outcomes: Readonly<Record<string, JobOutcome | readonly JobOutcome[]>>,
+): SubmissionProgress {
   return new Map(
     Object.entries(outcomes).map(([job, some]): [string, JobProgress] => {
       const all = Array.isArray(some) ? (some as readonly JobOutcome[]) : [some as JobOutcome];
@@ -117,18 +149,33 @@ export function smallClass(): Grade[] {
   const alwaysInconclusive = [undecided('lab'), undecided('lab'), undecided('lab')];
   const build: JobOutcome = {
     verdict: 'fail',
-    findings: [{ property: 'build', summary: 'It does not build: it exited with code 2, running make', details: ['node.c:1: error'] }],
+    findings: [
+      {
+        property: 'build',
+        summary: 'It does not build: it exited with code 2, running make',
+        details: ['node.c:1: error'],
+      },
+    ],
     remarks: [],
   };
-  const all = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass, 'once/retries/1': pass };
-  const of = (student: Submission, outcomes: Parameters<typeof progress>[0]) => gradeOf(smallRubric, student, progress(outcomes));
+  const all = {
+    'reads/deposed/1': pass,
+    'reads/deposed/2': pass,
+    'reads/fresh/1': pass,
+    'once/retries/1': pass,
+  };
+  const of = (student: Submission, outcomes: Parameters<typeof progress>[0]) =>
+    gradeOf(smallRubric, student, progress(outcomes));
   return [
     of(submission({ name: '=HYPERLINK("x")' }, 'whole'), { ...prepared, ...all }),
     of(submission({}, 'ada'), { ...prepared, ...all, 'reads/deposed/1': fail }),
     of(submission({}, 'broken'), { prepare: build }),
     of(submission({ problem: 'raft-lab.json:2: name: is missing' }, 'nameless'), {}),
     of(submission({}, 'unlucky'), { ...prepared, ...all, 'reads/fresh/1': alwaysInconclusive }),
-    of(submission({ parts: ['contract'] }, 'brief'), { prepare: pass, contract: examined({ 'body-not-json': 'fail' }, []) }),
+    of(submission({ parts: ['contract'] }, 'brief'), {
+      prepare: pass,
+      contract: examined({ 'body-not-json': 'fail' }, []),
+    }),
     of(submission({}, 'waiting'), { prepare: pass }),
     of(submission({}, 'begun'), { ...prepared, 'reads/deposed/1': fail }),
   ];

@@ -16,10 +16,18 @@ export function smallRun(
     readonly labFailure?: true;
   } = {},
 ): Run {
-  const run = new RunBuilder({ coverage: [...(anomalies.coverage ?? [])] }).phase(0, 'start').allUp(10).phase(50, 'faults');
+  const run = new RunBuilder({ coverage: [...(anomalies.coverage ?? [])] })
+    .phase(0, 'start')
+    .allUp(10)
+    .phase(50, 'faults');
   for (let ms = 60; ms < 2_200; ms += 40)
     for (const node of ['n1', 'n2', 'n3'])
-      run.status(ms, node, { role: node === 'n1' ? 'leader' : 'follower', term: 1, commitIndex: 1, appliedIndex: 1 });
+      run.status(ms, node, {
+        role: node === 'n1' ? 'leader' : 'follower',
+        term: 1,
+        commitIndex: 1,
+        appliedIndex: 1,
+      });
   for (let ms = 100; ms <= 1_000; ms += 100) {
     run.write(`v${ms}`, { process: 0, from: ms, to: ms + 10 });
     run.read(anomalies.stale && ms === 800 ? 'v200' : `v${ms}`, { process: 1, from: ms + 20, to: ms + 30 });
@@ -38,9 +46,14 @@ export function smallRun(
   }
   if (anomalies.lagMs !== undefined) run.lag(900, anomalies.lagMs);
   for (const ms of [1_000, 2_000])
-    if (anomalies.waitMs !== undefined) run.observe(ms, { f: 'processor-wait', value: { ms: anomalies.waitMs } });
+    if (anomalies.waitMs !== undefined)
+      run.observe(ms, { f: 'processor-wait', value: { ms: anomalies.waitMs } });
   if (anomalies.skipped === true)
     run.stage(500, 's1', 'skipped', { kind: 'kill', target: 'leader' }, { reason: 'there is no leader' });
-  if (anomalies.labFailure === true) run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });
-  return run.observe(1_900, { f: 'usage', value: { peerBytesSent: {}, diskBytes: {} } }).phase(2_300, 'stop').build();
+  if (anomalies.labFailure === true)
+    run.observe(950, { f: 'lab-failure', value: { message: 'the disk is full' } });
+  return run
+    .observe(1_900, { f: 'usage', value: { peerBytesSent: {}, diskBytes: {} } })
+    .phase(2_300, 'stop')
+    .build();
 }

@@ -3,7 +3,12 @@ import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
 import type { Entry, Position } from '@raft-lab/node/core/entry.ts';
 import type { LogIndex, NodeId } from '@raft-lab/node/core/ids.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
-import { rewriteIncoming, rewriteOutgoing, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
+import {
+  rewriteIncoming,
+  rewriteOutgoing,
+  withCore,
+  withMessages,
+} from '@raft-lab/node/mutants/interceptors.ts';
 import type { ChangeParts, Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { decodeCommand, encodeCommand, type Command } from '@raft-lab/node/registers/command.ts';
 import { ExtensibleRaft } from './bug-reports/extensible-raft.ts';

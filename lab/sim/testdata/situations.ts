@@ -72,7 +72,10 @@ class BootstrapsItself extends Raft {
   constructor(options: RaftOptions) {
     const { id, recovered } = options;
     const { configuration } = recovered;
-    const alone = { ...configuration, voters: configuration.voters.length === 0 ? [id] : configuration.voters };
+    const alone = {
+      ...configuration,
+      voters: configuration.voters.length === 0 ? [id] : configuration.voters,
+    };
     super({ ...options, recovered: { ...recovered, configuration: alone } });
   }
 }
@@ -191,7 +194,10 @@ class OneVoteRequestAtATime extends Raft {
   }
 }
 
-export const oneVoteRequestAtATime: Mutant = { name: 'one-vote-request-at-a-time', parts: withCore(OneVoteRequestAtATime) };
+export const oneVoteRequestAtATime: Mutant = {
+  name: 'one-vote-request-at-a-time',
+  parts: withCore(OneVoteRequestAtATime),
+};
 
 export const situations: Mutations = {
   'time-outs-drawn-anew': { parts: withCore(ReusesElectionTimeout) },

@@ -24,7 +24,13 @@ const openSimulated: typeof openRun = ({ mutant, variant, keepGoing = false }, p
       return run({
         plan,
         createCluster: () => Promise.resolve(cluster),
-        clusterOptions: { runId: 'run', source: { kind: 'command', argv: ['core'] }, logDirectory: '', env: {}, readyTimeoutMs: 10_000 },
+        clusterOptions: {
+          runId: 'run',
+          source: { kind: 'command', argv: ['core'] },
+          logDirectory: '',
+          env: {},
+          readyTimeoutMs: 10_000,
+        },
         openHistory: () => ({ append: () => undefined, close: () => Promise.resolve() }),
         signal,
         keepGoing,

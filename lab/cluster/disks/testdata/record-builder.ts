@@ -1,7 +1,14 @@
 /** Builds records of file operations in memory, for files in the data directory itself. */
 import { DirectoryState } from '../record/directory-state.ts';
 import { Durability } from '../record/durability.ts';
-import { rootDirectory, type Change, type FileId, type Flush, type Injection, type Operation } from '../record/operation.ts';
+import {
+  rootDirectory,
+  type Change,
+  type FileId,
+  type Flush,
+  type Injection,
+  type Operation,
+} from '../record/operation.ts';
 import type { FileRecord } from '../recording.ts';
 
 export class RecordBuilder implements FileRecord {
@@ -28,7 +35,12 @@ export class RecordBuilder implements FileRecord {
 
   write(path: string, content: string, offset = 0): this {
     const write = { ...this.#about(path), offset, bytes: Buffer.from(content) };
-    return this.#add({ ...write, kind: 'write', isOverwrite: this.#durability.isOverwrite(write), isCall: true });
+    return this.#add({
+      ...write,
+      kind: 'write',
+      isOverwrite: this.#durability.isOverwrite(write),
+      isCall: true,
+    });
   }
 
   truncate(path: string, length: number): this {

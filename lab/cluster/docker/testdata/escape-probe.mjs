@@ -48,6 +48,10 @@ console.log(
     capabilities: field('CapEff'),
     noNewPrivileges: field('NoNewPrivs'),
     engineSocket: existsSync('/var/run/docker.sock'),
-    writes: { root: write('/probe'), temporary: write('/tmp/probe'), data: write(`${process.env.RAFT_DATA}/probe`) },
+    writes: {
+      root: write('/probe'),
+      temporary: write('/tmp/probe'),
+      data: write(`${process.env.RAFT_DATA}/probe`),
+    },
   }),
 );

@@ -56,7 +56,9 @@ export class Api {
   async expect(status: number, method: string, path: string, body?: unknown): Promise<ApiResponse> {
     const response = await this.call(method, path, body);
     if (response.status !== status) {
-      throw new Error(`${method} ${path} returned ${response.status}, not ${status}: ${JSON.stringify(response.body)}`);
+      throw new Error(
+        `${method} ${path} returned ${response.status}, not ${status}: ${JSON.stringify(response.body)}`,
+      );
     }
     return response;
   }

@@ -1,7 +1,11 @@
 /** Nodes with one contract violation each, and the exact set of checks that each must fail. */
 import { NodeStartError } from '../../../cluster/cluster.ts';
 import { parseJson } from '../../../support/parse-json.ts';
-import { EndpointError, type EndpointResponse, type EndpointRequest } from '../../../cluster/adapters/endpoint.ts';
+import {
+  EndpointError,
+  type EndpointResponse,
+  type EndpointRequest,
+} from '../../../cluster/adapters/endpoint.ts';
 import { statusOfProblem, type ProblemType } from '../../../cluster/adapters/problem-types.ts';
 import { lostWriteHints } from '../checks/restarts.ts';
 import type { FaultyCluster, Fault, Reply } from './faulty-cluster.ts';
@@ -102,9 +106,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   'exits immediately': {
     fails: ['starts'],
     start: (node) =>
-      node === 'n2'
-        ? new NodeStartError(node, 'exited', 'n2 exited with code 1', 'no such file')
-        : undefined,
+      node === 'n2' ? new NodeStartError(node, 'exited', 'n2 exited with code 1', 'no such file') : undefined,
   },
   'returns an array as its status': {
     fails: ['status-is-an-object', 'one-leader'],
@@ -128,8 +130,14 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     fails: ['status-log-places'],
     reply: status(() => ({ commitIndex: 1_000_000 })),
   },
-  'reports appliedHash as a number': { fails: ['status-applied-hash'], reply: status(() => ({ appliedHash: 17 })) },
-  'reports a counter as a string': { fails: ['status-counters'], reply: status(() => ({ electionsStarted: 'two' })) },
+  'reports appliedHash as a number': {
+    fails: ['status-applied-hash'],
+    reply: status(() => ({ appliedHash: 17 })),
+  },
+  'reports a counter as a string': {
+    fails: ['status-counters'],
+    reply: status(() => ({ electionsStarted: 'two' })),
+  },
   'omits its voters from its status': {
     fails: ['status-configuration'],
     reply: status(() => ({ voters: undefined })),
@@ -250,7 +258,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   },
   'does not decode its paths': {
     fails: ['keys-percent-encoded'],
-    reply: (request, forward) => (request.path.includes('%') ? problem('bad-request', 'not a key') : forward()),
+    reply: (request, forward) =>
+      request.path.includes('%') ? problem('bad-request', 'not a key') : forward(),
   },
   'accepts invalid keys': {
     fails: ['keys-refused'],
@@ -263,9 +272,11 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   },
   'returns 500 for invalid JSON': {
     fails: ['body-not-json'],
-reply: rewriteResponses(({ status: code }, { body }) =>
-code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 500, headers: {}, body: 'SyntaxError' } : undefined,
-),
+    reply: rewriteResponses(({ status: code }, { body }) =>
+      code === 400 && body !== undefined && parseJson(body) === undefined
+        ? { status: 500, headers: {}, body: 'SyntaxError' }
+        : undefined,
+    ),
   },
   'crashes on a body of null': {
     fails: ['body-not-an-object'],
@@ -303,7 +314,9 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
   },
   'returns 404 for unsupported methods': {
     fails: ['no-such-method'],
-    reply: rewriteResponses((response) => (response.status === 405 ? problem('not-found', 'no such route') : undefined)),
+    reply: rewriteResponses((response) =>
+      response.status === 405 ? problem('not-found', 'no such route') : undefined,
+    ),
   },
   'never responds to DELETE': {
     fails: ['no-such-method'],
@@ -327,7 +340,15 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
     reply: refusing(() => problem('not-leader', 'elsewhere', { leader: '10.0.1.9:8080' })),
   },
   'rejects writes without a problem type': {
-    fails: ['follower-writes', 'repeated-write', 'restart-keeps-data', 'kill-keeps-data', 'majority-goes-on', 'trace-tells', 'trace-survives'],
+    fails: [
+      'follower-writes',
+      'repeated-write',
+      'restart-keeps-data',
+      'kill-keeps-data',
+      'majority-goes-on',
+      'trace-tells',
+      'trace-survives',
+    ],
     reply: refusing(() => ({ status: 503, headers: {}, body: '' })),
   },
   'applies writes that it rejected': {
@@ -358,7 +379,9 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
   },
   'executes a retried compare-and-set again': {
     fails: ['repeated-cas', 'repeated-after-restart'],
-    reply: on('POST', cas, (_request, forward) => forward({ headers: { 'content-type': 'application/json' } })),
+    reply: on('POST', cas, (_request, forward) =>
+      forward({ headers: { 'content-type': 'application/json' } }),
+    ),
   },
   'acknowledges an outdated request number': {
     fails: ['lower-number'],
@@ -420,9 +443,14 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
   },
   'accepts a member that is not in RAFT_PEERS': {
     fails: ['membership-refuses-nonsense'],
-    reply: on('PUT', membership, ({ body = '' }, forward) => forward({ body: body.replace(',"nobody"', '') })),
+    reply: on('PUT', membership, ({ body = '' }, forward) =>
+      forward({ body: body.replace(',"nobody"', '') }),
+    ),
   },
-  'promotes a learner before it has caught up': { fails: ['new-voters-catch-up'], mutant: 'promotes-laggards' },
+  'promotes a learner before it has caught up': {
+    fails: ['new-voters-catch-up'],
+    mutant: 'promotes-laggards',
+  },
   'accepts a snapshot request but takes no snapshot': {
     fails: ['snapshot-compacts'],
     reply: on('POST', /^\/snapshot$/, (request, _forward, _node, cluster) =>
@@ -438,7 +466,7 @@ code === 400 && body !== undefined && parseJson(body) === undefined ? { status: 
   'ignores SIGTERM': { fails: ['sigterm-ends-it'], ignoresSigterm: true },
   'loses its log on restart': {
     fails: ['restart-keeps-data', 'kill-keeps-data'],
-hint: lostWriteHints.notPersisted,
+    hint: lostWriteHints.notPersisted,
     mutant: 'forgets-log',
     // The node reports no features, so the trace checks are skipped. Otherwise they would fail too, because
     // of the lost log.
@@ -446,15 +474,15 @@ hint: lostWriteHints.notPersisted,
   },
   'commits its restored log only after the next write': {
     ...restoresLate({ commitIndex: 0, appliedIndex: 0 }),
-hint: lostWriteHints.notCommitted,
+    hint: lostWriteHints.notCommitted,
   },
   'applies its restored log only after the next write': {
     ...restoresLate({ appliedIndex: 0 }),
-hint: lostWriteHints.notApplied,
+    hint: lostWriteHints.notApplied,
   },
   'loses writes on restart and reports no log indexes': {
     ...restoresLate({ lastLogIndex: undefined, commitIndex: undefined }),
-hint: lostWriteHints.unknown,
+    hint: lostWriteHints.unknown,
   },
   'does not persist client sessions': {
     fails: ['repeated-after-restart'],
@@ -462,7 +490,9 @@ hint: lostWriteHints.unknown,
       let starts = 0;
       const reply: Reply = (request, forward) => {
         const id = request.headers?.['idempotency-key'];
-        return forward(id === undefined ? {} : withHeaders(request, { 'idempotency-key': `${starts}-${id}` }));
+        return forward(
+          id === undefined ? {} : withHeaders(request, { 'idempotency-key': `${starts}-${id}` }),
+        );
       };
       return { reply, restarts: () => (starts += 1) };
     })(),

@@ -116,7 +116,9 @@ export class FaultyCluster extends SimCluster {
       ...(origin === undefined ? {} : { origin }),
       send: async (request) => {
         const forward: Forward = (changed) => endpoint.send({ ...request, ...changed });
-        return this.running.has(node) && reply !== undefined ? reply(request, forward, node, this) : forward();
+        return this.running.has(node) && reply !== undefined
+          ? reply(request, forward, node, this)
+          : forward();
       },
     };
   }

@@ -24,7 +24,11 @@ export class RedisServer implements AsyncDisposable {
 
   /** @param options configuration lines; by default the server requires `password` */
   static async start(options: readonly string[] = [`requirepass ${password}`]): Promise<RedisServer> {
-    const server = new RedisServer(await freePort(), await mkdtemp(join(tmpdir(), 'raft-lab-redis-')), options);
+    const server = new RedisServer(
+      await freePort(),
+      await mkdtemp(join(tmpdir(), 'raft-lab-redis-')),
+      options,
+    );
     await server.start();
     return server;
   }

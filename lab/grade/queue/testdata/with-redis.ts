@@ -4,6 +4,8 @@ import { describe } from '@jest/globals';
 
 const found = spawnSync('redis-server', ['--version']).status === 0;
 if (!found)
-  process.stderr.write('SKIPPED: the queue tests, because redis-server is not installed (apt-get install redis-server).\n');
+  process.stderr.write(
+    'SKIPPED: the queue tests, because redis-server is not installed (apt-get install redis-server).\n',
+  );
 
 export const describeWithRedis = found ? describe : describe.skip;

@@ -10,6 +10,8 @@ const { stdout } = spawnSync('sinfo', ['--noheader', '--states=idle,mixed,alloca
 });
 const isAvailable = typeof stdout === 'string' && stdout !== '';
 if (!isAvailable)
-  process.stderr.write('SKIPPED: the Slurm tests, because no Slurm cluster is available (make slurm starts one).\n');
+  process.stderr.write(
+    'SKIPPED: the Slurm tests, because no Slurm cluster is available (make slurm starts one).\n',
+  );
 
 export const describeWithSlurm = isAvailable ? describe : describe.skip;

@@ -42,7 +42,10 @@ export function classFolder() {
  */
 export function selectedIn({ submissions }: FoundClass): Record<string, string | undefined> {
   return Object.fromEntries(
-    submissions.map(({ id, selectedFile, manifest: node }) => [id, 'problem' in node ? (node.cause ?? 'student') : selectedFile]),
+    submissions.map(({ id, selectedFile, manifest: node }) => [
+      id,
+      'problem' in node ? (node.cause ?? 'student') : selectedFile,
+    ]),
   );
 }
 
@@ -61,7 +64,11 @@ export function zipOf(files: Files, { encoding = 'utf8', system = 0, method = 0 
   let [contents, directory] = [Buffer.alloc(0), Buffer.alloc(0)];
   for (const [path, content] of Object.entries(files)) {
     const [name, data] = [Buffer.from(path, encoding), Buffer.from(content)];
-    const fields = [short(20, 0, method, 0, 33), long(crc32(data), data.length, data.length), short(name.length, 0)];
+    const fields = [
+      short(20, 0, method, 0, 33),
+      long(crc32(data), data.length, data.length),
+      short(name.length, 0),
+    ];
     const attributes = system === 0 ? 0 : 0o100_644 * 2 ** 16;
     directory = Buffer.concat([
       ...[directory, Buffer.from('PK\x01\x02'), short(system * 256 + 20), ...fields],

@@ -7,7 +7,8 @@ import { hasChromium } from './chromium.ts';
 
 export { launchBrowser } from './chromium.ts';
 
-if (!hasChromium) process.stderr.write('SKIPPED: the browser tests need Chromium (apt-get install chromium).\n');
+if (!hasChromium)
+  process.stderr.write('SKIPPED: the browser tests need Chromium (apt-get install chromium).\n');
 
 export const describeInBrowser = hasChromium ? describe : describe.skip;
 
@@ -27,5 +28,7 @@ export async function barriersOn(page: Page): Promise<string[]> {
   const violations = await page.evaluate<axe.Result[]>(
     "axe.run(document, { resultTypes: ['violations'] }).then(({ violations }) => violations)",
   );
-  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(' ')).join(', ')}`);
+  return violations.map(
+    ({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(' ')).join(', ')}`,
+  );
 }

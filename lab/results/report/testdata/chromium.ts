@@ -20,6 +20,7 @@ const flags = [
 export const hasChromium = executablePath !== undefined;
 
 export function launchBrowser(): Promise<Browser> {
-  if (executablePath === undefined) throw new Error('Chromium is not on the PATH (apt-get install chromium).');
+  if (executablePath === undefined)
+    throw new Error('Chromium is not on the PATH (apt-get install chromium).');
   return chromium.launch({ executablePath, args: flags });
 }

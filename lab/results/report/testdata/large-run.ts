@@ -20,7 +20,13 @@ export function largeRun(operations: number): Facts {
   const run = new RunBuilder({ nodes }).phase(0, 'start').allUp(1).phase(2, 'faults');
   for (let ms = leaderTenureMs, life = 2; ms < endMs; ms += leaderTenureMs) {
     const node = leaderAt(ms - 1);
-    run.step(ms, ms + downMs, `kill-${ms / leaderTenureMs}`, { kind: 'kill', target: 'leader' }, { nodes: [node] });
+    run.step(
+      ms,
+      ms + downMs,
+      `kill-${ms / leaderTenureMs}`,
+      { kind: 'kill', target: 'leader' },
+      { nodes: [node] },
+    );
     run.life(ms, node, 'down', life - 1).life(ms + downMs, node, 'up', life);
     if (node === nodes.at(-1)) life += 1;
   }
@@ -36,7 +42,8 @@ function leaderAt(ms: number): string {
 function addPolls(run: RunBuilder, ms: number): void {
   const leader = leaderAt(ms);
   const term = 1 + Math.floor(ms / leaderTenureMs);
-  const killed = ms > leaderTenureMs && ms % leaderTenureMs <= downMs ? leaderAt(ms - leaderTenureMs) : undefined;
+  const killed =
+    ms > leaderTenureMs && ms % leaderTenureMs <= downMs ? leaderAt(ms - leaderTenureMs) : undefined;
   nodes.forEach((node, at) => {
     if (node === killed) return;
     const commitIndex = Math.floor(ms / 3) - at;

@@ -12,10 +12,16 @@ export function smallRun({ stale }: { readonly stale: boolean }): Facts {
     .phase(0, 'start')
     .allUp(40)
     .phase(100, 'faults')
-    .step(300, 700, 'isolate-1', { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' }, {
-      nodes: ['n1'],
-      rules: cutBetween(['n1'], ['n2', 'n3']),
-    })
+    .step(
+      300,
+      700,
+      'isolate-1',
+      { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' },
+      {
+        nodes: ['n1'],
+        rules: cutBetween(['n1'], ['n2', 'n3']),
+      },
+    )
     .step(900, 1_200, 'kill-1', { kind: 'kill', target: 'n2' }, { nodes: ['n2'] })
     .life(905, 'n2', 'down', 1)
     .life(1_205, 'n2', 'up', 2)
@@ -35,11 +41,33 @@ export function smallRun({ stale }: { readonly stale: boolean }): Facts {
     const turn = nodes[(ms / 20) % 3] ?? 'n1';
     const node = turn === away ? 'n3' : turn;
     run.write(`v${ms}`, { process: 0, key: 'x', node, from: ms, to: ms + 6 });
-    run.read(stale && ms === 800 ? 'v200' : `v${ms}`, { process: 1, key: 'x', node, from: ms + 7, to: ms + 12 });
+    run.read(stale && ms === 800 ? 'v200' : `v${ms}`, {
+      process: 1,
+      key: 'x',
+      node,
+      from: ms + 7,
+      to: ms + 12,
+    });
   }
   return run
-    .write('lost', { process: 2, key: 'y', node: 'n1', from: 320, to: 650, outcome: 'info', error: 'timeout' })
-    .write('refused', { process: 3, key: 'y', node: 'n1', from: 420, to: 430, outcome: 'fail', error: '503 no-leader' })
+    .write('lost', {
+      process: 2,
+      key: 'y',
+      node: 'n1',
+      from: 320,
+      to: 650,
+      outcome: 'info',
+      error: 'timeout',
+    })
+    .write('refused', {
+      process: 3,
+      key: 'y',
+      node: 'n1',
+      from: 420,
+      to: 430,
+      outcome: 'fail',
+      error: '503 no-leader',
+    })
     .read(null, { process: 3, key: 'y', node: 'n2', from: 500, to: 510 })
     .phase(1_900, 'stop')
     .build();

@@ -11,11 +11,18 @@ export async function storeRun(store: string, runId: string, { plan, history }: 
   const directory = join(store, runId);
   await mkdir(directory, { recursive: true });
   await writeFile(join(directory, 'plan.json'), JSON.stringify(plan));
-  await writeFile(join(directory, 'history.jsonl'), history.map((event) => `${JSON.stringify(event)}\n`).join(''));
+  await writeFile(
+    join(directory, 'history.jsonl'),
+    history.map((event) => `${JSON.stringify(event)}\n`).join(''),
+  );
   return directory;
 }
 
-export async function storeCheckedRun(store: string, runId: string, how: { readonly stale: boolean }): Promise<void> {
+export async function storeCheckedRun(
+  store: string,
+  runId: string,
+  how: { readonly stale: boolean },
+): Promise<void> {
   const run = smallRun(how);
   const directory = await storeRun(store, runId, run);
   await writeReports(judge(run), { ...smallRunInfo, runId, directory });

@@ -6,6 +6,7 @@ export async function addPrints(folder: string): Promise<void> {
   const print = 'addedLog.Printf("locked %v %.3f", map[string]int{"a": 1, "b": 2}, 1.5)';
   for (const { path, text } of await sourcesIn(folder)) {
     const printing = text.replaceAll(/^\s*[\w.]+\.Lock\(\)$/gm, (lock) => `${lock}\n${print}`);
-    if (printing !== text) await writeFile(path, printing.replace(/^package \w+/m, '$&; import addedLog "log"'));
+    if (printing !== text)
+      await writeFile(path, printing.replace(/^package \w+/m, '$&; import addedLog "log"'));
   }
 }

@@ -11,4 +11,13 @@ import { restarts } from './restarts.ts';
 import { state } from './state.ts';
 import { terms } from './terms.ts';
 
-export const bugReports = { ...state, ...interrupted, ...logs, ...terms, ...responses, ...transferBugs, ...restarts, ...laggingNodeBugs };
+export const bugReports = {
+  ...state,
+  ...interrupted,
+  ...logs,
+  ...terms,
+  ...responses,
+  ...transferBugs,
+  ...restarts,
+  ...laggingNodeBugs,
+};

@@ -9,7 +9,12 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftOptions } from '@raft-lab/node/core/state.ts';
 import type { Mutations } from '@raft-lab/node/mutants/mutant.ts';
 import { heldBy, inEachHalf, majorityOf } from '@raft-lab/node/mutants/quorums.ts';
-import { overrideRules, rewriteOutgoing, withCore, withMessages } from '@raft-lab/node/mutants/interceptors.ts';
+import {
+  overrideRules,
+  rewriteOutgoing,
+  withCore,
+  withMessages,
+} from '@raft-lab/node/mutants/interceptors.ts';
 import { keyOf } from './key-of.ts';
 
 /** Returns whether only a leader sends this kind of message. */

@@ -91,7 +91,9 @@ export const laggingNodeBugs: Mutations = {
    * term.
    */
   'learns-no-term-from-refused-pre-votes': {
-    parts: rewriteIncoming((message, { status }) => (message.kind === 'stale' && status.role !== 'leader' ? null : message)),
+    parts: rewriteIncoming((message, { status }) =>
+      message.kind === 'stale' && status.role !== 'leader' ? null : message,
+    ),
   },
   /**
    * A node crashes if the first snapshot chunk that it receives is from the middle of the snapshot

@@ -22,8 +22,7 @@ class CampaignsWithoutSaving extends ExtensibleRaft {
     const { votedFor, commit } = append.hardState;
     if (votedFor !== id) this.#saved = append.hardState;
     // Keep the term on disk at least as high as the term of the last entry.
-    else if (log.last.term > this.#saved.term)
-      this.#saved = { term: log.last.term, votedFor: null, commit };
+    else if (log.last.term > this.#saved.term) this.#saved = { term: log.last.term, votedFor: null, commit };
     return { ...effects, append: { ...append, hardState: { ...this.#saved, commit } } };
   }
 }

@@ -93,9 +93,13 @@ function configurationIn({ index, payload }: Entry): Configuration[] {
 class KeepsReplacedConfiguration extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { log, configuration: before } = this.state;
-    const latest = log.slice(log.base.index + 1, log.lastIndex, Infinity).flatMap(configurationIn).at(-1);
+    const latest = log
+      .slice(log.base.index + 1, log.lastIndex, Infinity)
+      .flatMap(configurationIn)
+      .at(-1);
     super.step(input, nowMs);
-    if (input.kind !== 'snapshot-stored' || this.state.configuration === before || latest === undefined) return;
+    if (input.kind !== 'snapshot-stored' || this.state.configuration === before || latest === undefined)
+      return;
     if (latest.index <= input.snapshot.base.index) this.state.configuration = latest;
   }
 }

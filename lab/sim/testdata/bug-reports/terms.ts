@@ -44,7 +44,8 @@ class LeadsUntilNextWrite extends ExtensibleRaft {
   override step(input: Input, nowMs?: number): void {
     const { state } = this;
     const message = input.kind === 'message' ? input.message : null;
-    const isBeat = message?.kind === 'heartbeat' || (message?.kind === 'append' && message.entries.length === 0);
+    const isBeat =
+      message?.kind === 'heartbeat' || (message?.kind === 'append' && message.entries.length === 0);
     if (isBeat && state.role.kind === 'leader' && message.term > state.term) state.term = message.term;
     else super.step(input, nowMs);
   }

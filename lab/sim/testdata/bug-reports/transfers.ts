@@ -22,7 +22,10 @@ class JoinsOpenRound extends ExtensibleRaft {
     if (input.kind === 'read' && role.kind === 'leader' && role.transfer !== null) {
       const open = role.rounds.pop();
       if (open !== undefined) {
-        role.rounds.push({ ...open, readers: [...open.readers, { kind: 'local', requests: [input.request] }] });
+        role.rounds.push({
+          ...open,
+          readers: [...open.readers, { kind: 'local', requests: [input.request] }],
+        });
         return;
       }
     }

@@ -12,7 +12,14 @@ export class DiskFixture {
   #processes = 0;
 
   constructor(seed: number) {
-    const disk = { keepsPower: 3 / 4, flushMs: [1, 1], slow: 0, slowMsMax: 0, snapshotMsMax: 0, logFileBytesMax: 2 ** 24 } as const;
+    const disk = {
+      keepsPower: 3 / 4,
+      flushMs: [1, 1],
+      slow: 0,
+      slowMsMax: 0,
+      snapshotMsMax: 0,
+      logFileBytesMax: 2 ** 24,
+    } as const;
     const { time, counts } = this;
     const conditions = { ...realConditions, disk };
     this.disk = new SimDisk({ time, seed, conditions, counts, emit: () => undefined }, 'n1');
