@@ -263,8 +263,8 @@ package-branch: pack ## create the branch package, which installs the lab withou
 	@tools/package-branch.sh raft-lab package
 
 .PHONY: offered
-offered: $(TOOLS) ## add new public names to docs/released/offered.txt; names are never removed from it
-	@node --conditions=raft-lab:source docs/released/extend.ts
+offered: $(TOOLS) ## add new public names to compat/offered.txt; names are never removed from it
+	@node --conditions=raft-lab:source compat/extend.ts
 
 MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard */package.json tools/*/package.json)
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and

@@ -80,7 +80,7 @@ export default tseslint.config(
   },
   {
     // These tests use deprecated names on purpose, as programs written for earlier releases do.
-    files: ['docs/released/programs.test.ts'],
+    files: ['compat/programs.test.ts'],
     rules: { '@typescript-eslint/no-deprecated': 'off' },
   },
   {

@@ -30,7 +30,7 @@ export default {
       },
     ],
   },
-  testMatch: ['<rootDir>/{checker,workloads,node,lab,docker,docs,examples,bench}/**/*.test.ts'],
+  testMatch: ['<rootDir>/{checker,workloads,node,lab,docker,docs,examples,bench,compat}/**/*.test.ts'],
   // These examples are separate projects. Other tests run them the way a user would.
   testPathIgnorePatterns: [
     '/node_modules/',

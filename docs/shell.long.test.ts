@@ -81,7 +81,7 @@ function isRunElsewhere(command: string): boolean {
 
 const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
 /** Input files that the docs assume: a stored run, and a reproducer. */
-const finishedRun = join(home, 'docs/released/testdata/6d462f2c/runs/reference-messages');
+const finishedRun = join(home, 'compat/testdata/6d462f2c/runs/reference-messages');
 const reproducer = {
   format: 'raft-lab small test',
   version: 1,

@@ -1,6 +1,6 @@
 /**
  * Rejects retired words in file names, identifiers, comments, messages and docs (`make check`). The glossary is in
- * CONTRIBUTING.md. Released names (`docs/released/*.txt`) keep their spelling and are accepted.
+ * CONTRIBUTING.md. Released names (`compat/*.txt`) keep their spelling and are accepted.
  *
  *     node tools/vocabulary.mjs [FILE or FOLDER ...]
  */
@@ -47,7 +47,7 @@ const retiredInNames = [
 
 /** The files that are not checked: captured output, files of released versions, and this file. */
 const exempt =
-  /^(docs\/released\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
+  /^(compat\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
 
 const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
 const everywhere = compile(retired);
@@ -56,7 +56,7 @@ const inNames = [...everywhere, ...compile(retiredInNames)];
 const token = /[A-Za-z][A-Za-z0-9]*(?:[-_][A-Za-z0-9]+)*/g;
 const released = new Set(
   ['offered.txt', 'other-names.txt'].flatMap((file) =>
-    readFileSync(new URL(`../docs/released/${file}`, import.meta.url), 'utf8')
+    readFileSync(new URL(`../compat/${file}`, import.meta.url), 'utf8')
       .replaceAll(/^#.*/gm, '')
       .match(token),
   ),

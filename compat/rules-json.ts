@@ -2,12 +2,12 @@
  * A sample `rules.json` (the results file of the conformance suite) that contains every field that the lab
  * can write.
  */
-import { withoutDiskFaults } from '../../lab/support/check-outcome.ts';
-import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
-import type { TranscriptEntry } from '../../lab/conformance/harness/transcript.ts';
-import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
-import { suiteToJson } from '../../lab/conformance/report/render-results.ts';
-import { examinedOf } from '../../lab/conformance/testdata/examined.ts';
+import { withoutDiskFaults } from '../lab/support/check-outcome.ts';
+import type { TestResult } from '../lab/conformance/runner/test-result.ts';
+import type { TranscriptEntry } from '../lab/conformance/harness/transcript.ts';
+import { selectCases } from '../lab/conformance/cases/all-cases.ts';
+import { suiteToJson } from '../lab/conformance/report/render-results.ts';
+import { examinedOf } from '../lab/conformance/testdata/examined.ts';
 
 const line: Required<TranscriptEntry> = {
   atMs: 0,

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
+import { selectCases } from '../lab/conformance/cases/all-cases.ts';
 
 // Commit 6d462f2c is the first release that had conformance test cases. For later releases, offered.txt
 // records which test cases each rule selects.

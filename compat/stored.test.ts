@@ -5,16 +5,16 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { run as checkHistory } from '../../checker/cli/run.ts';
-import { grade } from '../../lab/grade/grade.ts';
-import { formerDigest } from '../../lab/grade/rubric/former-digest.ts';
-import { readRubric } from '../../lab/grade/rubric/read-rubric.ts';
-import { findSubmissions } from '../../lab/grade/submission/find-submissions.ts';
-import { jobContents } from '../../lab/grade/work/journal.ts';
-import { keyVariable } from '../../lab/grade/work/journal-key.ts';
-import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
-import { readPlan } from '../../lab/formats/plan/read-plan.ts';
-import type { Results } from '../../lab/results/report/results.ts';
+import { run as checkHistory } from '../checker/cli/run.ts';
+import { grade } from '../lab/grade/grade.ts';
+import { formerDigest } from '../lab/grade/rubric/former-digest.ts';
+import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
+import { findSubmissions } from '../lab/grade/submission/find-submissions.ts';
+import { jobContents } from '../lab/grade/work/journal.ts';
+import { keyVariable } from '../lab/grade/work/journal-key.ts';
+import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
+import { readPlan } from '../lab/formats/plan/read-plan.ts';
+import type { Results } from '../lab/results/report/results.ts';
 import { recheckRun } from './recheck-run.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
@@ -79,7 +79,7 @@ describe('rubrics', () => {
   test.each([
     ['testdata/class-rubric.yaml', 'e6246552e71b1c33'],
     ['testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
-    ['../../lab/grade/rubrics/default.yaml', '1b1d7e7496689998'],
+    ['../lab/grade/rubrics/default.yaml', '1b1d7e7496689998'],
   ])('%s keeps the digest by which unsigned journals identify it', async (file, digest) => {
     expect(formerDigest(await readRubric(join(import.meta.dirname, file)))).toBe(digest);
   });

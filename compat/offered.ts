@@ -6,29 +6,29 @@ import { dirname, join, resolve } from 'node:path';
 import ts from 'typescript';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { usage as checkerUsage } from '../../checker/cli/arguments.ts';
-import { catalogue } from '../../checker/formats/catalogue.ts';
-import { everyCommand } from '../../lab/cli/commands.ts';
-import { contractSections, features } from '../../lab/conformance/api/doctor.ts';
-import { formerMutants, formerSections, removedMutants } from '../../lab/support/former-names.ts';
-import { rubricFileSchema } from '../../lab/grade/rubric/rubric.ts';
-import { manifestSchema } from '../../lab/grade/submission/submission.ts';
-import { classLineSchema, jobLineSchema } from '../../lab/grade/work/journal-lines.ts';
-import { historyEventSchema } from '../../lab/formats/history/history.ts';
-import { mutants } from '../../lab/support/mutants.ts';
-import { faultSchema, planSchema } from '../../lab/formats/plan/plan.ts';
-import type { Results } from '../../lab/results/report/results.ts';
-import { selectCases, allCases } from '../../lab/conformance/cases/all-cases.ts';
-import { pagesOf } from '../../lab/results/serve/pages.ts';
-import { reproducerSchema } from '../../lab/conformance/reproducer/reproducer.ts';
-import { stepSchema } from '../../lab/conformance/steps/steps.ts';
-import { nodeRecordSchema } from '../../lab/results/run-store/node-record.ts';
-import { raftRuleNames } from '../../lab/check/invariants/catalogue.ts';
-import { propertyNames } from '../../lab/check/verdict.ts';
+import { usage as checkerUsage } from '../checker/cli/arguments.ts';
+import { catalogue } from '../checker/formats/catalogue.ts';
+import { everyCommand } from '../lab/cli/commands.ts';
+import { contractSections, features } from '../lab/conformance/api/doctor.ts';
+import { formerMutants, formerSections, removedMutants } from '../lab/support/former-names.ts';
+import { rubricFileSchema } from '../lab/grade/rubric/rubric.ts';
+import { manifestSchema } from '../lab/grade/submission/submission.ts';
+import { classLineSchema, jobLineSchema } from '../lab/grade/work/journal-lines.ts';
+import { historyEventSchema } from '../lab/formats/history/history.ts';
+import { mutants } from '../lab/support/mutants.ts';
+import { faultSchema, planSchema } from '../lab/formats/plan/plan.ts';
+import type { Results } from '../lab/results/report/results.ts';
+import { selectCases, allCases } from '../lab/conformance/cases/all-cases.ts';
+import { pagesOf } from '../lab/results/serve/pages.ts';
+import { reproducerSchema } from '../lab/conformance/reproducer/reproducer.ts';
+import { stepSchema } from '../lab/conformance/steps/steps.ts';
+import { nodeRecordSchema } from '../lab/results/run-store/node-record.ts';
+import { raftRuleNames } from '../lab/check/invariants/catalogue.ts';
+import { propertyNames } from '../lab/check/verdict.ts';
 import { recheckRun } from './recheck-run.ts';
 import { rulesJson } from './rules-json.ts';
 
-const root = resolve(import.meta.dirname, '../..');
+const root = resolve(import.meta.dirname, '..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 const packages = {
@@ -41,7 +41,7 @@ const packages = {
   '@raft-lab/node': 'node/index.ts',
 };
 
-const listFile = 'docs/released/offered.txt';
+const listFile = 'compat/offered.txt';
 
 /** Returns the lines of `offered.txt`. Lines are added to that file, but never removed. */
 export function releasedNames(): readonly string[] {

@@ -4,11 +4,11 @@
  * tested in `lab/cli/aliases.test.ts`.
  */
 import { expect, jest, test } from '@jest/globals';
-import * as lab from '../../lab/index.ts';
-import * as labJest from '../../lab/jest/index.ts';
-import { ConformanceResults } from '../../lab/testkit/run-conformance-tests.ts';
-import { choiceFrom } from '../../lab/testkit/settings.ts';
-import { TestCluster } from '../../lab/testkit/test-cluster.ts';
+import * as lab from '../lab/index.ts';
+import * as labJest from '../lab/jest/index.ts';
+import { ConformanceResults } from '../lab/testkit/run-conformance-tests.ts';
+import { choiceFrom } from '../lab/testkit/settings.ts';
+import { TestCluster } from '../lab/testkit/test-cluster.ts';
 
 const member = (object: object, name: string): unknown => Reflect.get(object, name);
 
