@@ -13,7 +13,7 @@ import { exceededLimit } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { RaftRuleName } from './invariants/catalogue.ts';
-import type { formatDetails } from './violation-formats.ts';
+import type { HasDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
 
 /**
@@ -22,7 +22,7 @@ import { nsPerMs, seconds } from './format.ts';
  */
 export type Verdict = 'pass' | 'fail' | 'undecided';
 
-export interface Evidence {
+export interface Evidence extends HasDetails {
   /** The expected and the actual behaviour, in one or two sentences that a student can act on. */
   readonly summary: string;
   /** The indexes of the relevant history events, in order. */
@@ -31,8 +31,6 @@ export interface Evidence {
   readonly details?: readonly string[];
   /** The violated Raft rule, if no other cause could explain the evidence. */
   readonly rule?: RaftRuleName;
-  /** The node that violated `rule`, and what it did. */
-  readonly deed?: ReturnType<typeof formatDetails>;
   /** The result is inconclusive because the machine was overloaded. */
   readonly overloaded?: true;
 }

@@ -1,8 +1,8 @@
 /** The simulator stops a node that violates an invariant. That violation decides the verdict of the run. */
 import type { HistoryEvent } from '../formats/history/history.ts';
-import type { Run } from './facts/facts.ts';
+import type { SimViolation } from './invariants/violation.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
-import { formatCause } from './violation-formats.ts';
+import { formatCause, type Cause } from './violation-formats.ts';
 import { seconds } from './format.ts';
 
 /**
@@ -10,7 +10,7 @@ import { seconds } from './format.ts';
  * which can also fail `alive` and the liveness properties. Those results are therefore changed to skipped.
  */
 export function withSimViolation(
-  { law: name, node, message, atNs }: NonNullable<Run['brokenLaw']>,
+  { invariant: name, node, message, atNs }: SimViolation,
   results: readonly (PropertyResult | UnjudgedProperty)[],
   history: readonly HistoryEvent[],
 ): readonly (PropertyResult | UnjudgedProperty)[] {
@@ -37,10 +37,10 @@ export function withSimViolation(
  * failed, because no rule corresponds to that.
  */
 export function causeOfSimViolation({
-  law: name,
+  invariant: name,
   node,
   message,
   atNs,
-}: NonNullable<Run['brokenLaw']>): ReturnType<typeof formatCause> | undefined {
+}: SimViolation): Cause | undefined {
   return name === 'core' ? undefined : formatCause(name, { node, atNs, says: message });
 }

@@ -5,7 +5,7 @@ import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
 import { bypassed, findBypass, withBypass } from './bypass.ts';
 import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
-import type { formatCause } from './violation-formats.ts';
+import { simViolationOf, type Cause } from './violation-formats.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { compaction } from './properties/compaction.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
@@ -48,7 +48,7 @@ export interface Judgement {
    * The likely root cause of a failure, if known. A run that passed can have a cause too, if its traces show
    * that a rule was violated without a visible effect.
    */
-  readonly cause: ReturnType<typeof formatCause> | undefined;
+  readonly cause: Cause | undefined;
   /** Set if the user gave a file of expected failures. The other fields still include those failures. */
   readonly comparison?: Comparison;
   /** Set together with `comparison`: the judgement of the same run without the expected failures. */
@@ -100,14 +100,14 @@ export function describeProperty(name: string): string {
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
 export function judge(run: Run): Judgement {
   const facts = factsOf(run);
-  const { brokenLaw, history } = run;
+  const simViolation = simViolationOf(run);
   const checked = withoutUnfairTiming(
     facts,
     Object.values(properties).map(([property]) => property(facts)),
   );
   const bypass = findBypass(facts);
   const linked = bypass === undefined ? checked : withBypass(bypass, checked);
-  const results = brokenLaw === undefined ? linked : withSimViolation(brokenLaw, linked, history);
+  const results = simViolation === undefined ? linked : withSimViolation(simViolation, linked, run.history);
   const counts = coverageCounts(facts);
   const judged = results.filter((result) => 'verdict' in result);
   const notJudged = results.filter((result) => 'notJudged' in result);
@@ -126,7 +126,7 @@ export function judge(run: Run): Judgement {
         ? counts
         : counts.map((count) => ({ ...count, notJudged: bypassed.reason, remedy: bypassed.remedy })),
     ...(bypass && { bypass }),
-    cause: (brokenLaw && causeOfSimViolation(brokenLaw)) ?? causeOf(facts, judged),
+    cause: (simViolation && causeOfSimViolation(simViolation)) ?? causeOf(facts, judged),
   };
 }
 

@@ -1,18 +1,18 @@
-/** Converts a `Violation` into the released formats of `Judgement` and `results.json`, whose field names must not change. */
+/**
+ * Converts violations to and from the released formats of `judge`, `Judgement` and `results.json`, whose field
+ * names must not change. Only this file uses those names.
+ */
 import type { NodeId } from '../formats/history/history.ts';
 import type { Operation } from '../formats/history/operations.ts';
 import type { TraceLine } from '../formats/history/trace.ts';
 import { describeRule, type RaftRuleName } from './invariants/catalogue.ts';
-import type { Violation } from './invariants/violation.ts';
+import type { SimViolation, Violation } from './invariants/violation.ts';
 
 /** Limits the trace lines that a report quotes as proof. */
 const proofLinesMax = 4;
 
-/**
- * Converts a violation to the format of `Evidence.deed`. If the proof consists of trace lines, `atNs` and
- * `line` come from the violating node's last line in the proof.
- */
-export function formatDetails({ node, message, atNs, operation, proof }: Violation): {
+/** The node that violated a rule, and what it did. */
+export interface ViolationDetails {
   readonly node: NodeId;
   readonly atNs?: number;
   /** What the node did, as a sentence. */
@@ -23,7 +23,52 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
   readonly line?: TraceLine;
   /** If `line` is a vote, the other vote that it conflicts with. */
   readonly vote?: { readonly node: NodeId; readonly atNs: number; readonly line: TraceLine };
-} {
+}
+
+/** The part of a piece of evidence, or of a cause, that `withDetails` writes and `detailsOf` reads. */
+export interface HasDetails {
+  /** The node that violated the rule, and what it did. */
+  readonly deed?: ViolationDetails;
+}
+
+export function withDetails(details: ViolationDetails | undefined): HasDetails {
+  return details === undefined ? {} : { deed: details };
+}
+
+export function detailsOf(source: HasDetails | undefined): ViolationDetails | undefined {
+  return source?.deed;
+}
+
+/** The value of `Judgement.cause`. */
+export interface Cause extends HasDetails {
+  readonly rule: RaftRuleName;
+  /**
+   * A description of the rule, with its citation. If traces show the violation, the text starts with what the
+   * node did.
+   */
+  readonly says: string;
+  /** The trace lines that show the violation. */
+  readonly proof: readonly string[];
+}
+
+/** The part of a run that `simViolationOf` reads. */
+export interface HasSimViolation {
+  /** The first violation that the simulator observed. */
+  readonly simViolation?: SimViolation | undefined;
+  /** The former name and format of `simViolation`. */
+  readonly brokenLaw?:
+    (Omit<SimViolation, 'invariant'> & { readonly law: SimViolation['invariant'] }) | undefined;
+}
+
+export function simViolationOf({
+  simViolation,
+  brokenLaw: former,
+}: HasSimViolation): SimViolation | undefined {
+  return simViolation ?? (former && { ...former, invariant: former.law });
+}
+
+/** If the proof consists of trace lines, `atNs` and `line` come from the violating node's last line in it. */
+export function formatDetails({ node, message, atNs, operation, proof }: Violation): ViolationDetails {
   const details = {
     node,
     ...(atNs !== undefined && { atNs }),
@@ -43,25 +88,12 @@ export function formatDetails({ node, message, atNs, operation, proof }: Violati
 }
 
 /** Returns the value of `Judgement.cause` for a violation whose evidence does not come from the traces. */
-export function formatCause(
-  rule: RaftRuleName,
-  details?: ReturnType<typeof formatDetails>,
-): {
-  readonly rule: RaftRuleName;
-  /**
-   * A description of the rule, with its citation. If traces show the violation, the text starts with what the
-   * node did.
-   */
-  readonly says: string;
-  /** The trace lines that show the violation. */
-  readonly proof: readonly string[];
-  readonly deed?: ReturnType<typeof formatDetails>;
-} {
-  return { rule, says: describeRule(rule), proof: [], ...(details && { deed: details }) };
+export function formatCause(rule: RaftRuleName, details?: ViolationDetails): Cause {
+  return { rule, says: describeRule(rule), proof: [], ...withDetails(details) };
 }
 
 /** Returns the value of `Judgement.cause` for a violation found in the traces. */
-export function formatTracedCause(violation: Violation): ReturnType<typeof formatCause> {
+export function formatTracedCause(violation: Violation): Cause {
   const { rule, message, proof = [] } = violation;
   return {
     rule,
@@ -69,6 +101,6 @@ export function formatTracedCause(violation: Violation): ReturnType<typeof forma
     proof: proof
       .slice(0, proofLinesMax)
       .map(({ node, event: { at, line } }) => `${node}, line ${at}: ${JSON.stringify(line)}`),
-    deed: formatDetails(violation),
+    ...withDetails(formatDetails(violation)),
   };
 }

@@ -113,7 +113,7 @@ export async function recordVerdict(
   const reproducer =
     judgement.verdict === 'fail' ? await shrink?.(judgement, (error) => errors.push(error)) : undefined;
   if (reproducer !== undefined || errors.length > 0) {
-    fullInfo = { ...fullInfo, notes: [...notes, ...errors], ...(reproducer && { smallTest: reproducer }) };
+    fullInfo = { ...fullInfo, notes: [...notes, ...errors], ...(reproducer && { reproducer }) };
     results = await tryWriteReports(whole, fullInfo);
   }
   return { whole, judgement, info: fullInfo, results };
@@ -140,7 +140,17 @@ async function tryWriteReports(judgement: Judgement, info: RunInfo): Promise<Res
 export async function storedInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
   const stored = await readStoredResults(directory);
   if (stored === undefined) return killedRunInfo(directory, history);
-  const { run: runId, cluster, node, durationsMs, replay, notes, smallTest, source, search } = stored;
+  const {
+    run: runId,
+    cluster,
+    node,
+    durationsMs,
+    replay,
+    notes,
+    smallTest: reproducer,
+    source,
+    search,
+  } = stored;
   return {
     runId,
     cluster,
@@ -152,7 +162,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     search,
     notes: notes.filter((note) => !isPowerEstimate(note)),
     ...(replay !== null && { replay }),
-    ...(smallTest !== null && { smallTest }),
+    ...(reproducer !== null && { reproducer }),
   };
 }
 

@@ -102,7 +102,7 @@ export async function simulate(
   // Report an invariant violation in preference to an error of the test runner. The runner may have failed
   // only because the violation crashed a node.
   if (failure !== undefined && violation === undefined) throw failure;
-  const judgement = judge({ plan, history, traces, messages: capture.passed, brokenLaw: violation });
+  const judgement = judge({ plan, history, traces, messages: capture.passed, simViolation: violation });
   const { verdict, exitCode } = judgement;
   const virtualSeconds = cluster.clock.nowNs() / nsPerSecond;
   return {
@@ -114,7 +114,7 @@ export async function simulate(
       violation === undefined
         ? findingOf(judgement.properties, verdict, virtualSeconds)
         : {
-            property: violation.law,
+            property: violation.invariant,
             message: violation.message,
             atSeconds: violation.atNs / nsPerSecond,
           },

@@ -2,7 +2,7 @@
 import type { Facts } from '../facts/facts.ts';
 import { raftRuleNames } from '../invariants/catalogue.ts';
 import type { PropertyResult } from '../property.ts';
-import { formatCause, formatTracedCause } from '../violation-formats.ts';
+import { detailsOf, formatCause, formatTracedCause, type Cause } from '../violation-formats.ts';
 import { findRelatedViolation } from './related-violation.ts';
 import { violationsInTraces } from './trace-violations.ts';
 
@@ -10,10 +10,7 @@ import { violationsInTraces } from './trace-violations.ts';
  * Returns the cause of a run's failure. Returns undefined if the cause is uncertain, because a wrong hint is
  * worse than none.
  */
-export function causeOf(
-  facts: Facts,
-  properties: readonly PropertyResult[],
-): ReturnType<typeof formatCause> | undefined {
+export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Cause | undefined {
   const violations = violationsInTraces(facts);
   const [first] = violations ?? [];
   if (violations !== undefined && first !== undefined) {
@@ -30,7 +27,7 @@ export function causeOf(
 }
 
 /** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */
-export function hintFrom(properties: readonly PropertyResult[]): ReturnType<typeof formatCause> | undefined {
+export function hintFrom(properties: readonly PropertyResult[]): Cause | undefined {
   const all = properties
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(({ evidence }) => evidence)
@@ -38,11 +35,11 @@ export function hintFrom(properties: readonly PropertyResult[]): ReturnType<type
   // A node that lowers its term while it runs also persists the lower term, which looks like a loss in a restart.
   const lowersTerm = all.some(({ rule }) => rule === 'terms-grow');
   const hints = all.filter(({ rule }) => !lowersTerm || rule !== 'term-remembered');
-  // A hint with a `deed` is a violation found in captured messages. These hints are sorted by time. Keep only
+  // A hint with details is a violation found in captured messages. These hints are sorted by time. Keep only
   // the earliest, because the later ones may be its consequences.
-  const firstCaptured = hints.find((hint) => hint.deed !== undefined);
-  const candidates = hints.filter((hint) => hint === firstCaptured || hint.deed === undefined);
+  const firstCaptured = hints.find((hint) => detailsOf(hint) !== undefined);
+  const candidates = hints.filter((hint) => hint === firstCaptured || detailsOf(hint) === undefined);
   // The catalogue of rules lists causes before their consequences, so the first matching rule is chosen.
   const first = raftRuleNames.find((name) => candidates.some(({ rule }) => rule === name));
-  return first && formatCause(first, candidates.find(({ rule }) => rule === first)?.deed);
+  return first && formatCause(first, detailsOf(candidates.find(({ rule }) => rule === first)));
 }

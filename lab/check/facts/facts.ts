@@ -13,7 +13,6 @@ import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RaftRuleName } from '../invariants/catalogue.ts';
-import type { InvariantName } from '../invariants/violation.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
   committedChanges,
@@ -25,8 +24,9 @@ import {
 import { uptimesOf, pollsOf, type Uptime, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
+import type { HasSimViolation } from '../violation-formats.ts';
 
-export interface Run {
+export interface Run extends HasSimViolation {
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
   /**
@@ -48,10 +48,6 @@ export interface Run {
     property: string,
     evidence: { readonly summary: string; readonly rule?: RaftRuleName },
   ) => boolean;
-  /** The first violation that the simulator observed. `message` is a complete sentence. */
-  readonly brokenLaw?:
-    | { readonly law: InvariantName; readonly node: NodeId; readonly message: string; readonly atNs: number }
-    | undefined;
 }
 
 export interface Facts extends Run, Delays, RunSetup {

@@ -59,3 +59,12 @@ export class ViolationError extends Error {
     this.violation = violation;
   }
 }
+
+/** A violation at which the simulator stopped a node. */
+export interface SimViolation {
+  readonly invariant: InvariantName;
+  readonly node: NodeId;
+  /** A complete sentence. */
+  readonly message: string;
+  readonly atNs: number;
+}

@@ -20,7 +20,7 @@ import { allOf, notApplicable, property, violation, type Finding } from '../prop
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
 import { withoutFeature } from './skips.ts';
-import { formatDetails } from '../violation-formats.ts';
+import { formatDetails, withDetails } from '../violation-formats.ts';
 import { seconds } from '../format.ts';
 
 export const messages = property('messages', 'safety', (facts) => {
@@ -80,7 +80,7 @@ function findingOf(found: Violation): Finding {
     summary: `At ${seconds(atNs)}, ${message}.`,
     events: [],
     rule,
-    deed: formatDetails(found),
+    ...withDetails(formatDetails(found)),
   });
 }
 

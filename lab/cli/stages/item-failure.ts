@@ -63,7 +63,7 @@ function evidenceOf(result: ItemResult, command: string, file: string): FailureS
 function plainScreen(result: ItemResult): FailureScreen {
   const { status, exitCode, run } = result;
   const [first, ...others] = lastEvidence(result)?.findings ?? [];
-  const { directory, smallTest, replay } = run?.info ?? {};
+  const { directory, reproducer, replay } = run?.info ?? {};
   return {
     verdict: exitCode === 1 || exitCode === 2 ? 'fail' : 'undecided',
     headline: first?.summary ?? ('why' in status ? status.why : ''),
@@ -71,7 +71,7 @@ function plainScreen(result: ItemResult): FailureScreen {
     facts: [['cause', first?.why ?? '']],
     others: others.map(({ summary }) => summary),
     links: [
-      ['replay', smallTest?.again ?? replay ?? ''],
+      ['replay', reproducer?.again ?? replay ?? ''],
       ['report', directory === undefined ? '' : join(directory, 'report.html')],
     ],
   };

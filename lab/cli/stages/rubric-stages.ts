@@ -114,11 +114,13 @@ async function withReproducer(
     if (results.length > 0) await saveFailedCase(file, status, record);
     return result;
   }
-  const smallTest = await reproducerOfRun(run.judgement, await context.node(), {
+  const reproducer = await reproducerOfRun(run.judgement, await context.node(), {
     file,
     record,
     signal,
     logLine,
   });
-  return smallTest === undefined ? result : { ...result, run: { ...run, info: { ...run.info, smallTest } } };
+  return reproducer === undefined
+    ? result
+    : { ...result, run: { ...run, info: { ...run.info, reproducer } } };
 }

@@ -7,6 +7,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { CapturedExchange } from './steps-of-messages.ts';
 import { observedViolations, sameViolations } from './same-violation.ts';
+import { detailsOf } from '../../check/violation-formats.ts';
 
 export interface FailedRun {
   readonly facts: Facts;
@@ -39,14 +40,14 @@ export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
   const allFailed = properties.filter(({ verdict, concern }) => verdict === 'fail' && concern !== 'lab');
   // Prefer a failed property whose evidence names the faulty node. Such evidence is closer to the bug,
   // whereas other properties may show only its consequences.
-  const failed = allFailed.find(({ evidence }) => evidence[0]?.deed !== undefined) ?? allFailed[0];
+  const failed = allFailed.find(({ evidence }) => detailsOf(evidence[0]) !== undefined) ?? allFailed[0];
   if (failed === undefined) return 'not-failed';
   if (facts.messages === undefined || facts.messages.length === 0) return 'no-messages';
   const violations = sameViolations(judgement);
   if (violations.length === 0) return 'needs-cluster';
   const [evidence] = failed.evidence;
   const events = (evidence?.events ?? []).flatMap((index) => facts.history[index] ?? []);
-  const culprit = evidence?.deed;
+  const culprit = detailsOf(evidence);
   const lastNs = Math.max(...events.map(({ time }) => time));
   return {
     facts,

@@ -5,6 +5,7 @@ import type { ItemEvidence } from '../score/item-status.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import { describeClock } from './describe-clock.ts';
 import { isSkipped, ungradedPoints, type Grade, type ItemGrade, type GradedStatus } from '../score/grade.ts';
+import type { ReproducerInfo } from '../../results/report/run-info.ts';
 
 /** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
 export const states = {
@@ -81,14 +82,14 @@ const detailsMax = 40;
 /** Formats a rubric item's description, result and evidence as plain text. */
 export function formatItem({ says, status }: ItemGrade): string {
   const lines = [says, reasonOf(status) || describeChecked(status)];
-  for (const { findings, seed, run, replay, smallTest, reproducerError, remarks } of evidenceOf(status)) {
+  for (const { findings, seed, run, replay, reproducer, reproducerError, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap(findingLines));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
       if (run !== undefined) lines.push(`  report: ${run}/report.html`);
       if (replay !== undefined) lines.push(`  replay: ${replay}`);
     }
-    if (smallTest !== undefined) lines.push(...reproducerLines(smallTest));
+    if (reproducer !== undefined) lines.push(...reproducerLines(reproducer));
     if (reproducerError !== undefined) lines.push('', reproducerError);
     for (const { property, summary } of remarks)
       lines.push('', `Also found, but not graded in this part: ${property}. ${summary}`);
@@ -96,7 +97,7 @@ export function formatItem({ says, status }: ItemGrade): string {
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
 }
 
-function reproducerLines({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string[] {
+function reproducerLines({ steps, seen, again }: ReproducerInfo): string[] {
   const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
   return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
 }

@@ -18,6 +18,7 @@ import {
   states,
   reasonOf,
 } from './describe-grade.ts';
+import type { ReproducerInfo } from '../../results/report/run-info.ts';
 
 const css = readFileSync(new URL('./page.css', import.meta.url), 'utf8');
 
@@ -126,7 +127,7 @@ function itemBlock(item: ItemGrade, { blocker }: Grade): string {
 function evidenceBlock(evidence: ItemEvidence, lost: boolean): string[] {
   const blocks = [
     ...(lost ? evidence.findings.map(findingBlock) : []),
-    ...(evidence.smallTest === undefined ? [] : [reproducerBlock(evidence.smallTest)]),
+    ...(evidence.reproducer === undefined ? [] : [reproducerBlock(evidence.reproducer)]),
     ...(evidence.reproducerError === undefined
       ? []
       : [`<p class="remark">${lines(evidence.reproducerError)}</p>`]),
@@ -143,7 +144,7 @@ function findingBlock({ property, summary, why, details }: JobFinding): string {
   return `<div class="finding"><p><b>${escaped(property)}</b>${description === '' ? '' : ` <span class="soft">${escaped(description)}</span>`}</p><p>${lines(summary)}</p>${cause}${detailsBlock(details)}</div>`;
 }
 
-function reproducerBlock({ steps, seen, again }: NonNullable<ItemEvidence['smallTest']>): string {
+function reproducerBlock({ steps, seen, again }: ReproducerInfo): string {
   return `<div class="finding"><p><b>Minimal reproducer with a single node</b></p><ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol><p>${escaped(seen)}</p><p>To replay these steps: <code>${escaped(again)}</code></p></div>`;
 }
 

@@ -13,9 +13,11 @@ import {
 } from '../work/job.ts';
 import type { Item, PlanItem, RulesItem } from '../rubric/rubric.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
+import type { ReproducerInfo } from '../../results/report/run-info.ts';
 
 /** The evidence for a rubric item's result, from one run or one set of checks. */
-export interface ItemEvidence extends JobEvidence {
+export interface ItemEvidence extends Omit<JobEvidence, 'smallTest'> {
+  readonly reproducer?: ReproducerInfo;
   readonly seed?: number;
   /** What the node did wrong in the first test case that it failed. */
   readonly seen?: string | undefined;
@@ -168,8 +170,8 @@ function planStatus(part: string, item: PlanItem, progress: SubmissionProgress):
     const { outcome, attempts } = jobProgress;
     if (outcome.verdict === 'examined')
       throw new TypeError(`${jobKey(job)} is a plan, but its outcome is a list of checks`);
-    const { verdict: _, ...evidence } = outcome;
-    const shown = { ...evidence, seed: job.plan.seed };
+    const { verdict: _, smallTest: reproducer, ...evidence } = outcome;
+    const shown = { ...evidence, ...(reproducer && { reproducer }), seed: job.plan.seed };
     if (outcome.verdict === 'pass') passed.push(shown);
     else if (outcome.verdict === 'skipped') skipped ??= outcome.skipped;
     else if (outcome.verdict === 'fail')

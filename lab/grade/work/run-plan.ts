@@ -42,11 +42,11 @@ export async function runPlan(
     logLine: () => undefined,
     onError: (why: string) => void errors.push(why),
   };
-  const smallTest = await reproducerOfRun(judgement, node, options);
-  if (smallTest === undefined)
+  const reproducer = await reproducerOfRun(judgement, node, options);
+  if (reproducer === undefined)
     return errors.length === 0 ? outcome : { ...outcome, reproducerError: errors.join('\n') };
-  await writeReports(judgement, { ...info, smallTest });
-  return { ...outcome, smallTest };
+  await writeReports(judgement, { ...info, reproducer });
+  return { ...outcome, smallTest: reproducer };
 }
 
 interface ItemRun {

@@ -5,6 +5,7 @@
 import { describeViolationOf } from '../story/rule-texts/describe-rule.ts';
 import type { Text } from '../story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { detailsOf } from '../../check/violation-formats.ts';
 
 export function headline({
   verdict,
@@ -44,6 +45,6 @@ export function ruleViolationNote({
   if (verdict === 'fail' || cause === undefined) return undefined;
   return {
     en: `A Raft rule was violated, but no check failed as a result: ${cause.says}`,
-    zh: `违反了一条 Raft 规则，但没有导致检查失败：${describeViolationOf(cause.rule, cause.deed?.node).zh}`,
+    zh: `违反了一条 Raft 规则，但没有导致检查失败：${describeViolationOf(cause.rule, detailsOf(cause)?.node).zh}`,
   };
 }

@@ -15,7 +15,7 @@ export function renderMarkdown(whole: Judgement, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
   const { verdict, properties, skipped, comparison, facts } = judgement;
   const story = buildStory(judgement);
-  const { smallTest: reproducer, notes = [] } = info;
+  const { reproducer, notes = [] } = info;
   const remarks = [
     ...properties
       .filter((property) => property.verdict === (verdict === 'undecided' ? 'undecided' : 'fail'))

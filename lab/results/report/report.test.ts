@@ -27,7 +27,7 @@ const judgement = judge(bad);
 const results = renderResults(judgement, info);
 const reproduced = {
   ...info,
-  smallTest: {
+  reproducer: {
     steps: ['n2 is elected.', 'n1 is killed and restarted.'],
     seen: 'n1 has lost entry 1',
     again: 'raft-lab replay x.json',
@@ -166,7 +166,7 @@ describe('the terminal summary', () => {
   });
 
   test('offers the reproducer as the replay, and leaves its steps to the report', () => {
-    const { steps, again } = reproduced.smallTest;
+    const { steps, again } = reproduced.reproducer;
     expect(runFailure(judgement, reproduced)?.links.slice(0, 2)).toEqual([
       ['replay', again],
       ['rerun', info.replay],

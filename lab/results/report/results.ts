@@ -66,7 +66,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** The command that replays the plan, or null if there is none. */
     replay: info.replay ?? null,
     /** The minimal steps that reproduce the failure on a single node, or null if none were found. */
-    smallTest: info.smallTest ?? null,
+    smallTest: info.reproducer ?? null,
     /** How the failures compare with the user's file of expected failures, or null without such a file. */
     expectedFailures: judgement.comparison ?? null,
     ...(info.source && { source: info.source }),

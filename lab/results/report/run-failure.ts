@@ -31,7 +31,7 @@ export function runFailure(
   const story = buildStory(judgement);
   const explained = failureToExplain(properties);
   if (story === undefined || explained === undefined) return undefined;
-  const { source, smallTest: reproducer, notes = [] } = info;
+  const { source, reproducer, notes = [] } = info;
   const [evidence] = explained.evidence;
   const cause = story.faultyBehaviour?.[language] ?? '';
   const observed = (language === 'en' ? evidence?.summary : undefined) ?? story.symptom[language];
@@ -117,7 +117,7 @@ function countRows({ properties, skipped }: Judgement): Row[] {
 
 /** `replay` is the quickest way to see the failure again. If that is a reproducer, `rerun` repeats the whole run. */
 function links(info: RunInfo): Row[] {
-  const { smallTest: reproducer, replay, playground, directory } = info;
+  const { reproducer, replay, playground, directory } = info;
   const rows: Row[] = [
     ['replay', reproducer?.again ?? replay ?? ''],
     ['rerun', reproducer === undefined ? '' : (replay ?? '')],

@@ -24,7 +24,7 @@ export interface RunInfo {
   /** For a simulated run, the link that opens the run in the playground, the simulator's web page. */
   readonly playground?: string;
   /** The minimal steps that reproduce the failure on a single node. */
-  readonly smallTest?: ReproducerInfo;
+  readonly reproducer?: ReproducerInfo;
   /** Public reports of the same bug in other projects. */
   readonly known?: string;
   /** For a student's code that failed in the simulator, the source lines that led to the failure. */

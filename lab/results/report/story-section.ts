@@ -93,7 +93,7 @@ function messages({ steps }: Story, facts: Facts): string[] {
 }
 
 /** Renders the reproducer's steps and its replay command. */
-function reproducerSection({ smallTest: test }: RunInfo): string[] {
+function reproducerSection({ reproducer: test }: RunInfo): string[] {
   if (test === undefined) return [];
   return [
     '<div class="reproducer">',

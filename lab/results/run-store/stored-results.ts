@@ -9,7 +9,7 @@ import { parseJson } from '../../support/parse-json.ts';
 import { reproducerInfo } from '../report/run-info.ts';
 import { searchInfo } from '../report/search-info.ts';
 import { sourceStory } from '../story/source-story.ts';
-import type { Facts } from '../../check/facts/facts.ts';
+import type { SimViolation } from '../../check/invariants/violation.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 
 const storedResults = z.looseObject({
@@ -57,7 +57,7 @@ const invariants = [...raftRuleNames, 'core'] as const;
 export function simulatorViolationIn(
   results: StoredResults | undefined,
   history: readonly HistoryEvent[],
-): Facts['brokenLaw'] {
+): SimViolation | undefined {
   if (results?.cluster !== 'sim') return undefined;
   for (const { name, evidence } of results.properties) {
     const violated = invariants.find((invariant) => invariant === name);
@@ -65,7 +65,7 @@ export function simulatorViolationIn(
     const end = history[shown?.events[0] ?? -1];
     if (violated !== undefined && shown !== undefined && end?.f === 'exit')
       return {
-        law: violated,
+        invariant: violated,
         node: end.node,
         atNs: end.time,
         message: shown.summary.replace(/^At [\d.]+ s: /, ''),

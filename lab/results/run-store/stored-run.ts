@@ -119,5 +119,5 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);
-  return { traces, logs, messages, brokenLaw: simulatorViolationIn(results, history), unread };
+  return { traces, logs, messages, simViolation: simulatorViolationIn(results, history), unread };
 }

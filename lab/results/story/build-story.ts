@@ -84,7 +84,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
       };
     }),
     node: violation?.node,
-    faultyBehaviour: violation?.deed && explainViolation(violation),
+    faultyBehaviour: violation?.details && explainViolation(violation),
     symptom: wording.finding(failed.name, key, firstSentence(evidence.summary)),
     correctBehaviour: cause && describeCorrectBehaviour(cause.rule),
     key,
@@ -161,10 +161,10 @@ function requiredEvents(
  */
 function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
   if (violation?.atNs === undefined || violation.operation !== undefined) return [];
-  const { atNs, deed } = violation;
+  const { atNs, details } = violation;
   const sentence = explainViolation(violation);
-  const { line, vote } = deed ?? {};
-  const title = deed && line && wording.traceEventTitle(deed.node, line);
+  const { line, vote } = details ?? {};
+  const title = details && line && wording.traceEventTitle(details.node, line);
   // If the violation is detected when a node restarts, keep the full sentence, which describes the state that
   // the node recovered. The title alone would only mention the restart.
   const stepText =
@@ -231,7 +231,7 @@ function withContext(
   const disruptions = disruptionsIn(facts);
   const isOwn = ({ node, term, atNs }: Election): boolean => {
     if (node !== violation?.node || violation.operation !== undefined) return false;
-    const { line } = violation.deed ?? {};
+    const { line } = violation.details ?? {};
     if (line?.raft === 'leader') return term === line.term;
     return violation.rule === 'elected-by-quorum' && Math.abs(atNs - (violation.atNs ?? 0)) < sameMomentNs;
   };
@@ -239,7 +239,7 @@ function withContext(
   // If the election itself is the violation, drop the violation's step. The election's step is marked
   // instead.
   const events = own === undefined ? needed : needed.filter(({ atNs }) => atNs !== violation?.atNs);
-  const isRestart = violation?.deed?.line?.raft === 'start';
+  const isRestart = violation?.details?.line?.raft === 'start';
   // Before each event, the explanation shows how the leader of that time was elected. The exception is a
   // violation that is detected at a node's restart, because the leader is irrelevant to it.
   const led = events.filter(({ atNs }) => !isRestart || atNs !== violation.atNs);
@@ -320,6 +320,6 @@ function entriesOf(
       line.raft === 'append' && values.has(lastWord(line.command)) ? [line.index] : [],
     ),
   );
-  const { line } = violation?.deed ?? {};
+  const { line } = violation?.details ?? {};
   return [...new Set([...found, ...(line !== undefined && 'index' in line ? [line.index] : [])])];
 }

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Violation } from '../../check/invariants/violation.ts';
-import type { Judgement } from '../../check/verdict.ts';
+import { detailsOf, type Cause, type ViolationDetails } from '../../check/violation-formats.ts';
 import { attemptsOf, nodeOf } from '../../check/describe-operation.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
@@ -10,31 +10,32 @@ import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import { describeViolationOf } from './rule-texts/describe-rule.ts';
 import type { Text } from './text.ts';
 
-type Diagnosis = NonNullable<Judgement['cause']>;
-
 /**
  * The violated Raft rule, with the node, time and action if the evidence shows them. `operation` is set if
  * the violation was a response to a client.
  */
-export type LocatedViolation = Pick<Diagnosis, 'rule' | 'deed'> &
-  Partial<Pick<Violation, 'node' | 'atNs' | 'operation'>>;
+export interface LocatedViolation extends Partial<Pick<Violation, 'node' | 'atNs' | 'operation'>> {
+  readonly rule: RaftRuleName;
+  readonly details?: ViolationDetails;
+}
 
 export function locateViolation(
-  cause: Diagnosis | undefined,
+  cause: Cause | undefined,
   core: readonly Operation[],
   facts: Facts,
   properties: readonly PropertyResult[],
 ): LocatedViolation | undefined {
   if (cause === undefined) return undefined;
-  const { rule, deed } = cause;
-  const witness = deed === undefined ? witnessOf(rule, core, facts, properties) : undefined;
+  const { rule } = cause;
+  const details = detailsOf(cause);
+  const witness = details === undefined ? witnessOf(rule, core, facts, properties) : undefined;
   const operation = violatingOperation(cause, core) ?? witness?.operation;
   const node =
-    deed?.node ?? witness?.node ?? (operation && rule !== 'retries-once' ? nodeOf(operation) : undefined);
-  const atNs = deed?.atNs ?? witness?.atNs;
+    details?.node ?? witness?.node ?? (operation && rule !== 'retries-once' ? nodeOf(operation) : undefined);
+  const atNs = details?.atNs ?? witness?.atNs;
   return {
     rule,
-    ...(deed && { deed }),
+    ...(details && { details }),
     ...(operation && { operation }),
     ...(node !== undefined && { node }),
     ...(atNs !== undefined && { atNs }),
@@ -42,17 +43,18 @@ export function locateViolation(
 }
 
 /** Describes the violation in one sentence. The English text includes the terms and log indexes, if they are known. */
-export function explainViolation({ rule, node, deed }: LocatedViolation): Text {
-  return { ...describeViolationOf(rule, node), ...(deed && { en: deed.says }) };
+export function explainViolation({ rule, node, details }: LocatedViolation): Text {
+  return { ...describeViolationOf(rule, node), ...(details && { en: details.says }) };
 }
 
 /**
  * Returns the client operation whose response violated the rule, or undefined if the rule is not about client
  * responses.
  */
-function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[]): Operation | undefined {
-  const { operation } = deed ?? {};
-  switch (rule) {
+function violatingOperation(cause: Cause, core: readonly Operation[]): Operation | undefined {
+  const details = detailsOf(cause);
+  const operation = details?.operation;
+  switch (cause.rule) {
     case 'reads-need-round':
     case 'reads-need-own-term':
     case 'reads-wait-for-applying':
@@ -60,7 +62,7 @@ function violatingOperation({ rule, deed }: Diagnosis, core: readonly Operation[
         (candidate) =>
           candidate.f === 'read' &&
           candidate.outcome === 'ok' &&
-          (deed === undefined || nodeOf(candidate) === deed.node),
+          (details === undefined || nodeOf(candidate) === details.node),
       );
     case 'answered-when-committed':
       return operation;

@@ -3,6 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { CourseRun, Crash, Deadlock } from '../course/course-run.ts';
+import { detailsOf } from '../../check/violation-formats.ts';
 
 export type JudgedRun = CourseRun & { readonly judgement: Judgement };
 
@@ -41,9 +42,11 @@ export function identifyFailure({ judgement, crashes, deadlocks, messages }: Jud
   if (verdict !== 'fail') return undefined;
   const failed = properties.filter((property) => property.verdict === 'fail');
   const evidence = failed.flatMap((property) => property.evidence);
-  const { rule, deed } = [cause, ...evidence].find((each) => each?.deed !== undefined) ?? {};
-  if (rule !== undefined && deed?.atNs !== undefined)
-    return { kind: 'violation', signature: rule, rule, node: deed.node, atNs: deed.atNs };
+  const located = [cause, ...evidence].find((each) => detailsOf(each) !== undefined);
+  const rule = located?.rule;
+  const details = detailsOf(located);
+  if (rule !== undefined && details?.atNs !== undefined)
+    return { kind: 'violation', signature: rule, rule, node: details.node, atNs: details.atNs };
   const [crash] = crashes;
   if (crash !== undefined)
     return { kind: 'crash', signature: crash.message.replaceAll(/-?\d+/g, 'N'), ...crash };

@@ -388,7 +388,7 @@ describe('sim cluster', () => {
     faulty.onExit((exit) => seen.push(exit));
     await Promise.all(faulty.nodes.map((node) => faulty.start(node)));
     await faulty.clock.sleep(5_000);
-    expect(faulty.violation?.law).toBe('durable-before-said');
+    expect(faulty.violation?.invariant).toBe('durable-before-said');
     expect(seen[0]).toMatchObject({ node: faulty.violation?.node, code: 1, signal: null });
     expect(seen[0]?.output).toContain(faulty.violation?.message);
     await faulty[Symbol.asyncDispose]();
@@ -416,7 +416,10 @@ describe('sim cluster', () => {
       .endpoint('n1', 'observer')
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
     await expect(status).rejects.toMatchObject({ code: 'closed' });
-    expect(faulty.violation).toMatchObject({ law: 'core', message: expect.stringContaining('GET /status') });
+    expect(faulty.violation).toMatchObject({
+      invariant: 'core',
+      message: expect.stringContaining('GET /status'),
+    });
     expect(await faulty.output('n1')).toContain('unforeseen');
   });
 });

@@ -10,10 +10,9 @@ import type { PeerEvents, PeerSimulator } from '../../cluster/peers/peer-simulat
 import { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import type { Run } from '../../check/facts/facts.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
-import { ViolationError } from '../../check/invariants/violation.ts';
+import { ViolationError, type SimViolation } from '../../check/invariants/violation.ts';
 import { Churn } from './churn.ts';
 import { randomFraction, type Conditions } from './conditions.ts';
 import { zeroCounts, type Counts } from '../counters.ts';
@@ -93,7 +92,7 @@ export class SimCluster implements Cluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
   readonly #listeners: WorldListener[] = [];
   readonly #churn: Churn | null;
-  #violation: Run['brokenLaw'];
+  #violation: SimViolation | undefined;
 
   constructor(options: SimOptions) {
     const { seed, nodes, conditions } = options;
@@ -123,7 +122,7 @@ export class SimCluster implements Cluster {
   }
 
   /** The first invariant violation or node failure, if any. */
-  get violation(): Run['brokenLaw'] {
+  get violation(): SimViolation | undefined {
     return this.#violation;
   }
 
@@ -343,7 +342,7 @@ export class SimCluster implements Cluster {
     const message = error instanceof Error ? error.message : String(error);
     const violated = error instanceof ViolationError ? error.violation.rule : undefined;
     const rule = raftRuleNames.find((name) => name === violated) ?? 'core';
-    this.#violation ??= { law: rule, node, message, atNs: this.clock.nowNs() };
+    this.#violation ??= { invariant: rule, node, message, atNs: this.clock.nowNs() };
     // Do not report an exit of the spare machine to the test runner, which knows only the nodes of the plan.
     // The violation recorded above still fails the run.
     if (!this.nodes.includes(node)) return;
