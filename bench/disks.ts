@@ -40,7 +40,7 @@ async function startCluster(kind: 'process' | 'docker', disks: 'loop' | 'recorde
     readyTimeoutMs: 60_000,
   });
   try {
-    if (cluster.steadyPower !== undefined) throw new Error(cluster.steadyPower);
+    if (cluster.diskFaultsSkipped !== undefined) throw new Error(cluster.diskFaultsSkipped.reason);
     await Promise.all(nodes.map((node) => cluster.start(node)));
     return cluster;
   } catch (error) {

@@ -147,10 +147,8 @@ export interface Cluster extends AsyncDisposable {
    * operator.
    */
   readonly promotesLearners?: boolean;
-  /**
-   * The reason why the disks do not support power cuts and other disk faults. Undefined if they support them.
-   */
-  readonly steadyPower: string | undefined;
+  /** Why the disks do not support power cuts and other disk faults. Undefined if they support them. */
+  readonly diskFaultsSkipped: Skip | undefined;
 
   /**
    * Starts a node, keeping any files on its disk, and resolves when `GET /status` returns 200. Rejects with a
@@ -168,19 +166,19 @@ export interface Cluster extends AsyncDisposable {
   quit?(node: NodeId): Promise<void>;
   /**
    * Simulates a power cut: kills the node and discards its unflushed writes. If the disks do not support
-   * faults (`steadyPower` is set), it only kills the node.
+   * faults (`diskFaultsSkipped` is set), it only kills the node.
    */
   cutPower(node: NodeId): Promise<void>;
   /**
    * Blocks the node's disk writes until `resumeDisk` is called, the node is stopped, or `stallMsMax` has
-   * passed. Does nothing if the disks do not support faults (`steadyPower` is set).
+   * passed. Does nothing if the disks do not support faults (`diskFaultsSkipped` is set).
    */
   stallDisk(node: NodeId): Promise<void>;
   resumeDisk(node: NodeId): Promise<void>;
   /**
    * Makes every disk write of a running node fail. If the node then exits, that is not a bug. After a
    * restart, its disk works again and contains the flushed data. Does nothing if the disks do not support
-   * faults (`steadyPower` is set).
+   * faults (`diskFaultsSkipped` is set).
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   /** Returns the record of a node's file operations. Undefined unless the node runs on a recorded disk. */

@@ -27,11 +27,18 @@ test('a cluster written for the first release gets fallbacks for the later metho
   await cluster.cutPower('n2');
   await Promise.all([cluster.stallDisk('n1'), cluster.resumeDisk('n1'), cluster.failDisk('n1', 'full')]);
   expect(await cluster.log('n1')).toBe('n1 is up; door n1 clients, kill n2');
-  expect(cluster.steadyPower).toEqual(expect.any(String));
+  expect(cluster.diskFaultsSkipped).toBeDefined();
 });
 
 test('a cluster that has the later members keeps them', () => {
-  const whole = { steadyPower: undefined, endpoint: () => 'mine' } as unknown as CustomCluster;
-  expect(withFallbacks(whole)).toMatchObject({ steadyPower: undefined });
+  const whole = { diskFaultsSkipped: undefined, endpoint: () => 'mine' } as unknown as CustomCluster;
+  expect(withFallbacks(whole)).toMatchObject({ diskFaultsSkipped: undefined });
   expect(withFallbacks(whole).endpoint('n1', 'clients')).toBe('mine');
+});
+
+test('the deprecated steadyPower still says whether a cluster supports disk faults', () => {
+  const skipOf = (steadyPower: string | undefined) =>
+    withFallbacks({ steadyPower } as CustomCluster).diskFaultsSkipped;
+  expect(skipOf(undefined)).toBeUndefined();
+  expect(skipOf('it runs on tape')?.reason).toContain('it runs on tape');
 });

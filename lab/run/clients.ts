@@ -20,7 +20,7 @@ import {
 import type { NodeId } from '../formats/history/history.ts';
 import type { ClientControl } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 /** How long a client waits before trying again if no suitable node is running. */
 const noNodeMs = 50;
@@ -48,7 +48,7 @@ const loyaltyAfterLoss = 2 / 3;
 
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
-  readonly #stage: Stage;
+  readonly #context: RunContext;
   readonly #client: RegisterClient;
   /** Bursts and scripted operations. The run waits for them when the workload ends. */
   readonly #extraOperations: Promise<unknown>[] = [];
@@ -68,10 +68,10 @@ export class Clients implements ClientControl {
   #generator: Generator | undefined;
   #processes = 0;
 
-  constructor(stage: Stage) {
-    const { plan, cluster, recorder } = stage;
+  constructor(context: RunContext) {
+    const { plan, cluster, recorder } = context;
     this.#workload = plan.workload;
-    this.#stage = stage;
+    this.#context = context;
     this.#client = registerClient({
       endpoint: (node) => cluster.endpoint(node, 'clients'),
       timeNs: () => recorder.timeNs(),
@@ -85,7 +85,7 @@ export class Clients implements ClientControl {
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */
   async work(workload: Plan['workload'], signal: AbortSignal): Promise<void> {
-    const { plan } = this.#stage;
+    const { plan } = this.#context;
     const { concurrency, keys } = workload;
     const roles = clientRoles(concurrency, plan.nodes);
     const generator = registersGenerator({ seed: forkSeed(plan.seed, 'workload'), roles, keys });
@@ -147,7 +147,7 @@ export class Clients implements ClientControl {
   }
 
   #once(first: NodeId): RetryPolicy {
-    const { requestTimeoutMs: timeoutMs } = this.#stage.plan;
+    const { requestTimeoutMs: timeoutMs } = this.#context.plan;
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
 
@@ -158,7 +158,7 @@ export class Clients implements ClientControl {
     signal: AbortSignal,
   ): Promise<void> {
     const { rate, concurrency } = this.#workload;
-    const { clock, plan } = this.#stage;
+    const { clock, plan } = this.#context;
     const everyNs = (concurrency / rate) * 1e9;
     const { route } = role;
     const random = seededRandom(forkSeed(plan.seed, `route-${client}`));
@@ -168,7 +168,7 @@ export class Clients implements ClientControl {
     let process = this.#newProcess();
     let lastNode: NodeId | undefined;
     for (let n = 1; ; n += 1) {
-      await this.#stage.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
+      await this.#context.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
       if (signal.aborted) return;
       const node = this.#isThere(lastNode) ? lastNode : this.#nodeFor(route, random);
       if (node === undefined) {
@@ -192,7 +192,7 @@ export class Clients implements ClientControl {
     n: number,
     random: Random,
   ): RetryPolicy {
-    const { plan, observer, keeper } = this.#stage;
+    const { plan, observer, keeper } = this.#context;
     const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
     const keyed = this.#workload.retries !== false && hasIdempotency();
     const retries = random.chance(retryShare);
@@ -211,7 +211,7 @@ export class Clients implements ClientControl {
 
   /** Returns the node for a client's next request, or undefined if no suitable node is available. */
   #nodeFor(route: Route, random: Random): NodeId | undefined {
-    const { keeper, observer } = this.#stage;
+    const { keeper, observer } = this.#context;
     const available = keeper.nodes.filter((node) => this.#isThere(node));
     if (route.kind === 'pinned') return available.find((node) => node === route.node);
     const { leader } = observer;
@@ -220,7 +220,7 @@ export class Clients implements ClientControl {
   }
 
   #isThere(node: NodeId | null | undefined): node is NodeId {
-    const { keeper } = this.#stage;
+    const { keeper } = this.#context;
     if (node === null || node === undefined || this.#avoided.includes(node)) return false;
     return keeper.nodes.includes(node) && keeper.isThere(node);
   }
@@ -232,7 +232,7 @@ export class Clients implements ClientControl {
     origin?: { readonly scripted: true },
   ): Promise<OperationResult> {
     const { key } = request;
-    const { recorder } = this.#stage;
+    const { recorder } = this.#context;
     const invoked = invocation(request);
     recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });
     const performed = await this.#client.perform(request, policy);

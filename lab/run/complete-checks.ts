@@ -4,7 +4,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { Operator } from './operator.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 /** What the checks still need from a run. */
 export interface CheckNeeds {
@@ -15,27 +15,27 @@ export interface CheckNeeds {
 }
 
 export async function completeChecks(
-  stage: Stage,
+  context: RunContext,
   nemesis: NemesisRunner,
   operator: Operator,
   needs: CheckNeeds,
 ): Promise<void> {
-  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(stage), stage.signal);
-  if (stage.signal.aborted) return;
+  if (needs.changeWithoutQuorum) await nemesis.repeat(changeWithoutQuorum(context), context.signal);
+  if (context.signal.aborted) return;
   await operator.provokeRejection();
-  await stage.sleep(needs.quietMs);
+  await context.sleep(needs.quietMs);
 }
 
 /** Returns the steps that isolate some followers and remove the others, if the plan has them. */
-function changeWithoutQuorum(stage: Stage): Step[] {
-  const { schedule } = stage.plan;
+function changeWithoutQuorum(context: RunContext): Step[] {
+  const { schedule } = context.plan;
   for (const partition of schedule.filter(({ fault }) => fault.kind === 'partition')) {
     const change = schedule.find(
       ({ fault }) =>
         fault.kind === 'membership' && fault.stays !== true && fault.target === `unlike:${partition.id}`,
     );
     if (change === undefined) continue;
-    const target = followersToIsolate(stage).join('+') || partition.fault.target;
+    const target = followersToIsolate(context).join('+') || partition.fault.target;
     return [{ ...partition, fault: { ...partition.fault, target } }, change];
   }
   return [];
@@ -45,7 +45,7 @@ function changeWithoutQuorum(stage: Stage): Step[] {
  * Returns all followers but the two to remove. Those must be initial voters: a spare node may have joined by now,
  * and no other step removes it.
  */
-function followersToIsolate({ plan, configurations, observer }: Stage): NodeId[] {
+function followersToIsolate({ plan, configurations, observer }: RunContext): NodeId[] {
   const followers = possibleVoters(configurations.possible).filter((node) => node !== observer.leader);
   const removed = followers.filter((node) => plan.voters.includes(node)).slice(0, 2);
   return followers.filter((node) => !removed.includes(node));

@@ -5,7 +5,7 @@ import type { NodeId } from '../formats/history/history.ts';
 import { largestMinority } from './nemesis/targets.ts';
 import type { Clients } from './clients.ts';
 import type { Operator } from './operator.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 const cutName = 'final-cut';
 const retryEveryMs = 50;
@@ -23,16 +23,16 @@ const installersMax = 3;
  * Extra rounds then check the nodes that installed a snapshot. Each such node is made leader while the
  * largest possible minority is isolated, so that clients read the data that came from the snapshot.
  */
-export async function finalReads(stage: Stage, operator: Operator, clients: Clients): Promise<void> {
-  const { keeper, observer, configurations, signal } = stage;
+export async function finalReads(context: RunContext, operator: Operator, clients: Clients): Promise<void> {
+  const { keeper, observer, configurations, signal } = context;
   const voters = possibleVoters(configurations.possible).filter((node) => keeper.isThere(node));
   if (voters.length <= 2) {
-    await readWithout([], voters, stage, clients);
+    await readWithout([], voters, context, clients);
     return;
   }
   for (const voter of voters) {
     const others = voters.filter((node) => node !== voter);
-    await readWithout([voter], others, stage, clients);
+    await readWithout([voter], others, context, clients);
   }
   const cutSize = largestMinority(voters.length);
   const installers = observer.installers.filter((node) => voters.includes(node)).slice(0, installersMax);
@@ -45,17 +45,17 @@ export async function finalReads(stage: Stage, operator: Operator, clients: Clie
     const others = voters
       .filter((node) => node !== needed)
       .toSorted((a, b) => Number(b === observer.leader) - Number(a === observer.leader));
-    await readWithout(others.slice(0, cutSize), [needed, ...others.slice(cutSize)], stage, clients);
+    await readWithout(others.slice(0, cutSize), [needed, ...others.slice(cutSize)], context, clients);
   }
 }
 
 async function readWithout(
   cut: readonly NodeId[],
   through: readonly NodeId[],
-  stage: Stage,
+  context: RunContext,
   clients: Clients,
 ): Promise<void> {
-  const { cluster, keeper, recorder, signal } = stage;
+  const { cluster, keeper, recorder, signal } = context;
   if (signal.aborted) return;
   const rest = keeper.started.filter((node) => !cut.includes(node));
   await cluster.links.impose(
@@ -63,7 +63,7 @@ async function readWithout(
     cut.flatMap((node) => isolating(node, rest)),
   );
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
-  await readAll(through, stage, clients);
+  await readAll(through, context, clients);
   await cluster.links.lift(cutName);
   recorder.observe({ f: 'cut-off', value: { cut: [] } });
 }
@@ -79,9 +79,9 @@ function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
  * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or the plan's time
  * limit for recovery has passed.
  */
-async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients): Promise<void> {
-  const { plan, signal } = stage;
-  const hasTime = stage.fairTime(plan.recoverWithinMs, limitFactorMax * plan.recoverWithinMs);
+async function readAll(nodes: readonly NodeId[], context: RunContext, clients: Clients): Promise<void> {
+  const { plan, signal } = context;
+  const hasTime = context.fairTime(plan.recoverWithinMs, limitFactorMax * plan.recoverWithinMs);
   await Promise.all(
     clients.keys.map(async (key, i) => {
       const perform = clients.visitor();
@@ -90,7 +90,7 @@ async function readAll(nodes: readonly NodeId[], stage: Stage, clients: Clients)
         if (node === undefined) return;
         const { outcome } = await perform({ f: 'read', key }, node);
         if (outcome.type === 'ok') return;
-        await stage.sleep(retryEveryMs);
+        await context.sleep(retryEveryMs);
       }
     }),
   );

@@ -3,7 +3,7 @@
  * run's plan, so that the run can be replayed.
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
-import { describeSkip, withoutDiskFaults } from '../support/check-outcome.ts';
+import { describeSkip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import {
@@ -21,7 +21,7 @@ import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import type { RunDriver } from './phases.ts';
 import { PreconditionError } from './precondition-error.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 import { RunOver } from './run-over.ts';
 
 /**
@@ -49,7 +49,7 @@ export type ActiveFault = Pick<ManualStep, 'id' | 'fault' | 'nodes' | 'lift'>;
 
 export class ManualDriver implements RunDriver {
   readonly #plan: Plan;
-  readonly #staged = Promise.withResolvers<Stage>();
+  readonly #started = Promise.withResolvers<RunContext>();
   readonly #wanted = Promise.withResolvers<undefined>();
   readonly #working = Promise.withResolvers<undefined>();
   readonly #finished = Promise.withResolvers<undefined>();
@@ -72,20 +72,20 @@ export class ManualDriver implements RunDriver {
   }
 
   /** Resolves when every node is up. */
-  get staged(): Promise<Stage> {
-    return this.#staged.promise;
+  get started(): Promise<RunContext> {
+    return this.#started.promise;
   }
 
   async begin(nemesis: NemesisRunner, clients: Clients): Promise<Plan['workload']> {
-    const { stage } = nemesis;
+    const { context } = nemesis;
     this.#actors = { nemesis, clients };
-    this.#staged.resolve(stage);
-    await isDoneBefore(stage.signal, this.#wanted.promise);
+    this.#started.resolve(context);
+    await isDoneBefore(context.signal, this.#wanted.promise);
     return this.#chosen;
   }
 
   async drive(): Promise<void> {
-    const { clock, signal } = this.#requireActors().nemesis.stage;
+    const { clock, signal } = this.#requireActors().nemesis.context;
     const phase = (this.#phaseNs ??= { from: clock.nowNs() });
     this.#hasWorkload = true;
     this.#working.resolve(undefined);
@@ -110,14 +110,14 @@ export class ManualDriver implements RunDriver {
   }
 
   /** @throws RunOver if the run accepts no more actions */
-  get stage(): Stage {
-    this.requireStage();
-    return this.#requireActors().nemesis.stage;
+  get context(): RunContext {
+    this.requireActive();
+    return this.#requireActors().nemesis.context;
   }
 
   /** @throws RunOver if the run accepts no more actions */
-  requireStage(): void {
-    const { signal } = this.#requireActors().nemesis.stage;
+  requireActive(): void {
+    const { signal } = this.#requireActors().nemesis.context;
     if (signal.aborted) throw new RunOver(signal.reason);
     if (this.#ended !== undefined) throw new RunOver(this.#ended);
   }
@@ -130,7 +130,7 @@ export class ManualDriver implements RunDriver {
 
   /** Sends one operation to `node`, and records it. The first such operation starts the fault phase. */
   perform(request: RegisterRequest, node: NodeId, timeoutMs = this.#plan.requestTimeoutMs): Promise<Outcome> {
-    const { clock, recorder } = this.stage;
+    const { clock, recorder } = this.context;
     this.#phaseNs ??= { from: clock.nowNs() };
     recorder.enter('faults');
     return this.#requireActors().clients.performScripted(request, node, timeoutMs);
@@ -143,7 +143,7 @@ export class ManualDriver implements RunDriver {
    * @throws PreconditionError if no node matches the fault's target
    */
   async injectFault(wanted: Fault): Promise<ActiveFault> {
-    const { clock, recorder, signal } = this.stage;
+    const { clock, recorder, signal } = this.context;
     this.#injections += 1;
     const step: Step = {
       id: `h${this.#injections}`,
@@ -226,12 +226,9 @@ export class ManualDriver implements RunDriver {
   #validate(step: Step): void {
     const [problem] = contradictions({ ...this.#plan, durationMs: forMsMax, schedule: [step] });
     if (problem !== undefined) throw usage(problem.message);
-    const { steadyPower } = this.stage.cluster;
-    if (steadyPower !== undefined && affectsDisks(step.fault))
-      throw new LabError(
-        'environment',
-        `${step.fault.kind} was skipped: ${describeSkip(withoutDiskFaults(steadyPower))}`,
-      );
+    const { diskFaultsSkipped } = this.context.cluster;
+    if (diskFaultsSkipped !== undefined && affectsDisks(step.fault))
+      throw new LabError('environment', `${step.fault.kind} was skipped: ${describeSkip(diskFaultsSkipped)}`);
   }
 }
 

@@ -1,5 +1,4 @@
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
-import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
@@ -9,7 +8,7 @@ import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './n
 import { needsOfFault } from '../formats/plan/needs-of-fault.ts';
 import { affectsDisks, impairsNodes, stepNamed, type Fault, type Step } from '../formats/plan/plan.ts';
 import { viewOf } from './nemesis-view.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
 
 const pollIntervalMs = 20;
@@ -49,7 +48,7 @@ const again = (id: string): string => `${id}, again`;
  * recorded in the history.
  */
 export class NemesisRunner {
-  readonly stage: Stage;
+  readonly context: RunContext;
   readonly #actors: Pick<Context, 'operator' | 'clients'>;
   readonly #pins: Pins;
   /** The target nodes of each step that has started, by step id. */
@@ -57,11 +56,11 @@ export class NemesisRunner {
   readonly #clock: StepClock;
 
   /** @param pins for a replay, the nodes that each plan step targeted in the original run */
-  constructor(stage: Stage, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
-    this.stage = stage;
+  constructor(context: RunContext, actors: Pick<Context, 'operator' | 'clients'>, pins: Pins = new Map()) {
+    this.context = context;
     this.#actors = actors;
     this.#pins = pins;
-    this.#clock = new StepClock(stage);
+    this.#clock = new StepClock(context);
   }
 
   /**
@@ -70,7 +69,7 @@ export class NemesisRunner {
    * rejects with a `LabError`.
    */
   run(signal: AbortSignal): Promise<void> {
-    const { clock, plan } = this.stage;
+    const { clock, plan } = this.context;
     const beganNs = clock.nowNs();
     this.#clock.startSchedule(beganNs);
     return this.#awaitSteps(plan.schedule.map((step) => this.runStep(step, beganNs, signal)));
@@ -86,7 +85,7 @@ export class NemesisRunner {
       const fault = followsRepeated ? { ...step.fault, target: again(target) } : step.fault;
       await this.runStep(
         { ...step, id: again(step.id), afterMs: 0, fault },
-        this.stage.clock.nowNs(),
+        this.context.clock.nowNs(),
         signal,
       );
     });
@@ -94,7 +93,7 @@ export class NemesisRunner {
   }
 
   async #awaitSteps(steps: readonly Promise<void>[]): Promise<void> {
-    for (const step of steps) step.catch((error: unknown) => this.stage.fail(error));
+    for (const step of steps) step.catch((error: unknown) => this.context.fail(error));
     const ended = await Promise.allSettled(steps);
     const failed = ended.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
@@ -107,7 +106,7 @@ export class NemesisRunner {
    * @param lacking returns the names of the coverage requirements that are not yet met
    */
   async secondChances(lacking: () => readonly string[], signal: AbortSignal): Promise<void> {
-    const { clock, plan } = this.stage;
+    const { clock, plan } = this.context;
     const untilNs = clock.nowNs() + retryWithinMs * 1e6;
     let wanted = lacking();
     for (const step of plan.schedule) {
@@ -125,12 +124,12 @@ export class NemesisRunner {
    * @param hasWorkload whether clients are running. If so, the fault waits for an operation to be in flight.
    */
   async runStep(step: Step, beganNs: number, signal: AbortSignal, hasWorkload = true): Promise<void> {
-    const { cluster, plan } = this.stage;
+    const { cluster, plan } = this.context;
     const random = seededRandom(forkSeed(plan.seed, `step-${step.id}`));
     await this.#clock.untilDue(step.afterMs, beganNs, signal);
     if (step.when !== undefined) await this.#untilCondition(step.when, signal);
     // Plans request a change shortly after a partition begins. The checks need that partition to be in effect.
-    if (step.fault.kind === 'membership' && !this.stage.isSimulated) await this.#clock.untilLinksChanged();
+    if (step.fault.kind === 'membership' && !this.context.isSimulated) await this.#clock.untilLinksChanged();
     if (signal.aborted) return;
     const resolution = await this.#resolve(step, beganNs, random, signal, hasWorkload);
     const pin = this.#pins.get(step.id);
@@ -144,9 +143,9 @@ export class NemesisRunner {
     // nodes (`like:<step>`).
     this.#targets.set(step.id, found.nodes);
     const remark = pin === undefined ? undefined : pinnedRemark(step.fault, found, this.#view());
-    if (cluster.steadyPower === undefined || !affectsDisks(fault))
+    if (cluster.diskFaultsSkipped === undefined || !affectsDisks(fault))
       return this.#inject(step, found, remark, random, signal);
-    this.#record('skipped', found, withoutDiskFaults(cluster.steadyPower).reason);
+    this.#record('skipped', found, cluster.diskFaultsSkipped.reason);
     const fallback = fallbackFor(fault);
     if (fallback === undefined) return;
     const id = fallbackId(step.id);
@@ -167,48 +166,48 @@ export class NemesisRunner {
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
-    const { cluster, keeper, plan } = this.stage;
-    const context: Context = {
+    const { cluster, keeper, plan } = this.context;
+    const tools: Context = {
       links: cluster.links,
       control: keeper,
       ...this.#actors,
       view: () => this.#view(),
       snapshotEntries: plan.snapshotEntries,
       random,
-      sleep: (ms) => this.stage.sleep(ms, signal),
+      sleep: (ms) => this.context.sleep(ms, signal),
       delaySchedule: (work) => this.#clock.waitForNodes(work),
     };
     const nemesis = nemesisFor(step.fault);
     this.#record('begins', found, remark);
-    const begun = await this.#orFail(found, nemesis.begin(found, context));
+    const begun = await this.#orFail(found, nemesis.begin(found, tools));
     const resolved: ResolvedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
     this.#targets.set(step.id, resolved.nodes);
     if (begun?.givenUp !== undefined) {
       this.#record('skipped', resolved, begun.givenUp);
       // The abandoned request, such as a membership change, may still take effect, so revert it anyway.
-      await this.#orFail(resolved, nemesis.end(resolved, context));
+      await this.#orFail(resolved, nemesis.end(resolved, tools));
       return;
     }
     this.#record('in-force', resolved);
     if (step.anewEveryMs !== undefined)
       await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
     else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
-    else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, context) === true);
+    else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
     // After a failure of the lab, healing could hang on the same cause.
-    if (this.stage.failure !== undefined) return;
+    if (this.context.failure !== undefined) return;
     this.#record('ends', resolved);
-    await this.#orFail(resolved, nemesis.end(resolved, context));
+    await this.#orFail(resolved, nemesis.end(resolved, tools));
     this.#record('over', resolved);
   }
 
   #untilCondition({ condition, withinMs }: NonNullable<Step['when']>, signal: AbortSignal): Promise<void> {
-    const { observer, configurations } = this.stage;
+    const { observer, configurations } = this.context;
     const holds = {
       leader: () => observer.leader !== null,
       'two-leaders': () => observer.leaders.length > 1,
       change: () => configurations.possible.length > 1,
     }[condition];
-    return this.stage.until(holds, withinMs, signal);
+    return this.context.until(holds, withinMs, signal);
   }
 
   /**
@@ -222,17 +221,17 @@ export class NemesisRunner {
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.stage.sleep(everyMs, signal);
+    await this.context.sleep(everyMs, signal);
     for (let turn = 2; turn <= forMs / everyMs && !signal.aborted; turn += 1) {
       const found = this.#targetOf(turnOf(id, turn), fault, random);
       if (found.kind === 'resolved') {
         const next = { ...first, nodes: found.nodes, rules: found.rules };
         this.#targets.set(id, next.nodes);
         this.#record('begins', next);
-        await this.#orFail(next, this.stage.cluster.links.move(id, next.rules));
+        await this.#orFail(next, this.context.cluster.links.move(id, next.rules));
         this.#record('in-force', next);
       }
-      await this.stage.sleep(everyMs, signal);
+      await this.context.sleep(everyMs, signal);
     }
   }
 
@@ -241,12 +240,12 @@ export class NemesisRunner {
    * effect.
    */
   async #whileActive({ forMs }: Step, signal: AbortSignal, isDone: () => boolean): Promise<void> {
-    const { clock } = this.stage;
+    const { clock } = this.context;
     const untilNs = clock.nowNs() + forMs * 1e6;
     for (;;) {
       const leftMs = (untilNs - clock.nowNs()) / 1e6;
       if (leftMs <= 0 || signal.aborted || isDone()) return;
-      await this.stage.sleep(Math.min(leftMs, doneEveryMs), signal);
+      await this.context.sleep(Math.min(leftMs, doneEveryMs), signal);
     }
   }
 
@@ -257,7 +256,7 @@ export class NemesisRunner {
     signal: AbortSignal,
     hasWorkload: boolean,
   ): Promise<Resolution> {
-    const { clock, plan, recorder } = this.stage;
+    const { clock, plan, recorder } = this.context;
     const beganNs = clock.nowNs();
     const waitedMs = () => (clock.nowNs() - beganNs) / 1e6;
     const leftMs = plan.durationMs - (beganNs - runBeganNs) / 1e6;
@@ -270,7 +269,7 @@ export class NemesisRunner {
       const isReady = resolved && (!hasWorkload || recorder.openOperations > 0 || waitedMs() >= openWithinMs);
       const isHopeless = resolution.kind === 'skipped' && resolution.isFinal === true;
       if (isReady || isHopeless || waitedMs() >= withinMs || signal.aborted) return resolution;
-      await this.stage.sleep(resolved ? openEveryMs : pollIntervalMs, signal);
+      await this.context.sleep(resolved ? openEveryMs : pollIntervalMs, signal);
     }
   }
 
@@ -292,9 +291,9 @@ export class NemesisRunner {
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
     try {
-      return await this.stage.unlessFailed(this.#clock.during(resolved, done));
+      return await this.context.unlessFailed(this.#clock.during(resolved, done));
     } catch (cause) {
-      if (cause === this.stage.failure) throw cause;
+      if (cause === this.context.failure) throw cause;
       const reason = messageOf(cause);
       this.#record('failed', resolved, reason);
       throw cause instanceof LabError
@@ -304,7 +303,7 @@ export class NemesisRunner {
   }
 
   #view(): View {
-    return viewOf(this.stage, this.#targets);
+    return viewOf(this.context, this.#targets);
   }
 
   #record(
@@ -312,7 +311,7 @@ export class NemesisRunner {
     { step, fault, nodes, rules }: ResolvedFault,
     reason?: string,
   ): void {
-    this.stage.recorder.record({
+    this.context.recorder.record({
       process: 'nemesis',
       type: 'info',
       f: fault.kind,

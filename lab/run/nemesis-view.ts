@@ -1,14 +1,14 @@
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { View } from './nemesis/nemesis.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 /**
  * Returns the current state of the cluster, from which a fault chooses its target nodes.
  * @param targets the target nodes of each plan step that has started, by step id
  */
 export function viewOf(
-  { plan, keeper, observer, configurations }: Stage,
+  { plan, keeper, observer, configurations }: RunContext,
   targets: ReadonlyMap<string, readonly NodeId[]>,
 ): View {
   const { possible } = configurations;

@@ -11,7 +11,7 @@ import { editOf } from './nemesis/edit.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { Operator } from './operator.ts';
 import { Recorder } from './recorder.ts';
-import { Stage } from './stage.ts';
+import { RunContext } from './run-context.ts';
 
 const voters = ['n1', 'n2', 'n3'];
 const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 });
@@ -63,21 +63,22 @@ function operating(responses: readonly (EndpointResponse | EndpointError)[], lea
     append: () => undefined,
     close: () => Promise.resolve(),
   });
-  const stage = new Stage({
+  const context = new RunContext({
     plan,
     cluster: cluster as unknown as Cluster,
     recorder,
     signal: new AbortController().signal,
     stopWith: () => undefined,
   });
-  Object.defineProperty(stage.observer, 'leader', { value: leader });
-  const operator = new Operator(stage);
+  Object.defineProperty(context.observer, 'leader', { value: leader });
+  const operator = new Operator(context);
   const events = () =>
     recorder.events
       .filter((event): event is OperatorEvent => event.process === 'operator')
       .map(({ type }) => type);
   const force = (configuration: typeof membership): void => void (membership = configuration);
-  const possible = () => stage.configurations.possible.map((configuration) => configuration.voters.join('+'));
+  const possible = () =>
+    context.configurations.possible.map((configuration) => configuration.voters.join('+'));
   return { operator, events, force, possible, seen };
 }
 

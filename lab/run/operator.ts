@@ -9,7 +9,7 @@ import type { Membership, NodeId } from '../formats/history/history.ts';
 import { edited, editOf, type Edit } from './nemesis/edit.ts';
 import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 /** How long a membership change is retried while faults are active. */
 const changeTimeoutMs = 12_000;
@@ -33,7 +33,7 @@ type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 
  * that injected faults do not affect.
  */
 export class Operator implements ClusterOperator {
-  readonly #stage: Stage;
+  readonly #context: RunContext;
   readonly #client: ClusterClient;
   /** The configuration that would be in effect if every requested membership change had been accepted. */
   #wanted: Membership;
@@ -43,10 +43,10 @@ export class Operator implements ClusterOperator {
   #goals = 0;
   #requests = 0;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#client = clusterClient(stage.cluster.token, requestTimeoutMs);
-    this.#wanted = { voters: stage.plan.voters, learners: [] };
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#client = clusterClient(context.cluster.token, requestTimeoutMs);
+    this.#wanted = { voters: context.plan.voters, learners: [] };
   }
 
   change(step: string, choose: (leader: NodeId, isFree: boolean) => Edit): Promise<RequestOutcome> {
@@ -59,15 +59,15 @@ export class Operator implements ClusterOperator {
    */
   async settle(): Promise<void> {
     await this.#changes;
-    const { certain } = this.#stage.configurations;
+    const { certain } = this.#context.configurations;
     if (certain !== undefined && isSameMembership(certain, this.#wanted)) return;
     const { voters, learners } = this.#wanted;
     const wanted = new Map([
-      ...this.#stage.cluster.nodes.map((node) => [node, 'outside'] as const),
+      ...this.#context.cluster.nodes.map((node) => [node, 'outside'] as const),
       ...voters.map((node) => [node, 'voter'] as const),
       ...learners.map((node) => [node, 'learner'] as const),
     ]);
-    const hasTimeLeft = this.#stage.fairTime(settleTimeoutMs, 2 * settleTimeoutMs);
+    const hasTimeLeft = this.#context.fairTime(settleTimeoutMs, 2 * settleTimeoutMs);
     await this.#inTurn(() => this.#changeWithRetries(settling, settleTimeoutMs, () => wanted, hasTimeLeft));
   }
 
@@ -76,7 +76,7 @@ export class Operator implements ClusterOperator {
    * which lets the run check that a rejected change has no effect. If it is accepted, `settle` reverts it.
    */
   async provokeRejection(): Promise<void> {
-    const { cluster, observer, recorder } = this.#stage;
+    const { cluster, observer, recorder } = this.#context;
     const wasRejected = recorder.events.some(({ f, type }) => f === 'change-membership' && type === 'fail');
     const [leader, etag] = [observer.leader, this.#firstEtag];
     if (wasRejected || leader === null || etag === undefined || cluster.hasAdapter === true) return;
@@ -91,7 +91,7 @@ export class Operator implements ClusterOperator {
   async takeSnapshot(step: string, node: NodeId): Promise<void> {
     const request = this.#requestFor(step, this.#newGoal());
     await this.#recorded({ f: 'take-snapshot', node, value: request }, () =>
-      this.#client.takeSnapshot(this.#stage.cluster.endpoint(node, 'observer')),
+      this.#client.takeSnapshot(this.#context.cluster.endpoint(node, 'observer')),
     );
   }
 
@@ -99,7 +99,7 @@ export class Operator implements ClusterOperator {
     const goal = this.#newGoal();
     return this.#retryAtLeader(transferTimeoutMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
-      const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
+      const endpoint = this.#context.cluster.endpoint(leader, 'observer');
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
         this.#client.transfer(endpoint, to),
       );
@@ -121,7 +121,7 @@ export class Operator implements ClusterOperator {
     const outcome = await this.#retryAtLeader(
       forMs,
       async (leader) => {
-        const endpoint = this.#stage.cluster.endpoint(leader, 'observer');
+        const endpoint = this.#context.cluster.endpoint(leader, 'observer');
         const now = await this.#client.membership(endpoint);
         if (typeof now === 'string') return { type: 'fail', error: now };
         // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
@@ -150,7 +150,7 @@ export class Operator implements ClusterOperator {
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
     this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>
-      this.#client.change(this.#stage.cluster.endpoint(node, 'observer'), to, etag),
+      this.#client.change(this.#context.cluster.endpoint(node, 'observer'), to, etag),
     );
   }
 
@@ -163,7 +163,7 @@ export class Operator implements ClusterOperator {
     attempt: (leader: NodeId) => Promise<ClusterOutcome>,
     hasTimeLeft: () => boolean = () => false,
   ): Promise<RequestOutcome> {
-    const { clock, observer, signal } = this.#stage;
+    const { clock, observer, signal } = this.#context;
     const untilNs = clock.nowNs() + forMs * 1e6;
     let reason = 'there was no leader';
     while ((clock.nowNs() < untilNs || hasTimeLeft()) && !signal.aborted) {
@@ -173,7 +173,7 @@ export class Operator implements ClusterOperator {
         if (outcome.type === 'ok') return { kind: 'done' };
         reason = outcome.error;
       }
-      await this.#stage.sleep(retryIntervalMs);
+      await this.#context.sleep(retryIntervalMs);
     }
     if (signal.aborted) return { kind: 'given-up', reason: `the run ended; last error: ${reason}` };
     return {
@@ -183,7 +183,7 @@ export class Operator implements ClusterOperator {
   }
 
   async #recorded(requested: OperatorRequest, send: () => Promise<ClusterOutcome>): Promise<ClusterOutcome> {
-    const { recorder } = this.#stage;
+    const { recorder } = this.#context;
     recorder.record({ process: 'operator', type: 'invoke', ...requested });
     const outcome = await send();
     if (outcome.type !== 'ok')

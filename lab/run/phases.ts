@@ -10,7 +10,7 @@ import { completeChecks, type CheckNeeds } from './complete-checks.ts';
 import { finalReads } from './final-reads.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
 
 /**
@@ -66,70 +66,70 @@ export interface PhaseSettings {
 }
 
 export async function runPhases(
-  stage: Stage,
+  context: RunContext,
   durationsMs: { start: number; run: number },
   { pins, conductor: driver, lacking, isStuck, checkNeeds }: PhaseSettings,
 ): Promise<void> {
-  const { plan, recorder, observer, signal } = stage;
-  const operator = new Operator(stage);
-  const clients = new Clients(stage);
-  const nemesis = new NemesisRunner(stage, { operator, clients }, pins);
-  await stage.start();
+  const { plan, recorder, observer, signal } = context;
+  const operator = new Operator(context);
+  const clients = new Clients(context);
+  const nemesis = new NemesisRunner(context, { operator, clients }, pins);
+  await context.start();
   durationsMs.start = Math.round(recorder.timeNs() / 1e6);
-  if (isOver(stage)) return;
+  if (isOver(context)) return;
 
   const workloadStop = new AbortController();
   const watching = new AbortController();
   // An error in a background task is a failure of the lab, and stops the run at once.
-  const fail = (error: unknown): void => stage.fail(error);
+  const fail = (error: unknown): void => context.fail(error);
   const observing = observer.observe(watching.signal);
   observing.catch(fail);
   try {
-    await stage.until(() => observer.leader !== null, firstLeaderWithinMs);
+    await context.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
     if (isStuck !== undefined && driver === undefined)
-      stopWhenStuck(stage, isStuck, workloadStop.signal).catch(fail);
+      stopWhenStuck(context, isStuck, workloadStop.signal).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));
     working.catch(fail);
     try {
       if (hasLeader) {
         recorder.enter('faults');
-        await (driver?.drive() ?? Promise.all([nemesis.run(signal), stage.sleep(plan.durationMs)]));
+        await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(plan.durationMs)]));
         // Retry the required faults that have not occurred. Finding them needs the whole history in memory.
         // If the history no longer fits, skip this: a run that long is assumed to have met all its coverage
         // requirements.
-        if (lacking !== undefined && recorder.hasAll && !isOver(stage))
+        if (lacking !== undefined && recorder.hasAll && !isOver(context))
           await nemesis.secondChances(() => lacking(recorder.events), signal);
         const isComplete = plan.durationMs >= completeFromMs && driver === undefined && recorder.hasAll;
-        if (checkNeeds !== undefined && isComplete && !isOver(stage))
-          await completeChecks(stage, nemesis, operator, checkNeeds(recorder.events));
+        if (checkNeeds !== undefined && isComplete && !isOver(context))
+          await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
       }
       recorder.enter('heal');
-      if (stage.failure === undefined) await stage.unlessFailed(heal(stage));
-      if (!isOver(stage)) {
+      if (context.failure === undefined) await context.unlessFailed(heal(context));
+      if (!isOver(context)) {
         recorder.enter('recover');
-        await awaitRecovery(stage);
+        await awaitRecovery(context);
       }
-      if (!isOver(stage)) {
+      if (!isOver(context)) {
         await operator.settle();
-        await watchOutsiders(stage);
+        await watchOutsiders(context);
       }
     } finally {
       workloadStop.abort();
       await working;
     }
-    if (!isOver(stage)) {
-      await awaitQuiet(stage);
+    if (!isOver(context)) {
+      await awaitQuiet(context);
       recorder.enter('final-reads');
-      await finalReads(stage, operator, clients);
+      await finalReads(context, operator, clients);
     }
   } finally {
     recorder.enter('stop');
     durationsMs.run = Math.round(recorder.timeNs() / 1e6) - durationsMs.start;
     watching.abort();
     await observing;
-    await dumpStalledNodes(stage);
+    await dumpStalledNodes(context);
   }
 }
 
@@ -137,7 +137,7 @@ export async function runPhases(
  * Sends SIGQUIT to nodes that have stopped responding, to get their stack dumps. The resulting exits are not
  * counted as crashes.
  */
-async function dumpStalledNodes({ cluster, keeper, recorder, failure }: Stage): Promise<void> {
+async function dumpStalledNodes({ cluster, keeper, recorder, failure }: RunContext): Promise<void> {
   if (cluster.quit === undefined || failure !== undefined) return;
   const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
   // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
@@ -145,12 +145,12 @@ async function dumpStalledNodes({ cluster, keeper, recorder, failure }: Stage): 
   await Promise.allSettled(stalled.map(async (node) => cluster.quit?.(node)));
 }
 
-function isOver({ signal }: Stage): boolean {
+function isOver({ signal }: RunContext): boolean {
   return signal.aborted;
 }
 
 /** Heals all links and, unless the run is stopping, resumes or restarts every node. */
-async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
+async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
   await cluster.links.reset();
   if (signal.aborted) return;
   await Promise.all(
@@ -167,8 +167,8 @@ async function heal({ cluster, keeper, signal }: Stage): Promise<void> {
  * succeeded. The clients keep running meanwhile. If no operation at all succeeds within the time limit for
  * recovery, the run is stopped, since later phases would reveal nothing more.
  */
-async function awaitRecovery(stage: Stage): Promise<void> {
-  const { plan, recorder, observer } = stage;
+async function awaitRecovery(context: RunContext): Promise<void> {
+  const { plan, recorder, observer } = context;
   const invoked = new Set<number>();
   const service = { accepted: false, served: false };
   recorder.onEvent((event) => {
@@ -177,10 +177,10 @@ async function awaitRecovery(stage: Stage): Promise<void> {
     service.served ||= event.type === 'ok';
     service.accepted ||= invoked.has(event.process) && hasWritten(event);
   });
-  const hasTime = stage.fairTime(plan.recoverWithinMs, waitFactorMax * plan.recoverWithinMs);
-  await stage.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
-  if (!service.served && !isOver(stage))
-    stage.stopWith('the cluster served no requests after all faults were healed');
+  const hasTime = context.fairTime(plan.recoverWithinMs, waitFactorMax * plan.recoverWithinMs);
+  await context.until(() => (service.accepted && observer.leader !== null) || !hasTime(), Infinity);
+  if (!service.served && !isOver(context))
+    context.stopWith('the cluster served no requests after all faults were healed');
 }
 
 /**
@@ -188,11 +188,11 @@ async function awaitRecovery(stage: Stage): Promise<void> {
  * cluster would keep waiting for minutes.
  */
 async function stopWhenStuck(
-  stage: Stage,
+  context: RunContext,
   isStuck: (history: readonly HistoryEvent[]) => boolean,
   workloadStop: AbortSignal,
 ): Promise<void> {
-  const { recorder, clock } = stage;
+  const { recorder, clock } = context;
   let servedNs = clock.nowNs();
   // Calling `isStuck` blocks the lab's event loop, which distorts the recorded timings. The wait before the
   // next call therefore doubles each time.
@@ -202,13 +202,13 @@ async function stopWhenStuck(
     servedNs = clock.nowNs();
     silentMs = silentMsMin;
   });
-  const signal = AbortSignal.any([stage.signal, workloadStop]);
+  const signal = AbortSignal.any([context.signal, workloadStop]);
   while (!signal.aborted) {
     if (clock.nowNs() - servedNs >= silentMs * 1e6) {
       silentMs *= 2;
-      if (isStuck(recorder.events)) stage.stopWith('the cluster stopped serving requests');
+      if (isStuck(recorder.events)) context.stopWith('the cluster stopped serving requests');
     }
-    await stage.sleep(pollIntervalMs, signal);
+    await context.sleep(pollIntervalMs, signal);
   }
 }
 
@@ -217,10 +217,10 @@ async function stopWhenStuck(
  * time limit for recovery has passed. The voters' final statuses are later used to compare their state
  * machines.
  */
-async function awaitQuiet(stage: Stage): Promise<void> {
-  const { plan, configurations, keeper, observer } = stage;
-  const restNs = stage.recorder.timeNs();
-  await stage.until(() => {
+async function awaitQuiet(context: RunContext): Promise<void> {
+  const { plan, configurations, keeper, observer } = context;
+  const restNs = context.recorder.timeNs();
+  await context.until(() => {
     const statuses = possibleVoters(configurations.possible)
       .filter((voter) => keeper.isThere(voter))
       .map((voter) => observer.statusSince(voter, restNs));
@@ -234,9 +234,9 @@ async function awaitQuiet(stage: Stage): Promise<void> {
  * If a node outside the configuration is running, continues the workload without faults for a while, to see
  * whether that node disrupts the cluster.
  */
-async function watchOutsiders(stage: Stage): Promise<void> {
-  const { possible } = stage.configurations;
+async function watchOutsiders(context: RunContext): Promise<void> {
+  const { possible } = context.configurations;
   const isMember = (node: string): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
-  if (!stage.keeper.running.every(isMember)) await stage.sleep(watchMs);
+  if (!context.keeper.running.every(isMember)) await context.sleep(watchMs);
 }

@@ -4,7 +4,7 @@ import type { NemesisEvent } from '../formats/history/history.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
-import { Stage } from './stage.ts';
+import { RunContext } from './run-context.ts';
 
 /**
  * Runs a plan on a cluster that has no leader for the first 15 seconds, and returns how each plan step ended.
@@ -22,24 +22,24 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
       { id: 'leader', afterMs: 1_000, forMs: 100, fault: { ...cut, shape: 'isolate' as const } },
     ],
   };
-  const stage = new Stage({
+  const context = new RunContext({
     plan,
     cluster: { nodes: plan.nodes, clock, links, onExit: () => undefined } as unknown as Cluster,
     recorder,
     signal: new AbortController().signal,
     stopWith: () => undefined,
   });
-  Object.defineProperty(stage.observer, 'leader', { get: () => (nowMs < 15_000 ? null : 'n1') });
+  Object.defineProperty(context.observer, 'leader', { get: () => (nowMs < 15_000 ? null : 'n1') });
   for (const nodes of ['started', 'running'])
-    Object.defineProperty(stage.keeper, nodes, { value: plan.voters });
+    Object.defineProperty(context.keeper, nodes, { value: plan.voters });
   const over = (): string[] =>
     recorder.events
       .filter((event): event is NemesisEvent => event.process === 'nemesis')
       .filter(({ value }) => value.stage === 'skipped' || value.stage === 'over')
       .map(({ value }) => `${value.step}: ${value.stage}`);
-  const runner = new NemesisRunner(stage, {} as never);
-  await runner.run(stage.signal);
-  await runner.secondChances(() => (over().length > 2 ? [] : demanded), stage.signal);
+  const runner = new NemesisRunner(context, {} as never);
+  await runner.run(context.signal);
+  await runner.secondChances(() => (over().length > 2 ? [] : demanded), context.signal);
   return over();
 }
 

@@ -3,7 +3,6 @@
  * faults, waits for recovery, and reads all keys. The verdict is computed elsewhere, from the history alone.
  */
 import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
-import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
@@ -15,7 +14,7 @@ import { isDoneBefore } from './is-done-before.ts';
 import { StallDetector } from '../support/load-meter.ts';
 import { runPhases, type PhaseSettings } from './phases.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
-import { Stage } from './stage.ts';
+import { RunContext } from './run-context.ts';
 
 export interface RunSettings extends PhaseSettings {
   readonly plan: Plan;
@@ -107,7 +106,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     });
   }
   const durationsMs = { start: 0, run: 0 };
-  let stage: Stage | undefined;
+  let context: RunContext | undefined;
   let removed: Promise<void> = Promise.resolve();
   const stalls =
     virtualClock === undefined
@@ -136,9 +135,9 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       void own.exceededLimit?.then(({ node, kind, message }) => {
         recorder.observe({ f: 'limit', node, value: { kind, message } });
       });
-      stage = new Stage({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
-      recordSetup(recorder, stage.cluster, settings);
-      await runPhases(stage, durationsMs, settings);
+      context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith });
+      recordSetup(recorder, context.cluster, settings);
+      await runPhases(context, durationsMs, settings);
     } else {
       removed = creating.then(
         (own) => withFallbacks(own)[Symbol.asyncDispose](),
@@ -152,7 +151,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
     stalls?.[Symbol.dispose]();
     // Do not await the teardown, so that the caller can check the history in the meantime. The caller awaits
     // `removed` later and handles its errors.
-    if (stage !== undefined) removed = Promise.resolve(stage.cluster[Symbol.asyncDispose]());
+    if (context !== undefined) removed = Promise.resolve(context.cluster[Symbol.asyncDispose]());
     removed.catch(() => undefined);
   }
   const reason: unknown = stopping.signal.reason;
@@ -190,17 +189,18 @@ function startRecorder(
 
 function recordSetup(
   recorder: Recorder,
-  { proxy, hasAdapter, captureSkipped, timingSkipped, steadyPower }: Cluster,
+  { proxy, hasAdapter, captureSkipped, timingSkipped, diskFaultsSkipped }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
-  const skipsDiskFaults = steadyPower !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
+  const skipsDiskFaults =
+    diskFaultsSkipped !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
   const value = {
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),
     ...(skipsDiskFaults && {
-      skippedDiskFaults: { ...withoutDiskFaults(steadyPower), required: !diskFaultsOptional },
+      skippedDiskFaults: { ...diskFaultsSkipped, required: !diskFaultsOptional },
     }),
   };
   if (Object.keys(value).length > 0) recorder.observe({ f: 'setup', value });

@@ -5,7 +5,7 @@ import type { Step } from '../formats/plan/plan.ts';
 import { LabError } from '../support/lab-error.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Recorder } from './recorder.ts';
-import { Stage } from './stage.ts';
+import { RunContext } from './run-context.ts';
 
 beforeEach(() => void jest.useFakeTimers({ now: 0 }));
 afterEach(() => void jest.useRealTimers());
@@ -25,17 +25,17 @@ async function timesOf(schedule: Step[], parts: object) {
   const links = { impose: done, lift: done };
   const cluster = { kind: 'docker', clock, links, start: done, kill: done, onExit: () => undefined };
   const stopping = new AbortController();
-  const stage = new Stage({
+  const context = new RunContext({
     plan,
     cluster: cluster as unknown as Cluster,
     recorder,
     signal: stopping.signal,
     stopWith: (reason) => stopping.abort(reason),
   });
-  await stage.start();
+  await context.start();
   Object.assign(cluster, parts);
   Object.defineProperty(recorder, 'openOperations', { value: 1 });
-  Object.defineProperties(stage.observer, {
+  Object.defineProperties(context.observer, {
     leader: { value: 'n1' },
     status: { value: () => ({ features: ['membership'] }) },
   });
@@ -44,10 +44,12 @@ async function timesOf(schedule: Step[], parts: object) {
   recorder.onEvent((event) => {
     if (event.process === 'nemesis') times[`${event.value.step} ${event.value.stage}`] = Date.now();
   });
-  const running = new NemesisRunner(stage, { operator } as never).run(stage.signal).catch(() => undefined);
+  const running = new NemesisRunner(context, { operator } as never)
+    .run(context.signal)
+    .catch(() => undefined);
   void running.then(() => (times.end = Date.now()));
   await jest.runAllTimersAsync();
-  return { times, failure: stage.failure };
+  return { times, failure: context.failure };
 }
 
 const isolate = (target: string) => ({ kind: 'partition', shape: 'isolate', target, cut: 'close' }) as const;

@@ -1,7 +1,7 @@
 import { restartsNodes } from '../formats/plan/plan.ts';
 import type { ResolvedFault } from './nemesis/nemesis.ts';
 import { ScheduleTime } from './schedule-time.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './run-context.ts';
 
 /** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
 const dueWithinMs = 0.001;
@@ -19,33 +19,33 @@ const nodeWaitMsMax = 3_000;
  * the plans assume, and a stored seed must keep its timing.
  */
 export class StepClock {
-  readonly #stage: Stage;
+  readonly #context: RunContext;
   /** Undefined if faults are injected manually. */
   #time: ScheduleTime | undefined;
   #linkChanges = Promise.resolve();
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
+  constructor(context: RunContext) {
+    this.#context = context;
   }
 
   startSchedule(beganNs: number): void {
-    this.#time = new ScheduleTime(this.#stage.clock, beganNs, this.#stage.plan.durationMs);
+    this.#time = new ScheduleTime(this.#context.clock, beganNs, this.#context.plan.durationMs);
   }
 
   /** Waits until `afterMs` into the schedule or, without a schedule, after the clock reading `beganNs`. */
   async untilDue(afterMs: number, beganNs: number, signal: AbortSignal): Promise<void> {
-    const stage = this.#stage;
+    const context = this.#context;
     for (;;) {
-      const nowMs = this.#time?.nowMs() ?? (stage.clock.nowNs() - beganNs) / 1e6;
+      const nowMs = this.#time?.nowMs() ?? (context.clock.nowNs() - beganNs) / 1e6;
       if (afterMs - nowMs < dueWithinMs || signal.aborted) return;
-      await stage.sleep(afterMs - nowMs, signal);
+      await context.sleep(afterMs - nowMs, signal);
     }
   }
 
   /** Waits for the duration of an active fault. */
   sleep(ms: number, signal: AbortSignal): Promise<void> {
     const time = this.#realTime;
-    return time === undefined ? this.#stage.sleep(ms, signal) : this.untilDue(time.nowMs() + ms, 0, signal);
+    return time === undefined ? this.#context.sleep(ms, signal) : this.untilDue(time.nowMs() + ms, 0, signal);
   }
 
   /** Awaits the injection or healing of a fault, and lets the schedule wait for it. */
@@ -60,7 +60,7 @@ export class StepClock {
 
   /** Waits for the changes of links that are in progress, however short they are. */
   untilLinksChanged(): Promise<void> {
-    return this.#stage.unlessFailed(this.#linkChanges);
+    return this.#context.unlessFailed(this.#linkChanges);
   }
 
   /** Awaits work that kills or starts nodes, and lets the schedule wait for it. */
@@ -69,6 +69,6 @@ export class StepClock {
   }
 
   get #realTime(): ScheduleTime | undefined {
-    return this.#stage.isSimulated ? undefined : this.#time;
+    return this.#context.isSimulated ? undefined : this.#time;
   }
 }

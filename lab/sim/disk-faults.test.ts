@@ -12,6 +12,7 @@ import { timelineData } from '../results/report/timeline-data.ts';
 import { ManualDriver } from '../run/manual-driver.ts';
 import { run, type RunSettings } from '../run/run.ts';
 import { judge } from '../check/verdict.ts';
+import { withoutDiskFaults } from '../support/check-outcome.ts';
 import { realConditions } from './world/conditions.ts';
 import { SimCluster } from './world/sim-cluster.ts';
 
@@ -27,7 +28,7 @@ const noRoot = 'the lab does not run as root';
 
 async function historyOf(settings: Partial<RunSettings>, hasDisks = false): Promise<readonly HistoryEvent[]> {
   await using cluster = new SimCluster({ ...plan, conditions: realConditions, checksInvariants: true });
-  if (!hasDisks) Object.assign(cluster, { steadyPower: noRoot });
+  if (!hasDisks) Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });
   const { history } = await run({
     plan,
     createCluster: () => Promise.resolve(cluster),
@@ -54,7 +55,7 @@ const skippedFaults = (run: Parameters<typeof judge>[0]) =>
 test('a test can stall a disk if the cluster supports disk faults', async () => {
   const driver = new ManualDriver(base);
   const finished = historyOf({ plan: base, conductor: driver }, true);
-  await driver.staged;
+  await driver.started;
   await driver.work(base.workload);
   await driver.injectFault({ kind: 'stalled-disk', target: 'n1' }).finally(() => driver.finish());
   expect(atStage(await finished, 'in-force')).toMatchObject([{ f: 'stalled-disk' }]);
@@ -115,7 +116,7 @@ describe('disk faults that cannot be injected', () => {
   test.each(schedule.map(({ fault }) => fault))('cause an error if a test injects $kind', async (fault) => {
     const driver = new ManualDriver(base);
     const finished = historyOf({ plan: base, conductor: driver });
-    await driver.staged;
+    await driver.started;
     try {
       await expect(driver.injectFault({ ...fault, target: 'n1' })).rejects.toMatchObject({
         code: 'environment',

@@ -47,7 +47,7 @@ export function describeSkip({ reason, remedy }: Skip): string {
 
 /**
  * Returns the reason and the remedy for skipping a check because disk faults cannot be injected.
- * @param cause why the cluster cannot inject them, from `Cluster.steadyPower`
+ * @param cause why the cluster cannot inject them
  */
 export function withoutDiskFaults(cause: string): Skip {
   return {

@@ -107,25 +107,25 @@ export class TestCluster implements AsyncDisposable {
    * must not write to a key that the history contains.
    */
   address(node: NodeId): string {
-    const { origin } = this.#run.driver.stage.cluster.endpoint(this.#known(node), 'clients');
+    const { origin } = this.#run.driver.context.cluster.endpoint(this.#known(node), 'clients');
     if (origin === undefined) throw usage('The nodes of this cluster have no network addresses.');
     return origin;
   }
 
   /** Returns the node's next status response, or undefined if the node is down or does not respond. */
   status(node: NodeId): Promise<Status | undefined> {
-    return this.#run.act(({ stage }) => nextStatus(stage, this.#known(node)));
+    return this.#run.act(({ context }) => nextStatus(context, this.#known(node)));
   }
 
   /** Returns all that the node has printed so far, with timestamps. */
   output(node: NodeId): Promise<string> {
-    return this.#run.act(({ stage }) => stage.cluster.log(this.#known(node)));
+    return this.#run.act(({ context }) => context.cluster.log(this.#known(node)));
   }
 
   /** Returns the number of bytes that the node has sent to its peers so far. */
   bytesSent(node: NodeId): Promise<number> {
     return this.#run.act(
-      async ({ stage }) => (await stage.cluster.peerBytesSent()).get(this.#known(node)) ?? 0,
+      async ({ context }) => (await context.cluster.peerBytesSent()).get(this.#known(node)) ?? 0,
     );
   }
 
@@ -217,8 +217,8 @@ export class TestCluster implements AsyncDisposable {
   /** Waits while the clients keep running. Rejects if the run ends meanwhile. */
   async sleep(ms: number): Promise<void> {
     await this.#run.act(async (driver) => {
-      await driver.stage.sleep(ms);
-      driver.requireStage();
+      await driver.context.sleep(ms);
+      driver.requireActive();
     });
   }
 
@@ -253,7 +253,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   #leaderExcept(except: NodeId | undefined): NodeId | undefined {
-    const { leader } = this.#run.driver.stage.observer;
+    const { leader } = this.#run.driver.context.observer;
     return leader === null || leader === except ? undefined : leader;
   }
 

@@ -39,7 +39,7 @@ export class TestRun {
   /** Resolves when the nodes are up. Otherwise removes the cluster, and rejects with the reason. */
   async started(): Promise<void> {
     using time = outOfTime();
-    const isUp = await Promise.race([this.#beforeEnd(this.driver.staged), time.expired]).catch(
+    const isUp = await Promise.race([this.#beforeEnd(this.driver.started), time.expired]).catch(
       async (error: unknown) => {
         await this.dispose();
         throw error;
@@ -61,7 +61,7 @@ export class TestRun {
    */
   async act<Result>(action: (driver: ManualDriver) => Promise<Result>): Promise<Result> {
     try {
-      this.driver.requireStage();
+      this.driver.requireActive();
       return await action(this.driver);
     } catch (error) {
       if (!(error instanceof RunOver) || this.#history !== undefined || this.#stopping.signal.aborted)

@@ -4,7 +4,7 @@ import type { NodeId, Status } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
 import type { ManualDriver } from '../run/manual-driver.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
-import type { Stage } from '../run/stage.ts';
+import type { RunContext } from '../run/run-context.ts';
 import { usage } from '../support/lab-error.ts';
 
 type Unmet = false | null | undefined;
@@ -25,29 +25,29 @@ export async function waitFor<Value>(
   driver: ManualDriver,
   description: string,
   condition: Condition<Value>,
-  { timeoutMs = 2 * driver.stage.plan.recoverWithinMs }: WaitOptions = {},
+  { timeoutMs = 2 * driver.context.plan.recoverWithinMs }: WaitOptions = {},
 ): Promise<Value> {
   if (typeof condition !== 'function')
     throw usage("waitFor needs a description and a function: waitFor('n2 to catch up', async () => …).");
-  const { stage } = driver;
-  const untilNs = stage.clock.nowNs() + timeoutMs * 1e6;
+  const { context } = driver;
+  const untilNs = context.clock.nowNs() + timeoutMs * 1e6;
   const waiting = new AbortController();
   using _ = { [Symbol.dispose]: () => waiting.abort() };
   // A call of the condition may never return, for example if it sends a request to a paused node.
-  const overdue = stage.sleep(timeoutMs + lastCallMs, waiting.signal).then(() => undefined);
+  const overdue = context.sleep(timeoutMs + lastCallMs, waiting.signal).then(() => undefined);
   for (;;) {
-    driver.requireStage();
+    driver.requireActive();
     const value = await Promise.race([condition(), overdue]);
     if (value !== false && value !== null && value !== undefined) return value;
-    if (!(stage.clock.nowNs() < untilNs))
+    if (!(context.clock.nowNs() < untilNs))
       throw new PreconditionError(
         [
           `Timed out after ${timeoutMs / 1_000} s waiting for ${description}. The nodes' latest statuses:`,
-          ...stage.plan.nodes.map((node) => `    ${node}: ${describeNode(stage, node)}`),
-          ...lastOperation(stage),
+          ...context.plan.nodes.map((node) => `    ${node}: ${describeNode(context, node)}`),
+          ...lastOperation(context),
         ].join('\n'),
       );
-    await stage.sleep(pollIntervalMs);
+    await context.sleep(pollIntervalMs);
   }
 }
 
@@ -55,15 +55,15 @@ export async function waitFor<Value>(
  * Returns the response to the first status request that is sent after this call. The observer's regular polls
  * supply it, because the checks of the history assume that a node's polls do not overlap.
  */
-export async function nextStatus(stage: Stage, node: NodeId): Promise<Status | undefined> {
-  const { observer, keeper, recorder } = stage;
+export async function nextStatus(context: RunContext, node: NodeId): Promise<Status | undefined> {
+  const { observer, keeper, recorder } = context;
   const sinceNs = recorder.timeNs();
   const status = (): Status | undefined => observer.statusSince(node, sinceNs);
-  await stage.until(() => status() !== undefined || keeper.state(node) !== 'up', statusWithinMs);
+  await context.until(() => status() !== undefined || keeper.state(node) !== 'up', statusWithinMs);
   return status();
 }
 
-function describeNode({ keeper, observer }: Stage, node: NodeId): string {
+function describeNode({ keeper, observer }: RunContext, node: NodeId): string {
   const state = keeper.state(node);
   if (state !== 'up') return state === 'lost' ? 'crashed or failed to start' : state;
   const status = observer.status(node);
@@ -72,7 +72,7 @@ function describeNode({ keeper, observer }: Stage, node: NodeId): string {
   return inspect(shown, { breakLength: Infinity, compact: true });
 }
 
-function lastOperation({ recorder }: Stage): string[] {
+function lastOperation({ recorder }: RunContext): string[] {
   const last = recorder.events.filter(isClientEvent).findLast(({ type }) => type !== 'invoke');
   return last === undefined
     ? []

@@ -29,12 +29,15 @@ test('if one disk cannot be mounted, all are removed and the next kind is tried'
       ]),
     );
   const mounted = await mountDisks(['loop', 'recorder'], { loop, recorder: () => Promise.resolve(working) });
-  expect(mounted).toEqual({ disks: working, steadyPower: undefined });
+  expect(mounted).toEqual({ disks: working, diskFaultsSkipped: undefined });
   expect(removed).toEqual(['n1', 'n2']);
 
   const none = await mountDisks(['loop', 'recorder'], {
     loop,
     recorder: () => Promise.reject(new Error('ENOENT')),
   });
-  expect(none).toEqual({ disks: new Map(), steadyPower: expect.stringMatching(/EPERM.*ENOENT/) });
+  expect(none).toEqual({
+    disks: new Map(),
+    diskFaultsSkipped: expect.objectContaining({ reason: expect.stringMatching(/EPERM.*ENOENT/) }),
+  });
 });

@@ -1,6 +1,7 @@
 /** The interface of a disk that supports power cuts and disk faults, and the choice between the two kinds. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
+import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../cluster.ts';
 
@@ -27,7 +28,7 @@ export interface NodeDisks {
   /** Empty if the machine supports no kind of disk. */
   readonly disks: ReadonlyMap<NodeId, Disk>;
   /** The reason why `disks` is empty, or undefined if the disks were mounted. */
-  readonly steadyPower: string | undefined;
+  readonly diskFaultsSkipped: Skip | undefined;
 }
 
 export type DiskKind = 'recorder' | 'loop';
@@ -42,7 +43,7 @@ export async function mountDisks(kinds: readonly DiskKind[], create: DiskFactori
     try {
       const disks = await create[kind]();
       await mountAll([...disks.values()]);
-      return { disks, steadyPower: undefined };
+      return { disks, diskFaultsSkipped: undefined };
     } catch (error) {
       reasons.push(
         `${kind === 'loop' ? 'loop devices are' : 'the recorder is'} not available (${lastLineOf(error)})`,
@@ -52,8 +53,8 @@ export async function mountDisks(kinds: readonly DiskKind[], create: DiskFactori
   return noDisks(reasons.length === 0 ? 'RAFT_LAB_DISKS is set to none' : reasons.join(', and '));
 }
 
-export function noDisks(steadyPower: string): NodeDisks {
-  return { disks: new Map(), steadyPower };
+export function noDisks(cause: string): NodeDisks {
+  return { disks: new Map(), diskFaultsSkipped: withoutDiskFaults(cause) };
 }
 
 /**

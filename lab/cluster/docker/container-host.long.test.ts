@@ -59,7 +59,7 @@ async function startNode(stack: AsyncDisposableStack, options: Partial<ClusterOp
   test('outlives power cuts and wipes of its disk', async () => {
     await using stack = new AsyncDisposableStack();
     const { cluster, startedAt, status } = await startNode(stack, { powerCuts: true });
-    expect(cluster.steadyPower).toBeUndefined();
+    expect(cluster.diskFaultsSkipped).toBeUndefined();
     const before = await startedAt();
     for (const wipes of [false, true, false]) {
       await (wipes ? cluster.kill('n1') : cluster.cutPower('n1'));

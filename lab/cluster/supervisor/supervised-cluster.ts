@@ -85,7 +85,7 @@ export class SupervisedCluster implements Cluster {
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly promotesLearners: boolean;
-  readonly steadyPower: string | undefined;
+  readonly diskFaultsSkipped: Cluster['diskFaultsSkipped'];
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
@@ -132,7 +132,7 @@ export class SupervisedCluster implements Cluster {
     this.#hasFakePeers = alone !== undefined;
     this.nodes = options.nodes;
     this.token = token;
-    this.steadyPower = parts.disks.steadyPower;
+    this.diskFaultsSkipped = parts.disks.diskFaultsSkipped;
     this.#disks = parts.disks.disks;
     this.links = links;
     void parts.failure?.then(this.#failure.resolve);
@@ -178,6 +178,11 @@ export class SupervisedCluster implements Cluster {
   /** @deprecated Use `endpoint`. */
   door(node: NodeId, via: AccessPath): AddressedEndpoint {
     return this.endpoint(node, via);
+  }
+
+  /** @deprecated Use `diskFaultsSkipped`. */
+  get steadyPower(): string | undefined {
+    return this.diskFaultsSkipped?.reason;
   }
 
   recording(node: NodeId): Recording | undefined {

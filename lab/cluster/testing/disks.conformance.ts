@@ -30,7 +30,7 @@ export function testDisks(fixture: () => Fixture, hasPowerCuts: boolean): void {
 
   test('keeps only flushed data after a power cut', async () => {
     const { cluster, echo, exits } = fixture();
-    expect(cluster.steadyPower === undefined).toBe(hasPowerCuts);
+    expect(cluster.diskFaultsSkipped === undefined).toBe(hasPowerCuts);
     const lost = hasPowerCuts ? 1 : 0;
     await echo.increment('n3', 'observer');
     await echo.flush('n3');

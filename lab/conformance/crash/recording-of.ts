@@ -1,6 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Recording } from '../../cluster/disks/recording.ts';
-import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { Skipped } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 
@@ -8,8 +7,7 @@ import { realNode } from '../harness/settings.ts';
 export function recordingOf(cluster: Cluster): Recording {
   const recording = cluster.recording?.(realNode);
   if (recording !== undefined) return recording;
-  if (cluster.steadyPower !== undefined)
-    throw new Skipped('disk-faults', withoutDiskFaults(cluster.steadyPower));
+  if (cluster.diskFaultsSkipped !== undefined) throw new Skipped('disk-faults', cluster.diskFaultsSkipped);
   const where = { sim: 'in the simulator', docker: 'in these containers', process: 'on loop devices' }[
     cluster.kind
   ];

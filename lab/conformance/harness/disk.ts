@@ -2,7 +2,6 @@
  * Injects crashes and disk faults into the node. If this machine cannot inject a required fault, the test
  * case is skipped instead of passed.
  */
-import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
 import { Skipped } from './outcome.ts';
@@ -31,7 +30,7 @@ export class HarnessDisk {
   }
 
   get canFail(): boolean {
-    return this.#harness.cluster.steadyPower === undefined;
+    return this.#harness.cluster.diskFaultsSkipped === undefined;
   }
 
   /**
@@ -103,9 +102,9 @@ export class HarnessDisk {
   }
 
   #noteIfMissed(): Skipped | undefined {
-    const { steadyPower } = this.#harness.cluster;
-    if (steadyPower === undefined) return undefined;
-    const missed = new Skipped('disk-faults', withoutDiskFaults(steadyPower));
+    const { diskFaultsSkipped } = this.#harness.cluster;
+    if (diskFaultsSkipped === undefined) return undefined;
+    const missed = new Skipped('disk-faults', diskFaultsSkipped);
     this.#harness.evidence.noteGap(missed);
     return missed;
   }

@@ -1,7 +1,7 @@
 /**
  * Runs every kind of test case: handwritten ones, scenarios from reproducer files, and generated scenarios.
  */
-import { withoutDiskFaults, type Skip } from '../../support/check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
 import { HarnessStopped, unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
 import type { NodeHabits } from '../harness/profile.ts';
@@ -103,8 +103,8 @@ export class TestRunner implements AsyncDisposable {
 
   /** Returns why this machine cannot inject disk faults, or undefined if it can. Starts no node. */
   probeDisks(): Promise<Skip | undefined> {
-    return this.#clusters.use({ ...defaultHarnessSettings, powerCuts: true }, ({ steadyPower }) =>
-      Promise.resolve(steadyPower === undefined ? undefined : withoutDiskFaults(steadyPower)),
+    return this.#clusters.use({ ...defaultHarnessSettings, powerCuts: true }, ({ diskFaultsSkipped }) =>
+      Promise.resolve(diskFaultsSkipped),
     );
   }
 

@@ -11,7 +11,7 @@ export async function performAction(driver: ManualDriver, action: ButtonAction):
   try {
     const fault = faultInjectedBy(action);
     if (fault === undefined) {
-      driver.requireStage();
+      driver.requireActive();
       if (!driver.activeFaults.some((active) => isRemovedBy(action, active)))
         throw usage('There is no such active fault to remove.');
       await driver.liftAll((active) => isRemovedBy(action, active));

@@ -59,7 +59,7 @@ export function courseSingleNode(program: CourseProgram, seed: number) {
 export class CourseCluster implements Cluster {
   readonly kind = 'sim';
   readonly token = clusterToken;
-  readonly steadyPower = undefined;
+  readonly diskFaultsSkipped = undefined;
   readonly nodes: readonly NodeId[];
   readonly clock = new VirtualTime();
   readonly links: SimLinks;

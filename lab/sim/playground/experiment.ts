@@ -14,7 +14,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { Clients } from '../../run/clients.ts';
 import { Operator } from '../../run/operator.ts';
 import { Recorder } from '../../run/recorder.ts';
-import { Stage } from '../../run/stage.ts';
+import { RunContext } from '../../run/run-context.ts';
 import { Moments } from '../moments.ts';
 import { RunDigest } from '../run-digest.ts';
 import { realConditions, type Conditions } from '../world/conditions.ts';
@@ -68,7 +68,7 @@ export class Experiment {
   /** The error of a failed action. The next call to `runTo` throws it. */
   #failure: Error | undefined;
   readonly #cluster: SimCluster;
-  readonly #stage: Stage;
+  readonly #context: RunContext;
   readonly #clients: Clients;
   readonly #operator: Operator;
   readonly #digest = new RunDigest();
@@ -106,17 +106,17 @@ export class Experiment {
     this.#checkResponses(recorder, plan);
     const stopWith = (): void => undefined;
     const { signal } = this.#ended;
-    this.#stage = new Stage({ plan, cluster: this.#cluster, recorder, signal, stopWith });
-    this.#clients = new Clients(this.#stage);
-    this.#operator = new Operator(this.#stage);
+    this.#context = new RunContext({ plan, cluster: this.#cluster, recorder, signal, stopWith });
+    this.#clients = new Clients(this.#context);
+    this.#operator = new Operator(this.#context);
     // Start the non-voters too, so that they can be added later.
-    for (const node of nodeNames) void this.#stage.keeper.start(node);
-    void this.#stage.observer.observe(signal);
+    for (const node of nodeNames) void this.#context.keeper.start(node);
+    void this.#context.observer.observe(signal);
     if (setup.rate > 0) void this.#clients.work(plan.workload, signal);
   }
 
   get history(): readonly HistoryEvent[] {
-    return this.#stage.recorder.events;
+    return this.#context.recorder.events;
   }
 
   /** A hash of the run so far. Identical runs have the same digest. */
@@ -173,7 +173,7 @@ export class Experiment {
   }
 
   async #perform(act: Action): Promise<void> {
-    const { keeper } = this.#stage;
+    const { keeper } = this.#context;
     const { links } = this.#cluster;
     switch (act.do) {
       case 'write':

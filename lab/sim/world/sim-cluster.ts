@@ -76,7 +76,7 @@ export class SimCluster implements Cluster {
   readonly clock = new VirtualTime();
   readonly links: SimLinks;
   readonly token: string;
-  readonly steadyPower = undefined;
+  readonly diskFaultsSkipped = undefined;
   readonly counts: Counts = zeroCounts();
   /**
    * The Raft rules (decision functions, such as `mayVote`) that all nodes share. Replacing a rule changes the

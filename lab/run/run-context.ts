@@ -30,7 +30,7 @@ interface Parts {
   readonly stopWith: (reason: LabError | string) => void;
 }
 
-export class Stage implements Parts {
+export class RunContext implements Parts {
   readonly plan: Plan;
   readonly cluster: Cluster;
   readonly clock: Clock;
