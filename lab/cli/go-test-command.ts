@@ -1,7 +1,7 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
 import { reportProgress } from '../course/choose-node.ts';
 import { buildTests, type TestProgram } from '../course/go-test/build-tests.ts';
-import { listTests } from '../course/go-test/run-test.ts';
+import { listTests, type RunOptions } from '../course/go-test/run-test.ts';
 import { emptyTally, searchSeeds, type Problem, type Tally } from '../course/go-test/search-seeds.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -12,9 +12,11 @@ import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure } from './print-failure.ts';
 import { seedMax } from './option-values.ts';
 import { progressLine } from './progress-line.ts';
+import { sameNode } from './run-options.ts';
 
 interface GoTestOptions {
   readonly course: string;
+  readonly env: Readonly<Record<string, string>>;
   readonly goTest: string;
   readonly seeds: number;
   readonly firstSeed: number;
@@ -29,16 +31,16 @@ const exitCodes = { passed: 0, failed: 1, inconclusive: inconclusiveExitCode };
 const listedSeedsMax = 5;
 
 export async function goTest(options: GoTestOptions): Promise<number> {
-  const { course, seed, stalls, json } = options;
+  const { course, env, seed, stalls, json } = options;
   const [firstSeed, seeds] = seed === undefined ? [options.firstSeed, options.seeds] : [seed, 1];
   if (firstSeed + seeds - 1 > seedMax) throw usage(`The last seed must be at most ${seedMax}.`);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   await using program = await build(course, signal);
   if (!program.isPrintSafe) logLine('With this version of Go, adding prints may change the run of a seed.');
-  const tests = await matchingTests(program, options.goTest, signal);
+  const tests = await matchingTests(program, options.goTest, { env, signal });
   const tally = emptyTally();
-  const search = { tests, firstSeed, seeds, stalls, signal };
+  const search = { tests, firstSeed, seeds, stalls, env, signal };
   if (seed === undefined) {
     using _ = progressLine(() => describeRuns(tally, seeds * tests.length));
     const onProblem = (problem: Problem): void =>
@@ -75,10 +77,10 @@ async function build(course: string, signal: AbortSignal): Promise<TestProgram> 
 }
 
 /** @throws LabError `usage` if no test matches. Plain `go test` would pass in that case. */
-async function matchingTests({ path }: TestProgram, pattern: string, signal: AbortSignal): Promise<string[]> {
-  const matching = await listTests(path, pattern, { signal });
+async function matchingTests({ path }: TestProgram, pattern: string, options: RunOptions): Promise<string[]> {
+  const matching = await listTests(path, pattern, options);
   if ('tests' in matching && matching.tests.length > 0) return matching.tests;
-  const all = await listTests(path, '.', { signal });
+  const all = await listTests(path, '.', options);
   if ('problem' in all) throw usage(`The test program ends before it runs any test:\n\n${all.problem}\n`);
   const why = 'problem' in matching ? 'is not a regular expression' : 'matches no test';
   throw usage(`--go-test ${shellWord(pattern)} ${why}. The tests are:\n  ${all.tests.join('\n  ')}`);
@@ -90,9 +92,9 @@ function outcomeOf({ runs }: Tally, wasInterrupted: boolean): keyof typeof exitC
   return wasInterrupted || runs.inconclusive > 0 || runs.passed === 0 ? 'inconclusive' : 'passed';
 }
 
-function replayCommand({ course, stalls }: GoTestOptions, { test, seeds }: Problem): string {
-  const flags = `--course ${shellWord(course)} --go-test ${shellWord(`^${test}$`)} --seed ${seeds[0]}`;
-  return `${labCommand} sim ${flags}${stalls ? '' : ' --no-stalls'}`;
+function replayCommand({ course, env, stalls }: GoTestOptions, { test, seeds }: Problem): string {
+  const flags = `--go-test ${shellWord(`^${test}$`)} --seed ${seeds[0]}`;
+  return `${[labCommand, 'sim', ...sameNode({ course }, env)].join(' ')} ${flags}${stalls ? '' : ' --no-stalls'}`;
 }
 
 function describeProblem(problem: Problem): string {

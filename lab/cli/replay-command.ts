@@ -87,10 +87,12 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
   const run = directoryOf(path);
   const record = await readNodeRecord(run);
   if (record?.simulated !== undefined && options.cluster === undefined) {
-    const { course, hint } = chosenNode(run, record, options).choice;
+    const { choice, env } = chosenNode(run, record, options);
+    const { course, hint } = choice;
     // Loaded lazily, because the simulator is slow to load.
     const { replayCourseRun } = await import('./sim-course-run.ts');
-    if (course !== undefined) return replayCourseRun(run, { ...options, ...record.simulated, course, hint });
+    if (course !== undefined)
+      return replayCourseRun(run, { ...options, ...record.simulated, course, hint, env });
   }
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const { choice, env } = chosenNode(run, record, options);

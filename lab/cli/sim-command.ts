@@ -3,7 +3,14 @@ import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { simDefaults } from '../sim/sim-plan.ts';
-import { durationOption, nemesisList, numberOption, rateOption, seedMax } from './option-values.ts';
+import {
+  durationOption,
+  environmentEntry,
+  nemesisList,
+  numberOption,
+  rateOption,
+  seedMax,
+} from './option-values.ts';
 import { verboseOption } from './print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
@@ -82,6 +89,11 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       ).implies({ stalls: false }),
     )
     .option('--hint <file>', 'a file that explains your RPC fields, if the lab cannot infer them')
+    .addOption(
+      new Option('--env <name=value>', 'an environment variable for your code; can be repeated')
+        .argParser(environmentEntry)
+        .default({}, 'none'),
+    )
     .option('--go-test <pattern>', "run the course's own tests that match, such as 3C, with each seed")
     .option('--no-stalls', 'never hold a goroutine')
     .option('--no-shrink', 'do not search for the stalls that a failure needs')
@@ -135,7 +147,7 @@ async function simOfCourse(
   const { goTest, rules, only } = options;
   const allowOnly = (mode: string, ...flags: string[]): void => {
     const other = [...given].find(
-      (flag) => !['--course', '--json', '--verbose', mode, ...flags].includes(flag ?? ''),
+      (flag) => !['--course', '--env', '--json', '--verbose', mode, ...flags].includes(flag ?? ''),
     );
     if (other !== undefined) throw usage(`${other} has no effect with ${mode}. Omit one of them.`);
   };

@@ -10,20 +10,19 @@ import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { testCourseProgram } from '../sim/course/course-cases.ts';
-import { labCommand, nodeFlags } from '../support/lab-command.ts';
 import { LabError } from '../support/lab-error.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { printCase, printFailure } from './print-failure.ts';
 import { notTestableScreen, suiteFailure } from '../conformance/report/suite-failure.ts';
-import { buildForSim } from './sim-course-run.ts';
+import { buildForSim, simCommand } from './sim-course-run.ts';
 import type { SimCommandOptions } from './sim-options.ts';
 
 export async function simCourseRules(
   options: SimCommandOptions & { readonly course: string },
 ): Promise<number> {
-  const { course, hint, only, json } = options;
+  const { only, json } = options;
   const cases = selectCases(only);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
@@ -41,7 +40,7 @@ export async function simCourseRules(
     return inconclusiveExitCode;
   }
   if (signal.aborted) throw new LabError('interrupted', 'interrupted before all test cases had run');
-  const command = [labCommand, 'sim', ...nodeFlags({ course, hint }), '--rules'].join(' ');
+  const command = `${simCommand(options)} --rules`;
   const failure = suiteFailure({ results, command });
   if (json) printLine(suiteToJson(results).trimEnd());
   else if (failure === undefined) printLine(`\n${renderSuiteResult(results, command)}`);

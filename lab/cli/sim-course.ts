@@ -1,9 +1,10 @@
 /** `raft-lab sim --course`: searches for a seed that makes a student's code fail, or runs one seed or plan. */
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
+import type { BuiltCourse } from '../sim/course/build-for-simulator.ts';
 import { courseDefaults, courseKinds, generateCoursePlan } from '../sim/course/course-plan.ts';
 import { searchSeeds, type SearchResult } from '../sim/campaign/search-seeds.ts';
-import { flag, labCommand, nodeFlags } from '../support/lab-command.ts';
+import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutput } from '../support/make-folder.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
@@ -11,7 +12,7 @@ import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { seedMax } from './option-values.ts';
 import { progressLine } from './progress-line.ts';
-import { buildForSim, reportCourseRun, scheduleFlags, type BuiltCourse } from './sim-course-run.ts';
+import { buildForSim, reportCourseRun, scheduleFlags, simCommand } from './sim-course-run.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 
 type CourseOptions = SimCommandOptions & { readonly course: string };
@@ -91,11 +92,10 @@ function planShape({ nodes, time, rate, nemesis }: CourseOptions, given: GivenFl
 
 /** Returns the command with all flags that determine a run, except for its seed and its plan. */
 function sameRunCommand(options: CourseOptions, given: GivenFlags): string {
-  const { course, hint, nemesis } = options;
+  const { nemesis } = options;
   const numbers = (['nodes', 'time', 'rate'] as const).filter((name) => given.has(`--${name}`));
   return [
-    `${labCommand} sim`,
-    ...nodeFlags({ course, hint }),
+    simCommand(options),
     ...numbers.map((name) => `--${name} ${options[name]}`),
     ...(nemesis === undefined || nemesis === generatedKinds
       ? []

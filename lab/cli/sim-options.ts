@@ -28,6 +28,7 @@ export interface SimCommandOptions {
   readonly verbose: boolean;
   readonly course?: string;
   readonly hint?: string;
+  readonly env: Readonly<Record<string, string>>;
   /** The duration of a search, in milliseconds. */
   readonly for?: number;
   readonly nemesis?: readonly FaultKind[];

@@ -6,15 +6,15 @@ import { partsLeft } from '../grade/drill/passed-items.ts';
 import { courseRubric, defaultRubric, readRubric } from '../grade/rubric/read-rubric.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
+import { buildForSimulator } from '../sim/course/build-for-simulator.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
-import { LabError, usage } from '../support/lab-error.ts';
+import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { openExpectedFailures } from './expected-failures.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { clusterOption, type ClusterChoice } from './option-values.ts';
 import { addAdapterOption, addNodeOptions, sameNode, type NodeOptions } from './run-options.ts';
-import { buildForSim } from './sim-course-run.ts';
 import { runApiStage } from './stages/api-stage.ts';
 import { runClusterStage } from './stages/cluster-stage.ts';
 import { runCaseStage } from './stages/conformance-stage.ts';
@@ -114,7 +114,14 @@ async function verify(folder: string | undefined, options: VerifyOptions): Promi
   });
   let chosen: ReturnType<typeof choose> | undefined;
   const node = () => (chosen ??= choose());
-  const simulated = parts === undefined ? await buildForSimulator(choice, signal) : notSimulated;
+  const { course, hint } = choice;
+  const simulated =
+    parts === undefined && course !== undefined
+      ? await buildForSimulator(
+          { course, hint, env },
+          { onProgress: (text) => logLine(text, 'progress'), signal },
+        )
+      : notSimulated;
   // Report a build error or a bad flag now, and not in the middle of a stage.
   if (!('program' in simulated)) await node();
   const command = [labCommand, 'verify', ...sameFlags(folder, options)].join(' ');
@@ -167,23 +174,6 @@ function rejectUnusedFlags({ part, stage, thorough, adapter, expectedFailures }:
     throw usage(
       `--part runs the tests that grade a part of the course, so ${other} does not apply. Omit one of them.`,
     );
-}
-
-/** Builds a raft.go for the simulator. If that fails, the stages use real processes, or are skipped. */
-async function buildForSimulator(
-  { course, hint }: StageContext['choice'],
-  signal: AbortSignal,
-): Promise<StageContext['simulated']> {
-  if (course === undefined) return notSimulated;
-  try {
-    return await buildForSim({ course, hint }, signal);
-  } catch (error) {
-    if (!(error instanceof LabError) || signal.aborted) throw error;
-    // The message of a LabError starts with the cause, and continues with the remedy.
-    const [, reason = error.message, remedy = 'To see the error, run raft-lab sim --course.'] =
-      /^(.*?)\. (.*)/.exec(error.message) ?? [];
-    return { reason, remedy };
-  }
 }
 
 /** @param only the stages that the user asked for. If one of these is skipped, the command does not pass. */

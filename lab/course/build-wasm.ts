@@ -2,18 +2,16 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LabError, messageOf } from '../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import { buildCourse, type BuildCourseOptions } from './build-course.ts';
 import { readCourseFolder } from './course-folder.ts';
-import { goWithOverlay } from './go-build.ts';
+import { CompileError, goWithOverlay } from './go-build.ts';
 import { goCaches } from './go-environment.ts';
 import { goVersion } from './go-tool.ts';
+import { CannotSimulate, notPortable, oldGo, wasmExportSince } from './not-simulated.ts';
 import type { Overlay } from './overlay.ts';
 import { runtimeOverlay } from './runtime-edits.ts';
 import { wasmBuildFlags, wasmOverlayFor, wasmRuntimeEdits, wasmSettings } from './wasm-overlay.ts';
-
-/** The first minor version of Go that can export functions from a WebAssembly module. */
-const wasmExportSince = 24;
 
 /** @param goMinor Go's minor version, such as 22 */
 export function canSimulate(goMinor: number): boolean {
@@ -22,7 +20,7 @@ export function canSimulate(goMinor: number): boolean {
 
 /**
  * Returns the module. Go caches everything that it compiles, so only the first build is slow.
- * @throws LabError `environment` if Go is older than 1.24, or the code compiles only natively; otherwise as
+ * @throws CannotSimulate if Go is older than 1.24, or the code compiles only natively; otherwise as
  * `buildCourse`
  */
 export async function buildCourseWasm(
@@ -32,11 +30,7 @@ export async function buildCourseWasm(
   const course = await readCourseFolder(folder);
   const go = { cwd: course.root, env: { ...(await goCaches()), ...wasmSettings }, signal };
   const minor = await goVersion(go);
-  if (!canSimulate(minor))
-    throw new LabError(
-      'environment',
-      `Simulating course code needs Go 1.${wasmExportSince} or newer, and "go" is Go 1.${minor}. Install a newer one (https://go.dev/dl): your code need not change. "raft-lab test" and "raft-lab rules" work with this Go.`,
-    );
+  if (!canSimulate(minor)) throw new CannotSimulate(course.folder, oldGo(minor));
   const { overlay, program } = await wasmOverlayFor(course, hints);
   const work = await mkdtemp(join(tmpdir(), 'raft-lab-wasm-'));
   const out = join(work, 'node.wasm');
@@ -51,17 +45,16 @@ export async function buildCourseWasm(
     await build(await runtimeOverlay(go, wasmRuntimeEdits))
       .catch((error: unknown) => {
         // An edit can match the text of a future runtime, and yet not compile.
-        if (/^# runtime$/m.test(messageOf(error))) return build();
+        if (error instanceof CompileError && /^# runtime$/m.test(error.output)) return build();
         throw error;
       })
       .catch(async (error: unknown) => {
-        if (!(error instanceof LabError && error.code === 'usage')) throw error;
+        if (!(error instanceof LabError) || error.code === 'interrupted') throw error;
         // The code is at fault only if the native build fails too. That build then throws its own error.
         await buildCourse(folder, join(work, 'node'), { hints, signal });
-        const [, ...output] = error.message.split('\n');
-        throw new LabError(
-          'environment',
-          `${course.folder} compiles, but not to WebAssembly, which the simulator needs. Test it in real time with "raft-lab verify", or replace the package or call that Go names.\n${output.join('\n')}`,
+        throw new CannotSimulate(
+          course.folder,
+          notPortable(error instanceof CompileError ? error.output : error.message),
         );
       });
     return await readFile(out);

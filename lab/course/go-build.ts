@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Watchdog } from '../cluster/watchdog/watchdog.ts';
-import { LabError, usage } from '../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { CourseFolder } from './course-folder.ts';
 import { missingModules, whyGoFailed } from './go-environment.ts';
@@ -15,9 +15,19 @@ interface BuildOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export class CompileError extends LabError {
+  /** What Go printed. */
+  readonly output: string;
+
+  constructor({ folder }: CourseFolder, output: string) {
+    super('usage', `${folder} does not compile:\n\n${output}\n`);
+    this.output = output;
+  }
+}
+
 /**
  * @param args the command, such as `build`, and its arguments
- * @throws LabError `usage` if the code does not compile; `environment` if Go is unusable or modules are
+ * @throws CompileError if the code does not compile; LabError `environment` if Go is unusable or modules are
  * missing. The message includes Go's output.
  */
 export async function goWithOverlay(
@@ -42,7 +52,7 @@ export async function goWithOverlay(
     if (missingModules.test(stderr)) throw new LabError('environment', howToGetModules(course, stderr));
     const problem = whyGoFailed(stderr || `"go ${command}" failed without a message`);
     if (problem !== undefined) throw new LabError('environment', problem);
-    throw usage(whyNotBuilt(course, stderr, replaced));
+    throw new CompileError(course, withUserPaths(course, stderr, replaced));
   } finally {
     await rm(work, { recursive: true, force: true });
   }
@@ -69,15 +79,8 @@ async function writeOverlay(overlay: Overlay, work: string): Promise<ReadonlyMap
   return places;
 }
 
-/**
- * Formats the compiler's errors, translating overlay and module-relative paths to paths that the user can
- * open.
- */
-function whyNotBuilt(
-  { folder, root }: CourseFolder,
-  stderr: string,
-  places: ReadonlyMap<string, string>,
-): string {
+/** Translates the overlay's and the module's paths in the compiler's errors to paths that the user can open. */
+function withUserPaths({ root }: CourseFolder, stderr: string, places: ReadonlyMap<string, string>): string {
   const lines = stderr
     .trim()
     .split('\n')
@@ -88,5 +91,5 @@ function whyNotBuilt(
         return place.startsWith('../../') ? resolve(place) : place;
       }),
     );
-  return `${folder} does not compile:\n\n${lines.join('\n')}\n`;
+  return lines.join('\n');
 }

@@ -1,11 +1,10 @@
 /** Reports the RPC fields of a student's raft.go that cannot be mapped to Figure 2, and reads `--hint` files. */
-import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { spawn } from 'node:child_process';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { messageOf, usage } from '../support/lab-error.ts';
+import { LabError, messageOf, usage } from '../support/lab-error.ts';
 import type { Hints } from './overlay.ts';
 
 interface Mapping {
@@ -26,7 +25,6 @@ const traitsSchema = z.object({ Fatal: problems, Partial: problems });
 
 const fullMapping: Mapping = { fatal: [], partial: [], choices: new Map() };
 
-const run = promisify(execFile);
 const timeoutMs = 30_000;
 
 /**
@@ -37,25 +35,54 @@ const timeoutMs = 30_000;
  */
 export async function readMapping(program: string): Promise<Mapping> {
   if (process.platform !== 'linux') return fullMapping;
-  const data = await mkdtemp(join(dirname(program), 'data-'));
-  try {
-    const env = { ...process.env, RAFT_DATA: data };
-    await run(program, ['learn'], { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: Infinity });
-    const traits = traitsSchema.parse(JSON.parse(await readFile(join(data, 'learned.json'), 'utf8')));
-    const choices = new Map<string, readonly string[]>();
-    for (const { Hints } of [...traits.Fatal, ...traits.Partial])
-      for (const [field, meanings] of Object.entries(Hints ?? {}))
-        choices.set(field, [...new Set([...meanings, ...(choices.get(field) ?? [])])]);
-    const [fatal = [], partial = []] = [traits.Fatal, traits.Partial].map((list) => [
-      ...new Set(list.map(({ Text }) => Text)),
-    ]);
-    return { fatal, partial, choices };
-  } catch {
-    // The student's code panicked or hung. Ignore that here, because the test run reports it in more detail.
-    return fullMapping;
-  } finally {
-    await rm(data, { recursive: true, force: true });
-  }
+  // A program that fails here is left to the test run, which reports that in more detail.
+  const traits = await learnTraits(program).catch(() => undefined);
+  if (traits === undefined) return fullMapping;
+  const choices = new Map<string, readonly string[]>();
+  for (const { Hints } of [...traits.Fatal, ...traits.Partial])
+    for (const [field, meanings] of Object.entries(Hints ?? {}))
+      choices.set(field, [...new Set([...meanings, ...(choices.get(field) ?? [])])]);
+  const [fatal = [], partial = []] = [traits.Fatal, traits.Partial].map((list) => [
+    ...new Set(list.map(({ Text }) => Text)),
+  ]);
+  return { fatal, partial, choices };
+}
+
+export interface LearnOptions {
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Runs `labrpc.Learn`, which starts the student's Raft among fake peers. Resolves with undefined if that Raft
+ * crashed or hung before its traits were saved.
+ * @throws LabError `environment` if the program cannot be executed; `interrupted`
+ */
+export async function learnTraits(
+  program: string,
+  { env, signal }: LearnOptions = {},
+): Promise<z.infer<typeof traitsSchema> | undefined> {
+  await using data = await mkdtempDisposable(join(dirname(program), 'data-'));
+  const child = spawn(program, ['learn'], {
+    env: { ...process.env, ...env, RAFT_DATA: data.path },
+    stdio: 'ignore',
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+    signal,
+  });
+  let error: Error | undefined;
+  child.on('error', (cause) => (error = cause));
+  await new Promise((resolve) => child.on('close', resolve));
+  if (signal?.aborted === true) throw new LabError('interrupted', 'interrupted while starting your Raft');
+  if (error !== undefined)
+    throw new LabError(
+      'environment',
+      `The program that was built from your Raft cannot be executed: ${error.message}. Set TMPDIR to a folder that allows programs.`,
+      { cause: error },
+    );
+  return await readFile(join(data.path, 'learned.json'), 'utf8')
+    .then((text) => traitsSchema.parse(JSON.parse(text)))
+    .catch(() => undefined);
 }
 
 /** Lists the problems, followed by a hint file to start from. That file includes the `given` hints. */

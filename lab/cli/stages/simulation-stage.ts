@@ -2,11 +2,11 @@
 import { availableParallelism } from 'node:os';
 import { searchSeeds } from '../../sim/campaign/search-seeds.ts';
 import { courseDefaults, courseKinds, generateCoursePlan } from '../../sim/course/course-plan.ts';
-import { labCommand, nodeFlags } from '../../support/lab-command.ts';
+import { explainCourseRun } from '../../sim/course-search/explain-course-run.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { seedMax } from '../option-values.ts';
 import { recordVerdict } from '../report.ts';
-import { explainCourseRun } from '../sim-course-run.ts';
+import { simCommand } from '../sim-course-run.ts';
 import { runStageResult } from './run-result.ts';
 import { countOf, skippedStage, type ShowProgress, type StageContext, type StageResult } from './stage.ts';
 
@@ -15,7 +15,7 @@ const searchMs = { normal: 20_000, thorough: 180_000 };
 const seedsMin = 10;
 
 export async function runSimulationStage(
-  { choice, simulated, out, isThorough, signal }: StageContext,
+  { simulated, out, isThorough, signal }: StageContext,
   showProgress: ShowProgress,
   firstSeed = 1,
 ): Promise<StageResult> {
@@ -36,7 +36,7 @@ export async function runSimulationStage(
   if (worst === undefined || (signal.aborted && worst.verdict !== 'fail'))
     throw new LabError('interrupted', 'interrupted during the search of seeds');
   const { seed, verdict } = worst;
-  const command = [labCommand, 'sim', ...nodeFlags({ course: choice.course, hint: choice.hint })].join(' ');
+  const command = simCommand(simulated.choice);
   if (verdict === 'pass') {
     const reason = `no seed reached ${search.unreached?.length} of the ${search.blocks} blocks of your code`;
     const remedy = `For a longer search that lists them: ${command}`;
@@ -45,8 +45,6 @@ export async function runSimulationStage(
   }
   showProgress(`explaining seed ${seed}`);
   const { run, info } = await explainCourseRun(simulated, generateCoursePlan({ seed }), {
-    course: choice.course ?? simulated.folder.folder,
-    hint: choice.hint,
     stalls: true,
     shrink: true,
     out,

@@ -6,8 +6,8 @@ import type { ChosenNode } from '../../course/choose-node.ts';
 import type { NodeUnderTest } from '../../grade/work/node-under-test.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { BuiltCourse } from '../../sim/course/build-for-simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import type { BuiltCourse } from '../sim-course-run.ts';
 
 /** What all stages of one command share. */
 export interface StageContext {

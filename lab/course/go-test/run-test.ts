@@ -9,6 +9,8 @@ import { TestOutput, type TestEnd } from './test-output.ts';
 export interface RunOptions {
   /** Whether the student's goroutines are stalled at random. True by default. */
   readonly stalls?: boolean;
+  /** Variables that the test gets besides those of this process. */
+  readonly env?: Readonly<Record<string, string>>;
   readonly limits?: TestLimits;
   readonly signal?: AbortSignal | undefined;
   /** Receives what the test prints, on both standard output and standard error. */
@@ -58,7 +60,7 @@ async function runProgram(
   program: string,
   args: readonly string[],
   seed: number,
-  { stalls = true, limits = testLimits, signal }: RunOptions,
+  { stalls = true, env, limits = testLimits, signal }: RunOptions,
   onOutput: (text: string) => NodeJS.WritableStream | undefined,
 ): Promise<{ readonly code: number | null; readonly signal: string | null }> {
   const folder = await mkdtemp(join(dirname(program), 'run-'));
@@ -70,6 +72,7 @@ async function runProgram(
       env: {
         // Many solutions enable their prints with an environment variable.
         ...process.env,
+        ...env,
         PWD: cwd,
         TMPDIR: folder,
         [programVariable]: program,

@@ -2,6 +2,7 @@
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../cluster/build-watch.ts';
+import { notCompiled } from '../../course/not-simulated.ts';
 import { courseProgram, writeBridgeInto } from '../../course/write-bridge.ts';
 import { loadCourseProgram } from '../../sim/course/course-program.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -44,10 +45,11 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
     end ??= await (
       await import('../../cluster/docker/contained-build.ts')
     ).containedBuild({ line, directory, image, limits, signal });
-    if (end.problem !== undefined) return describeFailure(end);
+    if (end.problem !== undefined) return notCompiled(end.output || end.problem).reason;
     const bytes = await readModuleFile(join(directory, courseProgram));
     if (bytes === undefined) return `its WebAssembly build is larger than ${moduleBytesMax / 2 ** 20} MiB`;
-    if (!startsInSimulator(bytes)) return 'it does not start in the simulator';
+    const problem = whyNoStart(bytes);
+    if (problem !== undefined) return problem;
     await writeFile(join(copy, moduleFile), bytes, { flag: 'wx' });
     return undefined;
   } finally {
@@ -56,20 +58,14 @@ export async function buildModule(build: CourseBuild): Promise<string | undefine
   }
 }
 
-/** The simulator offers less than Linux does. Code that needs more must not lose points for crashing there. */
-function startsInSimulator(bytes: Uint8Array): boolean {
+/** The simulator offers less than Linux does, so the tests in real time decide whether the code is at fault. */
+function whyNoStart(bytes: Uint8Array): string | undefined {
   try {
-    return loadCourseProgram(bytes).traits !== '';
+    return loadCourseProgram(bytes).failedStart?.reason;
   } catch (error) {
-    if (error instanceof LabError) return false;
+    if (error instanceof LabError) return error.message;
     throw error;
   }
-}
-
-function describeFailure({ problem, output }: BuildEnd): string {
-  if (/not supported on wasip1|unsupported GOOS\/GOARCH pair/.test(output)) return 'Go is older than 1.24';
-  const first = output.split('\n').find((line) => line.trim() !== '' && !line.startsWith('#'));
-  return `it cannot be built for WebAssembly (${first?.trim() ?? problem})`;
 }
 
 /** Resolves with undefined if the built copy of the submission has no module. */

@@ -91,6 +91,7 @@ export class CourseNode {
       disk,
       usage,
       env: {
+        ...program.env,
         RAFT_ID: id,
         RAFT_VOTERS: voters.join(),
         RAFT_CLUSTER_TOKEN: clusterToken,

@@ -1,17 +1,24 @@
 /** Prepares a built module for any number of runs. */
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import { doesNotStart, type NotSimulated } from '../../course/not-simulated.ts';
 import { sourceMapSchema, type SourceMap } from '../../course/source-map.ts';
+import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import { Frame } from './frames.ts';
-import { GoInstance, type CompiledModule } from './go-instance.ts';
+import { GoInstance, ProgramExit, type CompiledModule } from './go-instance.ts';
 import { limitModule } from './limit-module.ts';
-import { Usage } from './limits.ts';
+import { LimitExceeded, Usage } from './limits.ts';
 import { dataFolder, MemoryDisk } from './memory-disk.ts';
+import { NodeOutput } from './node-output.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
 /** It can be posted to a worker, which then shares the compiled code. */
 export interface CourseProgram extends SourceMap, CompiledModule {
   /** The conventions of the student's Raft, as `labrpc.Learn` saved them. Empty if that Raft crashed. */
   readonly traits: string;
+  /** Set if `traits` is empty. Only a start outside the simulator shows whether the code is at fault. */
+  readonly failedStart: NotSimulated | undefined;
+  /** The user's environment variables, which every node gets. */
+  readonly env: Readonly<Record<string, string>>;
   /** False if the module was built without the edits of Go's runtime. Added prints may then change a run. */
   readonly isPrintSafe: boolean;
   /** The version of Go that built the module, such as `go1.26.1`. Another version gives other runs. */
@@ -21,12 +28,15 @@ export interface CourseProgram extends SourceMap, CompiledModule {
 export const traitsPath = `${dataFolder}/learned.json`;
 /** `labrpc.Learn` gives up earlier than this. */
 const learnNsMax = 60e9;
+const outputLinesMax = 20;
+/** A program that fails in an `init` function has not sent its source map yet. */
+const noSourceMap = { packagePath: '', files: [], sites: [], blocks: [], isPrintSafe: true };
 
 /**
  * @param bytes the result of `buildCourseWasm`
- * @throws LabError `usage` if the bytes are no such module, or if the program fails while Go initializes it
+ * @throws LabError `usage` if the bytes are no such module
  */
-export function loadCourseProgram(bytes: Uint8Array): CourseProgram {
+export function loadCourseProgram(bytes: Uint8Array, env: CourseProgram['env'] = {}): CourseProgram {
   let compiled: CompiledModule;
   try {
     const limited = limitModule(bytes);
@@ -39,18 +49,20 @@ export function loadCourseProgram(bytes: Uint8Array): CourseProgram {
     );
   }
   const disk = new MemoryDisk();
-  let [nowNs, output] = [0, ''];
+  let nowNs = 0;
+  const output = new NodeOutput('n1', () => nowNs);
+  let ending: unknown;
   let built: (SourceMap & Pick<CourseProgram, 'isPrintSafe'>) | undefined;
   try {
     // Without RAFT_ID, the program sends its source map, learns the traits, and exits.
     const instance = new GoInstance(compiled, {
-      env: {},
+      env,
       seed: 1,
       disk,
       usage: new Usage(() => nowNs),
       stall: () => 0,
       flushed: () => undefined,
-      print: (text) => (output = (output + text.toString()).slice(-2_000)),
+      print: (text) => output.write(text.toString()),
       receive: (kind, id, data) => {
         if (kind === Frame.sourceMap)
           built ??= { ...sourceMapSchema.parse(JSON.parse(data.toString())), isPrintSafe: id === 1 };
@@ -58,16 +70,31 @@ export function loadCourseProgram(bytes: Uint8Array): CourseProgram {
     });
     for (; nowNs < learnNsMax; nowNs = instance.wakeNs) instance.step(nowNs);
   } catch (error) {
-    // Once the source map has arrived, a crash is left to the runs, which report it in more detail.
-    output += messageOf(error);
+    ending = error;
   }
-  if (built === undefined)
-    throw new LabError(
-      'usage',
-      `Your package fails before Make is called, in an init function or a variable's initializer:\n\n${output}\n`,
-    );
   const traits = Buffer.from(disk.files.get(traitsPath)?.data ?? []).toString();
-  return { ...built, ...compiled, traits, goVersion: goVersionOf(compiled.module) };
+  return {
+    ...(built ?? noSourceMap),
+    ...compiled,
+    env,
+    traits,
+    failedStart: traits === '' ? describeStart(ending, output) : undefined,
+    goVersion: goVersionOf(compiled.module),
+  };
+}
+
+/** @param ending what stopped the program, or undefined if it was still blocked after `learnNsMax` */
+function describeStart(ending: unknown, { fatal, tail }: NodeOutput): NotSimulated {
+  const all = tail.trimEnd().split('\n');
+  const lines = fatal === undefined ? all.slice(-outputLinesMax) : all.slice(0, outputLinesMax);
+  const problem = (): string => {
+    if (ending === undefined) return 'it blocks for ever';
+    if (ending instanceof LimitExceeded) return `it ${ending.message}`;
+    if (fatal !== undefined) return lines[0] ?? '';
+    const [last] = ending instanceof ProgramExit ? quotedLine(lines.at(-1) ?? '') : [];
+    return last ?? messageOf(ending);
+  };
+  return doesNotStart(problem(), lines.join('\n'));
 }
 
 /** Go's linker writes its version into the module's `producers` section. */

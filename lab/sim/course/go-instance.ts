@@ -133,7 +133,7 @@ export class GoInstance {
     const { memory } = this;
     const { env, seed } = this.#host;
     const random = seededRandom(seed);
-    const variables = Object.entries({ ...goEnv, RAFT_LAB_SEED: seed, ...env });
+    const variables = Object.entries({ ...env, ...goEnv, RAFT_LAB_SEED: seed });
     const [args_sizes_get, args_get] = listFunctions(memory, ['node']);
     const [environ_sizes_get, environ_get] = listFunctions(
       memory,

@@ -1,0 +1,20 @@
+/** The control experiment for code that does not start in the simulator. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Watchdog } from '../cluster/watchdog/watchdog.ts';
+import { buildCourse, type BuildCourseOptions } from './build-course.ts';
+import { learnTraits, type LearnOptions } from './mapping.ts';
+
+/** Builds the folder as a program, and starts its Raft in the same way as the simulator first does. */
+export async function startsNatively(
+  folder: string,
+  options: BuildCourseOptions & LearnOptions,
+): Promise<boolean> {
+  await using watchdog = await Watchdog.start();
+  await using work = await mkdtempDisposable(join(tmpdir(), 'raft-lab-control-'));
+  watchdog.guard({ kind: 'directory', path: work.path });
+  const program = join(work.path, 'node');
+  await buildCourse(folder, program, options);
+  return (await learnTraits(program, options)) !== undefined;
+}
