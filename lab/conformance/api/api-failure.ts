@@ -1,19 +1,25 @@
 /** Describes failed checks of the API for the terminal. */
-import { crashLines } from '../../results/report/crash-lines.ts';
+import { linesWithoutException } from '../../results/report/crash-lines.ts';
 import {
   countBySection,
   numberedSteps,
   untestedRow,
   type FailureScreen,
 } from '../../results/report/failure-screen.ts';
+import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { failureOf } from './failure.ts';
 import type { CheckFinding } from './finding.ts';
 
 /**
  * Explains the first failed check, which often causes the later ones. Returns undefined if none failed.
  * @param command the command that runs the checks again
+ * @param output the logs of the nodes, from `examinedOutput`
  */
-export function apiFailure(findings: readonly CheckFinding[], command: string): FailureScreen | undefined {
+export function apiFailure(
+  findings: readonly CheckFinding[],
+  command: string,
+  output: NodeOutput = { logs: new Map() },
+): FailureScreen | undefined {
   const [first, ...others] = findings.filter((finding) => finding.outcome === 'fail');
   if (first === undefined) return undefined;
   const { link, expected, seen, calls, hint } = failureOf(first);
@@ -23,10 +29,10 @@ export function apiFailure(findings: readonly CheckFinding[], command: string): 
       name,
       reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
     }));
-  return {
+  const screen: FailureScreen = {
     headline: `${first.check}: ${seen}`,
     steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
-    output: crashLines(first.output ?? ''),
+    output: linesWithoutException(first.output ?? ''),
     facts: Object.entries({ expected, rule: first.says, hint }),
     others: others.map(({ check, seen: what }) => `${check}: ${what}`),
     counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
@@ -35,6 +41,7 @@ export function apiFailure(findings: readonly CheckFinding[], command: string): 
       ['contract', link],
     ],
   };
+  return withNodeOutput(screen, { ...output, atExit: { output: first.output ?? '' } });
 }
 
 /** Counts the passed checks by their section of the contract. */

@@ -3,7 +3,7 @@ export { apiFailure } from './api-failure.ts';
 export { checksIn, checksOfSystems, contractSections } from './catalogue.ts';
 export { features } from '../../formats/history/features.ts';
 export { defaultLimits } from './limits.ts';
-export { clusterToExamine, examine } from './examine.ts';
+export { clusterToExamine, examine, examinedOutput } from './examine.ts';
 export { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 export { failureLines, failureOf, failureSchema, type Failure } from './failure.ts';
 export { exitCodeOf, type CheckFinding } from './finding.ts';

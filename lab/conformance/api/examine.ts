@@ -8,12 +8,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
+import type { NodeOutput } from '../../results/report/node-output.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import type { CheckFinding } from './finding.ts';
 import { runCheck, skippedFinding } from './run-check.ts';
 import { defaultLimits, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
+import { clearLogs, readLogs } from './node-logs.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 
@@ -42,17 +44,26 @@ export const examinedEnvironment = { RAFT_RPC: 'on' };
 
 /**
  * Creates the cluster on which the checks run.
- * @param cleanup the stack whose disposal removes the cluster and its logs
+ * @param cleanup the stack whose disposal removes the cluster, and its logs unless `logDirectory` is given
  */
 export async function clusterToExamine(
   cleanup: AsyncDisposableStack,
   { create, source }: ChosenCluster,
-  options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs'>,
+  options: Pick<ClusterOptions, 'runId' | 'env' | 'readyTimeoutMs'> & {
+    readonly logDirectory?: string | undefined;
+  },
 ): Promise<Cluster> {
-  const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-doctor-'));
-  cleanup.defer(() => rm(logDirectory, { recursive: true, force: true }));
+  const logDirectory = options.logDirectory ?? (await mkdtemp(join(tmpdir(), 'raft-lab-doctor-')));
+  if (options.logDirectory === undefined)
+    cleanup.defer(() => rm(logDirectory, { recursive: true, force: true }));
+  else await clearLogs(logDirectory, nodes);
   const env = { ...examinedEnvironment, ...options.env };
   return cleanup.use(await create({ ...examinedCluster, ...options, source, logDirectory, env }));
+}
+
+/** Reads what the nodes printed. Call this after the cluster was disposed of, which completes the files. */
+export function examinedOutput(logDirectory: string): Promise<NodeOutput> {
+  return readLogs(logDirectory, nodes);
 }
 
 export interface ExamineOptions {

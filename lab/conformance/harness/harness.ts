@@ -11,6 +11,7 @@ import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/history/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
+import { attemptLog } from './attempt-log.ts';
 import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import { HarnessClient, isServed, wasSent } from './client.ts';
 import type { Commands } from './commands.ts';
@@ -80,6 +81,7 @@ export class Harness implements AsyncDisposable {
    * must commit its own startup entries before it serves clients (`commands.hasOwnEntries`).
    */
   #isServing = false;
+  readonly #startsMs: number[] = [];
   readonly #abortListener: Disposable | undefined;
 
   constructor(options: HarnessOptions) {
@@ -290,6 +292,16 @@ export class Harness implements AsyncDisposable {
     await this.time.until(precondition, isAlive);
   }
 
+  /**
+   * Returns what the node has printed in this harness, or undefined if the cluster has no log. Call this before
+   * disposal, which closes the node's connections and so may cause exceptions.
+   */
+  async output(): Promise<string | undefined> {
+    // The output is only shown, so a log that cannot be read must not change the result.
+    const log = await this.cluster.log(realNode).catch(() => '');
+    return attemptLog(log, this.#startsMs) || undefined;
+  }
+
   /** Kills the node and wipes its disk, so that the cluster can be reused. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#abortListener?.[Symbol.dispose]();
@@ -305,6 +317,7 @@ export class Harness implements AsyncDisposable {
    * fake leader does not have.
    */
   async #startNode(): Promise<void> {
+    this.#startsMs.push(this.time.nowMs);
     try {
       await this.peers.whileIsolated(() => this.time.duringStart(() => this.cluster.start(realNode)));
     } catch (error) {

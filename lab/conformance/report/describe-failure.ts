@@ -26,6 +26,8 @@ export interface FailureDescription {
   /** The file operations before a crash. */
   readonly calls?: readonly string[] | undefined;
   readonly transcript: readonly TranscriptEntry[];
+  /** What the node printed. */
+  readonly output?: string | undefined;
 }
 
 const namesShown = 4;
@@ -70,7 +72,7 @@ export function describeFinding(
   { evidence, others }: SuiteFinding,
   othersShown?: number,
 ): FailureDescription {
-  const { testCase, rule, expected, seen, transcript, isCrash, crash } = evidence;
+  const { testCase, rule, expected, seen, transcript, output, isCrash, crash } = evidence;
   const rows = Object.entries({ test: testCase.says, expected, seen });
   const reports = isCrash === true ? [] : reportsOf(testCase, rule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
@@ -87,6 +89,7 @@ export function describeFinding(
     rows,
     calls: crash?.calls,
     transcript,
+    output,
   };
 }
 

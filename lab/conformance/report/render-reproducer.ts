@@ -3,6 +3,7 @@ import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { junitXml, type JunitCase } from '../../results/report/junit-xml.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replayCommand } from '../../support/lab-command.ts';
+import { withCaseOutput } from './case-output.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -26,18 +27,20 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
 /**
  * Describes a replay that failed. Returns undefined for any other outcome.
  * @param file the path of the reproducer
+ * @param outputPath the file to which `saveOutput` wrote the node's output
  */
 export function replayFailure(
   { steps }: Pick<Scenario, 'steps'>,
   result: TestResult<CheckName>,
   file?: string,
+  outputPath?: string,
 ): FailureScreen | undefined {
   if (result.outcome !== 'failed') return undefined;
   const { expected, seen, crash, transcript } = result;
   const rule = raftRuleOf(result.rule);
   const sentences = describeSteps(steps);
   const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
-  return {
+  const screen: FailureScreen = {
     headline: failureHeadline(expected, seen),
     ...evidenceOf({ calls: crash?.calls, steps: isTestCase ? undefined : sentences, transcript }),
     facts: [
@@ -47,6 +50,7 @@ export function replayFailure(
     ],
     links: file === undefined ? [] : [['replay', replayCommand(file)]],
   };
+  return withCaseOutput(screen, result, outputPath);
 }
 
 /** Formats the outcome of a replay in a few words. `replayFailure` has the evidence of a failure. */

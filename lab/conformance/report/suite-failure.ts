@@ -1,8 +1,9 @@
 /** Describes failed conformance tests for the terminal. */
+import { dirname } from 'node:path';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { comparisonRows } from '../../results/report/comparison.ts';
-import { crashLines } from '../../results/report/crash-lines.ts';
+import { linesWithoutException } from '../../results/report/crash-lines.ts';
 import {
   countBySection,
   untestedRow,
@@ -15,6 +16,7 @@ import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import type { TestResult } from '../runner/test-result.ts';
+import { outputFile, withCaseOutput } from './case-output.ts';
 import { describeFinding, describeFuzzFailure, fuzzCaseName, ruleRow } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
@@ -23,7 +25,7 @@ export interface SuiteOutcome {
   readonly results: readonly TestResult[];
   /** The command that reruns the tests on the same node, such as "raft-lab rules --cmd './my-node'". */
   readonly command: string;
-  /** The path of `rules.html`, if it was written. */
+  /** The path of `rules.html`, if `writeSuiteReports` wrote it. The node's output is saved next to it. */
   readonly report?: string | undefined;
   readonly fuzz?: FuzzSummary | undefined;
   readonly comparison?: Comparison | undefined;
@@ -44,7 +46,7 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
   const selection = name === fuzzCaseName ? `--fuzz 30s --seed ${fuzz?.failure?.seed}` : `--only ${name}`;
   const hints = results.filter((result) => result.outcome === 'failed' && result.testCase.isAdvice === true);
-  return {
+  const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
     facts: [...labelled('expected'), ruleRow(title), ...labelled('test', 'warning')],
@@ -61,6 +63,7 @@ export function suiteFailure(outcome: SuiteOutcome): FailureScreen | undefined {
       ...(report === undefined ? [] : [['report', report] as const]),
     ],
   };
+  return withCaseOutput(screen, failure, report && outputFile(dirname(report), name));
 }
 
 function countRows(results: readonly TestResult[]): Row[] {
@@ -92,14 +95,19 @@ export function countPassed(results: readonly TestResult[]): string {
   );
 }
 
-/** Explains why no test case can run against the node. */
-export function notTestableScreen({ message, cause, transcript }: NodeNotTestable): FailureScreen {
+/**
+ * Explains why no test case can run against the node.
+ * @param outputPath the file to which `saveOutput` wrote the node's output
+ */
+export function notTestableScreen(error: NodeNotTestable, outputPath?: string): FailureScreen {
+  const { message, cause, transcript } = error;
   const [headline = ''] = message.split('\n');
-  return {
+  const screen: FailureScreen = {
     verdict: 'undecided',
     headline,
     ...evidenceOf({ transcript }),
-    ...(cause instanceof NodeStartError && { output: crashLines(cause.output) }),
+    ...(cause instanceof NodeStartError && { output: linesWithoutException(cause.output) }),
     links: [],
   };
+  return withCaseOutput(screen, error, outputPath);
 }

@@ -19,12 +19,15 @@ export class NodeNotTestable extends Error {
   readonly wasOverloaded: boolean;
   /** The node's features, or undefined if it did not respond at all. */
   readonly features: readonly Feature[] | undefined;
+  /** What the node printed. */
+  readonly output: string | undefined;
 
   constructor(
     cause: Error,
     transcript: readonly TranscriptEntry[],
     wasOverloaded = false,
     features?: readonly Feature[],
+    output?: string,
   ) {
     const why =
       cause instanceof NodeStartError
@@ -35,5 +38,6 @@ export class NodeNotTestable extends Error {
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;
+    this.output = output ?? (cause instanceof NodeStartError ? cause.output : undefined);
   }
 }

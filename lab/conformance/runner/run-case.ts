@@ -48,9 +48,9 @@ export async function runCase<Rule extends CheckName>(
     const repeat = isProvisional ? 'never' : 'same-limits';
     const { result, isInconclusive } = await confirm(() => runOnce(testCase, options), repeat);
     if (!isInconclusive || result.outcome !== 'failed') return result;
-    const { ms, transcript } = result;
+    const { ms, transcript, output } = result;
     const reason = { precondition: noStall, seen: `a stall may explain why ${result.seen}` };
-    return { testCase, ms, transcript, outcome: 'inconclusive', ...reason, wasOverloaded: true };
+    return { testCase, ms, transcript, output, outcome: 'inconclusive', ...reason, wasOverloaded: true };
   };
   const result = await (confirms ? repeatUntilConfirmed(attempt, acceptsInconclusive) : attempt());
   const mayFail =
@@ -107,13 +107,14 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)
     return result;
-  const { testCase, ms, transcript, crash, precondition, requiredBy } = result;
+  const { testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
   const last = transcript.findLast(({ from, kind }) => from === realNode && kind !== 'event');
   const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last.says}"`;
   return {
     testCase,
     ms,
     transcript,
+    output,
     outcome: 'failed',
     rule: requiredBy,
     expected: precondition,

@@ -40,15 +40,15 @@ export async function runOnce<Rule extends CheckName>(
   const { time, judge } = harness;
   const dependsOnOrder = outcome.outcome === 'failed' && !outcome.isTimingIndependent;
   const reported = outcome.outcome === 'failed' && outcome.isHint === true ? asAdvice(testCase) : testCase;
-  return {
-    result: {
-      testCase: reported,
-      ms: Math.round(time.nowMs),
-      transcript: judge.transcript.lines,
-      ...outcome,
-    },
-    timingFailures: dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected }] : [],
+  const result = {
+    testCase: reported,
+    ms: Math.round(time.nowMs),
+    transcript: judge.transcript.lines,
+    ...outcome,
   };
+  const timingFailures = dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected } as const] : [];
+  if (outcome.outcome === 'passed' || outcome.outcome === 'skipped') return { result, timingFailures };
+  return { result: { ...result, output: await harness.output() }, timingFailures };
 }
 
 /** If the recorder has died, it has taken the node with it. The node's silence then proves nothing. */

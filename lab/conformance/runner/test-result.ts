@@ -75,6 +75,8 @@ export type TestResult<Rule extends CheckName = RaftRuleName> = {
   readonly ms: number;
   /** The messages and events of the last attempt. */
   readonly transcript: readonly TranscriptEntry[];
+  /** What the node printed during the last attempt. Set only if that failed or was inconclusive. */
+  readonly output?: string | undefined;
   /** Set if a crash-point test case did not pass after one of its crashes. */
   readonly crash?: CrashReport;
 } & TestOutcome<Rule>;

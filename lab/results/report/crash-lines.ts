@@ -3,6 +3,8 @@ import { parseExitOutput } from '../../check/properties/exit-output.ts';
 import type { Evidence } from '../../check/property.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
+import { findException } from './find-exception.ts';
+import type { NodeOutput } from './node-output.ts';
 
 const stackLinesMax = 8;
 const lastLinesMax = 3;
@@ -15,12 +17,20 @@ export function crashLines(output: string): readonly string[] {
   return crash.startsWith(lines[0] ?? '') ? lines.slice(0, stackLinesMax) : lines.slice(-stackLinesMax);
 }
 
-/** Returns the details of the evidence. If they are the output of a node, only `crashLines` are kept. */
-export function shortDetails(
-  { events, details = [] }: Evidence,
-  history: readonly HistoryEvent[],
-): readonly string[] {
+/** Returns `crashLines`, unless the output has an exception, which a failure screen quotes separately. */
+export function linesWithoutException(output: string): readonly string[] {
+  return findException(output) === undefined ? crashLines(output) : [];
+}
+
+/** Returns the node and its last output, if the evidence is that it exited or did not start. */
+export function exitIn({ events }: Evidence, history: readonly HistoryEvent[]): NodeOutput['atExit'] {
   const event = history[events[0] ?? -1];
-  const isOutput = details.length > 0 && (event?.f === 'exit' || event?.f === 'start-failed');
-  return isOutput ? crashLines(event.value.output) : details;
+  const isExit = event?.f === 'exit' || event?.f === 'start-failed';
+  return isExit ? { node: event.node, output: event.value.output } : undefined;
+}
+
+/** Returns the details of the evidence. If they are the output of a node, only `crashLines` are kept. */
+export function shortDetails(evidence: Evidence, history: readonly HistoryEvent[]): readonly string[] {
+  const exit = exitIn(evidence, history);
+  return exit === undefined ? (evidence.details ?? []) : crashLines(exit.output);
 }

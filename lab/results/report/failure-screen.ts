@@ -24,6 +24,8 @@ export interface FailureScreen {
   readonly verdict?: 'fail' | 'undecided' | 'error';
   /** What went wrong, in one sentence. */
   readonly headline: string;
+  /** An exception or a panic that a node printed, and its position in the source. */
+  readonly exception?: readonly Row[];
   readonly steps?: readonly ScreenStep[];
   /** Lines of evidence that are quoted as they are, such as a panic or a build error. */
   readonly output?: readonly string[];

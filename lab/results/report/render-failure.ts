@@ -19,6 +19,7 @@ type Part = Exclude<keyof FailureScreen, 'verdict' | 'links'>;
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
   ['headline'],
+  ['exception'],
   ['steps', 'output'],
   ['facts'],
   ['others', 'counts', 'notes'],
@@ -26,9 +27,9 @@ const paragraphs: readonly (readonly Part[])[] = [
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  { headline: 1, counts: 3, others: 1, facts: 3, steps: 3 },
-  { headline: 3, facts: 6, steps: 10, output: 4, notes: 1, others: 3, counts: 5 },
-  { headline: 5, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
+  { headline: 1, exception: 2, counts: 3, others: 1, facts: 3, steps: 3 },
+  { headline: 3, exception: 4, facts: 6, steps: 10, output: 4, notes: 1, others: 3, counts: 5 },
+  { headline: 5, exception: 6, facts: 9, steps: 14, notes: 3, output: 8, counts: 7 },
   { steps: 20, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
@@ -78,6 +79,7 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
       wrapped(`${text} `, headline, layout.columns, width + 1, room).map((line) =>
         layout.paint('bold', line),
       ),
+    exception: (room) => fitRows(screen.exception ?? [], room, layout),
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
     facts: (room) => fitRows(screen.facts ?? [], room, layout),
@@ -91,6 +93,7 @@ const labelStyles: Readonly<Partial<Record<string, 'green' | 'yellow' | 'red'>>>
   passed: 'green',
   skipped: 'yellow',
   inconclusive: 'yellow',
+  exception: 'red',
   failed: 'red',
   'also failed': 'red',
 };

@@ -167,7 +167,7 @@ describe('the terminal summary', () => {
 
   test('offers the reproducer as the replay, and leaves its steps to the report', () => {
     const { steps, again } = reproduced.reproducer;
-    expect(runFailure(judgement, reproduced)?.links.slice(0, 2)).toEqual([
+    expect(runFailure(judgement, reproduced)?.links.slice(1, 3)).toEqual([
       ['replay', again],
       ['rerun', info.replay],
     ]);
@@ -187,7 +187,9 @@ describe('the terminal summary', () => {
 
   test.each([40, 60, 80, 120])('wraps everything except commands to %i columns', (columns) => {
     const lines = summaryOf(judgement, { columns }).split('\n');
-    expect(lines.filter((line) => line.length > columns && !/^ {2}(replay|report) /.test(line))).toEqual([]);
+    expect(
+      lines.filter((line) => line.length > columns && !/^ {2}(output|replay|report) /.test(line)),
+    ).toEqual([]);
   });
 
   describe('the details of a run without a verdict', () => {

@@ -7,8 +7,9 @@ import { excerptLines, logTimeOf, type SourceStory } from '../story/source-story
 import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
-import { shortDetails } from './crash-lines.ts';
+import { exitIn, linesWithoutException } from './crash-lines.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
+import { runOutput, withNodeOutput } from './node-output.ts';
 import { checkCommand, nextCommand, type RunInfo } from './run-info.ts';
 
 const labels = {
@@ -36,14 +37,13 @@ export function runFailure(
   const cause = story.faultyBehaviour?.[language] ?? '';
   const observed = (language === 'en' ? evidence?.summary : undefined) ?? story.symptom[language];
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
-  return {
+  const atExit = evidence && exitIn(evidence, facts.history);
+  // The details of a linearizability violation are client operations, which the steps already show.
+  const details = explained.name === 'linearizable' ? [] : (evidence?.details ?? []);
+  const screen: FailureScreen = {
     headline: (language === 'en' ? source?.headline : undefined) ?? story.headline[language],
     steps,
-    // The details of a linearizability violation are client operations, which the steps already show.
-    output:
-      evidence === undefined || explained.name === 'linearizable'
-        ? []
-        : shortDetails(evidence, facts.history),
+    output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
       [labels.observed[language], cause !== '' && observed.includes(cause) ? '' : observed],
       [
@@ -65,6 +65,7 @@ export function runFailure(
     ],
     links: links(info),
   };
+  return withNodeOutput(screen, { ...runOutput(judgement, info), atExit });
 }
 
 function storySteps({ steps }: Story, language: Language): ScreenStep[] {

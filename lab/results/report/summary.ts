@@ -4,6 +4,7 @@ import { describeSurvived } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
 import { ruleViolationNote, headline } from './headline.ts';
+import { exceptionRows, runOutput } from './node-output.ts';
 import { checkCommand, type RunInfo } from './run-info.ts';
 import type { Results } from './results.ts';
 import { describeProxy, groupSkips } from './skips.ts';
@@ -49,10 +50,14 @@ export function renderSummary(
   const compared = comparisonLines(judgement.comparison, (head, text) =>
     wrapped(head, text, columns, head.length),
   );
+  // An exception may explain why the run proved nothing.
+  const output = judgement.verdict === 'undecided' ? runOutput(judgement, info) : undefined;
+  const exception = output === undefined ? [] : exceptionRows(output);
   const lines = [
     '',
     `${badge(judgement.verdict).text} ${paint('bold', headline(judgement)[language])}`,
     ...notes,
+    ...exception.flatMap(([name, text]) => fact(name, text)),
     '',
     ...[...having('fail'), ...having('undecided')].flatMap((property) => [
       ...propertyLines(property, style),
@@ -69,6 +74,7 @@ export function renderSummary(
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
+    ...(output?.path === undefined ? [] : [command('output', output.path)]),
     command('report', `${info.directory}/report.html`),
     command('recheck', checkCommand(info)),
     ...(info.replay === undefined ? [] : [command('replay', info.replay)]),

@@ -1,0 +1,25 @@
+/** The folder with the logs of the examined nodes. */
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { NodeOutput } from '../../results/report/node-output.ts';
+import { ifPresent } from '../../results/run-store/if-present.ts';
+import { writeError } from '../../support/lab-error.ts';
+import { makeFolder } from '../../support/make-folder.ts';
+
+/** Creates the folder, and removes the logs of an earlier examination, to which the nodes would append. */
+export async function clearLogs(directory: string, nodes: readonly NodeId[]): Promise<void> {
+  try {
+    await makeFolder(directory);
+    await Promise.all(nodes.map((node) => rm(join(directory, `${node}.log`), { force: true })));
+  } catch (cause) {
+    throw writeError(`cannot write to ${directory}`, cause, 'Choose another path with --out.');
+  }
+}
+
+export async function readLogs(directory: string, nodes: readonly NodeId[]): Promise<NodeOutput> {
+  const logs = new Map<NodeId, string>();
+  for (const node of nodes)
+    logs.set(node, (await ifPresent(readFile(join(directory, `${node}.log`), 'utf8'))) ?? '');
+  return { logs, path: directory };
+}

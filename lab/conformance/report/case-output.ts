@@ -1,0 +1,35 @@
+/** Saves what the node printed during a test case, and shows it with the failure. */
+import { join } from 'node:path';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { withNodeOutput } from '../../results/report/node-output.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import { realNode } from '../harness/settings.ts';
+
+/** A test result, a failure of fuzzing, or a `NodeNotTestable`. */
+interface HasOutput {
+  readonly output?: string | undefined;
+}
+
+/** @param name the name of a test case or a reproducer */
+export function outputFile(folder: string, name: string): string {
+  return join(folder, 'nodes', `${name}.log`);
+}
+
+/** @returns the path of the file, or undefined if there is no output to save */
+export async function saveOutput(
+  folder: string,
+  name: string,
+  { output }: HasOutput,
+): Promise<string | undefined> {
+  if (output === undefined) return undefined;
+  const file = outputFile(folder, name);
+  await replaceFile(file, output);
+  return file;
+}
+
+/** Adds the node's exception to a screen, and the path of the output if it was saved. */
+export function withCaseOutput(screen: FailureScreen, { output }: HasOutput, path?: string): FailureScreen {
+  return output === undefined
+    ? screen
+    : withNodeOutput(screen, { logs: new Map([[realNode, output]]), path });
+}

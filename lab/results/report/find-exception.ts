@@ -1,0 +1,76 @@
+/**
+ * Finds an exception or a panic in what a node printed. A node may print anything, and a correct node may log
+ * errors, so the result is only shown. It never affects a verdict.
+ */
+import { traceFormats, type Frame } from './stack-traces.ts';
+
+export interface PrintedException {
+  /** Such as "KeyError: 'term'". */
+  readonly message: string;
+  /** The innermost frame in the node's own code, or else the innermost frame. */
+  readonly frame: Frame | undefined;
+  /** When it was printed, if the log has timestamps. */
+  readonly seconds: number | undefined;
+  /** True for an error that usually has its cause elsewhere, such as a peer that closed its connection. */
+  readonly isSecondary: boolean;
+}
+
+/** Of a longer log, only both ends are searched. */
+const charactersMax = 8 * 2 ** 20;
+/** These limits bound the time that the patterns take. */
+const lineLengthMax = 500;
+const tracesMax = 500;
+const linesBefore = 12;
+const traceLinesMax = 400;
+
+const timestamp = /^ *(\d+\.\d{3}) s {2}/;
+const colour = /\p{Cc}\[[\d;]*m/gu;
+const anyAnchor = new RegExp(
+  traceFormats.map(({ anchor }) => anchor.source.replaceAll(/\?<\w+>/g, '?:')).join('|'),
+);
+const secondary =
+  /broken ?pipe|connection ?(?:reset|refused|aborted)|ConnectException|RemoteDisconnected|\bE(?:PIPE|CONNRESET|CONNREFUSED)\b|socket hang up|PoisonError|KeyboardInterrupt/i;
+
+/**
+ * Returns the first exception in a log, because it often causes the later ones. Network errors are returned
+ * only if there is nothing else: the lab's faults cause them in correct nodes too.
+ * @param log a node's output, with or without timestamps
+ * @param which `last` finds the exception that ended a node
+ */
+export function findException(log: string, which: 'first' | 'last' = 'first'): PrintedException | undefined {
+  const all = exceptionsIn(log);
+  return mostRelevant(which === 'first' ? all.take(tracesMax).toArray() : all.toArray().toReversed());
+}
+
+/** Returns the first exception that is not secondary, or else the first. */
+export function mostRelevant<Found extends PrintedException>(found: readonly Found[]): Found | undefined {
+  return found.find(({ isSecondary }) => !isSecondary) ?? found[0];
+}
+
+function* exceptionsIn(log: string): Generator<PrintedException> {
+  const half = charactersMax / 2;
+  const stamped = (log.length > charactersMax ? `${log.slice(0, half)}\n${log.slice(-half)}` : log).split(
+    '\n',
+  );
+  const lines = stamped.map((line) =>
+    line.slice(0, lineLengthMax).replace(timestamp, '').replaceAll(colour, '').trimEnd(),
+  );
+  for (let at = 0; at < lines.length; at += 1) {
+    const line = lines[at] ?? '';
+    const format = anyAnchor.test(line) ? traceFormats.find(({ anchor }) => anchor.test(line)) : undefined;
+    const trace = format?.parse(
+      lines.slice(at, at + traceLinesMax),
+      lines.slice(Math.max(0, at - linesBefore), at),
+    );
+    if (format === undefined || trace === undefined) continue;
+    const { message, frames, length } = trace;
+    const seconds = timestamp.exec(stamped[at] ?? '')?.[1];
+    yield {
+      message,
+      frame: frames.find((frame) => !format.isLibrary(frame)) ?? frames[0],
+      seconds: seconds === undefined ? undefined : Number(seconds),
+      isSecondary: secondary.test(message),
+    };
+    at += length - 1;
+  }
+}

@@ -1,0 +1,60 @@
+/** Shows on a failure screen what the nodes printed: an exception, and the path of the whole output. */
+import type { Judgement } from '../../check/verdict.ts';
+import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { FailureScreen, Row } from './failure-screen.ts';
+import { findException, mostRelevant, type PrintedException } from './find-exception.ts';
+import type { RunInfo } from './run-info.ts';
+
+export interface NodeOutput {
+  readonly logs: NodeLogs;
+  /** The file or folder in which the logs are saved. */
+  readonly path?: string | undefined;
+  /** The last output of a node whose exit is the failure. Its exception takes precedence over those in `logs`. */
+  readonly atExit?: { readonly node?: NodeId; readonly output: string } | undefined;
+}
+
+/** A longer path is shortened from the left, so that the file's name and the line stay on one row. */
+const pathLengthMax = 50;
+
+export function runOutput({ facts }: Judgement, { cluster, directory }: RunInfo): NodeOutput {
+  const { logs = new Map<NodeId, string>() } = facts;
+  // A simulated run has log files only if the nodes are a student's code.
+  return { logs, path: cluster === 'sim' && logs.size === 0 ? undefined : `${directory}/nodes` };
+}
+
+export function withNodeOutput(screen: FailureScreen, output: NodeOutput): FailureScreen {
+  const exception = exceptionRows(output);
+  const link: Row[] = output.path === undefined ? [] : [['output', output.path]];
+  return { ...screen, ...(exception.length > 0 && { exception }), links: [...link, ...screen.links] };
+}
+
+/** Quotes the first exception of any node, with its file and line. Empty if no node printed one. */
+export function exceptionRows({ logs, atExit }: NodeOutput): Row[] {
+  const fatal = atExit && findException(atExit.output, 'last');
+  const found = fatal === undefined ? firstOfAnyNode(logs) : { ...fatal, node: atExit?.node };
+  if (found === undefined) return [];
+  const { message, frame, node, seconds } = found;
+  const when = seconds === undefined ? '' : ` at ${seconds.toFixed(3)} s`;
+  const rows: Row[] = [
+    ['exception', node === undefined ? message : `${message} (printed by ${node}${when})`],
+  ];
+  if (frame === undefined) return rows;
+  const position = `${shortPath(frame.file)}:${frame.line}`;
+  rows.push(['at', frame.function === undefined ? position : `${position}, in ${frame.function}`]);
+  return frame.source === undefined ? rows : [...rows, ['', frame.source]];
+}
+
+function firstOfAnyNode(logs: NodeLogs): (PrintedException & { readonly node: NodeId }) | undefined {
+  const found = [...logs].flatMap(([node, log]) => {
+    const exception = findException(log);
+    return exception === undefined ? [] : [{ ...exception, node }];
+  });
+  return mostRelevant(found.toSorted((a, b) => (a.seconds ?? 0) - (b.seconds ?? 0)));
+}
+
+function shortPath(path: string): string {
+  if (path.length <= pathLengthMax) return path;
+  const slash = path.indexOf('/', path.length - pathLengthMax);
+  return `…${path.slice(slash < 0 ? Math.max(0, path.lastIndexOf('/')) : slash)}`;
+}
