@@ -62,6 +62,8 @@ for (const [folder, name] of Object.entries(packages))
       recursive: true,
       filter: (path) => !/\.(map|tsbuildinfo)$/.test(path),
     });
+const { digestOfSources } = await import(new URL('../dist/support/lab-version.js', import.meta.url).href);
+writeFileSync(join(root, 'dist/digest.txt'), digestOfSources(root));
 copyLibraries(root, libraries);
 await buildCommonJs(root, manifest, libraries);
 for (const program of Object.values(manifest.bin)) chmodSync(join(root, program), 0o755);

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Queue } from 'bullmq';
 import { Redis } from 'ioredis';
 import { eventually } from '../../cluster/testdata/eventually.ts';
+import { labVersion } from '../../support/lab-version.ts';
 import { noDisks, submission } from '../testdata/small-class.ts';
 import { queueName, workersKey } from './queued-task.ts';
 import { createQueuePool } from './queue-pool.ts';
@@ -41,6 +42,22 @@ describeWithRedis('a queue', () => {
       );
     const pool = cleanup.use(await createQueuePool(server.url, signal, () => undefined));
     expect(await pool.whyNoDiskFaults('process')).toEqual(expected);
+  });
+
+  test('ignores workers that run other code, and names them', async () => {
+    await using server = await RedisServer.start();
+    const { signal } = new AbortController();
+    await using cleanup = new AsyncDisposableStack();
+    const redis = cleanup.adopt(new Redis(await connectionOptions(server.url, signal)), (client) =>
+      client.disconnect(),
+    );
+    const queues = { same: queueName, released: 'raft-lab-0.1.0', edited: `raft-lab-${labVersion()}-0a1b2c` };
+    for (const [name, queue] of Object.entries(queues))
+      await redis.set(`${queue}:worker:${name}:7`, JSON.stringify({ name }));
+    const printed: string[] = [];
+    const pool = cleanup.use(await createQueuePool(server.url, signal, (line) => printed.push(line)));
+    expect(pool.workers()).toEqual([{ name: 'same' }]);
+    expect(printed.map((line) => /\w+:7/.exec(line)?.[0]).sort()).toEqual(['edited:7', 'released:7']);
   });
 
   test('retries a submission that Redis rejected while it was out of memory', async () => {

@@ -15,7 +15,13 @@ import { leftOut } from '../submission/read-submission.ts';
 import type { TaskFolders, Task } from '../work/task.ts';
 import type { TaskResult, TaskScheduling, WorkerStatus, WorkerPool } from '../work/worker-pool.ts';
 import { createBundleStore } from './bundles.ts';
-import { queueName, readWorkerStatuses, type QueuedResult, type QueuedTask } from './queued-task.ts';
+import {
+  queueName,
+  readForeignWorkers,
+  readWorkerStatuses,
+  type QueuedResult,
+  type QueuedTask,
+} from './queued-task.ts';
 import { connectionOptions } from './redis.ts';
 
 /** How often a task's state is polled. Faster polling would gain little, since tasks take several seconds. */
@@ -58,9 +64,15 @@ export async function createQueuePool(
   /** Maps the path of each uploaded folder to the name of its bundle (a tar archive in Redis). */
   const bundleByFolder = new Map<string, Promise<string>>();
   let workers: readonly WorkerStatus[] = [];
+  const reportedWorkers = new Set<string>();
 
   const readWorkers = async (): Promise<void> => {
     workers = await readWorkerStatuses(redis);
+    for (const { name, queue: other } of await readForeignWorkers(redis)) {
+      const line = `The worker ${name} gets no jobs, because it runs ${other} and this is ${queueName}. Install the same commit or package on both machines, and restart the worker.`;
+      if (!reportedWorkers.has(line)) logLine(line);
+      reportedWorkers.add(line);
+    }
   };
 
   /** Uploads a folder as a bundle and returns its name. Reuses an earlier upload that is still in Redis. */

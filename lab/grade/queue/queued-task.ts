@@ -1,13 +1,11 @@
 /** The messages in the queue: tasks, their results, and worker status. */
 import type { Redis } from 'ioredis';
-import { labVersion } from '../../support/lab-version.ts';
+import { labDigest, labVersion } from '../../support/lab-version.ts';
 import type { WorkerResponse, Task } from '../work/task.ts';
 import type { TaskResult, WorkerStatus } from '../work/worker-pool.ts';
 
-/**
- * The queue's name includes the lab's version, because a worker of another version might grade differently.
- */
-export const queueName = `raft-lab-${labVersion()}`;
+/** The queue's name identifies the lab's code, because a worker with other code might grade differently. */
+export const queueName = `raft-lab-${labVersion()}-${labDigest()}`;
 
 /**
  * Prefix of the Redis keys under which the workers periodically write their status. A worker whose key has
@@ -23,6 +21,17 @@ export async function readWorkerStatuses(redis: Redis): Promise<WorkerStatus[]> 
   return statuses
     .flatMap((json) => (json === null ? [] : [JSON.parse(json) as WorkerStatus]))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Returns the live workers that run other code, and therefore take no tasks from this queue. */
+export async function readForeignWorkers(redis: Redis): Promise<{ name: string; queue: string }[]> {
+  const keys = await redis.keys('raft-lab-*:worker:*');
+  return keys
+    .filter((key) => !key.startsWith(workersKey))
+    .map((key) => {
+      const [queue = '', , ...name] = key.split(':');
+      return { name: name.join(':'), queue };
+    });
 }
 
 export interface QueuedTask {
