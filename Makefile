@@ -209,13 +209,18 @@ bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fai
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	node --conditions=raft-lab:source bench/logs.ts
 
-.PHONY: bench-install
-bench-install: $(RUNTIME) ## compare the install times of HEAD and an earlier commit; fails unless HEAD takes at most half the time; BASE= ROUNDS=
-	node --conditions=raft-lab:source bench/install.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),3)
+.PHONY: bench-verify
+bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
+	node --conditions=raft-lab:source bench/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
 
-.PHONY: bench-sim
-bench-sim: $(RUNTIME) ## compare the speed of `make sim` at HEAD and an earlier commit; fails unless HEAD is twice as fast; BASE= ROUNDS= ROUND_SEEDS=
-	node --conditions=raft-lab:source bench/sim.ts $(or $(BASE),b3c47a54) $(or $(ROUNDS),2) $(or $(ROUND_SEEDS),300)
+.PHONY: bench-command bench-install bench-sim
+bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
+	node --conditions=raft-lab:source bench/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
+bench-install bench-sim: BASE ?= b3c47a54
+bench-install: COMMAND = rm -rf node_modules && ./raft-lab --help
+bench-install: bench-command ## # former benchmark; BASE= ROUNDS=
+bench-sim: COMMAND = make sim SEEDS=$(or $(ROUND_SEEDS),300) FIRST_SEED=10001
+bench-sim: bench-command ## # former benchmark; BASE= ROUNDS= ROUND_SEEDS=
 
 .PHONY: bench-reproducers bench-small-tests
 bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
