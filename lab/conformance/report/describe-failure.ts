@@ -99,6 +99,7 @@ export function describeFuzzFailure({
   expected,
   seen,
   transcript,
+  output,
   isUnconfirmed,
 }: FuzzFailure): FailureDescription {
   const rows = Object.entries({ expected, seen });
@@ -114,5 +115,6 @@ export function describeFuzzFailure({
     rows,
     steps,
     transcript,
+    output,
   };
 }

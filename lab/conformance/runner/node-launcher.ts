@@ -37,15 +37,17 @@ export class NodeLauncher implements AsyncDisposable {
     return new NodeLauncher(node, readyTimeoutMs, await mkdtemp(join(tmpdir(), 'raft-lab-lone-')));
   }
 
-  open({ voters, ...settings }: Parameters<OpenCluster>[0]): Promise<Cluster> {
+  async open({ voters, ...settings }: Parameters<OpenCluster>[0]): Promise<Cluster> {
     const { create, source, env } = this.#node;
+    // Each cluster has its own log, from which a failed test case takes the node's output.
+    const logDirectory = await mkdtemp(join(this.#logDirectory, 'cluster-'));
     clusterCount += 1;
     return create({
       ...settings,
       runId: `lone-${process.pid}-${Date.now().toString(36)}-${clusterCount}`,
       source,
       voters: settings.nodes.slice(0, voters),
-      logDirectory: this.#logDirectory,
+      logDirectory,
       // The harness does not read traces, and printing them slows the node down.
       env: { ...env, RAFT_TRACE: 'off' },
       readyTimeoutMs: this.#readyTimeoutMs,

@@ -162,6 +162,7 @@ export class NodeProfiles {
         harness.judge.transcript.lines,
         loadCouldExplain(failure),
         features,
+        await harness.output(),
       );
       return { result, timingFailures: [failure] };
     }

@@ -99,7 +99,7 @@ export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: 
   return {
     held: passed,
     undecided: inconclusive,
-    failure: failure && { ...details, conversation: transcript },
+    failure: failure && { ...details, output: undefined, conversation: transcript },
     ...rest,
   };
 }
