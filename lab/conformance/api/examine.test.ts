@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
+import type { Check } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { examine, type ExamineOptions } from './examine.ts';
@@ -204,6 +205,29 @@ describe('an examination', () => {
     expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['pass', 'pass', 'pass']);
     expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['not-tried']));
     expect(findings).toHaveLength(catalogue.length);
+  });
+
+  test('an interrupt ends the running check, and does not blame the killed nodes', async () => {
+    await using cluster = new FaultyCluster();
+    const interrupt = new AbortController();
+    let polls = 0;
+    const waiting: Check = {
+      name: 'waits',
+      says: '',
+      section: 'status',
+      hint: '',
+      async run(nodes) {
+        await nodes.eventually(60_000, async () => {
+          polls += 1;
+          interrupt.abort();
+          await nodes.statuses();
+          return false;
+        });
+      },
+    };
+    const { value } = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
+    expect(value).toMatchObject({ outcome: 'not-tried', cause: 'lab' });
+    expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });
 

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import type { ChosenCluster } from '../../cluster/choose-cluster.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
+import { killOnAbort } from '../kill-on-abort.ts';
 import { catalogue } from './catalogue.ts';
 import type { Check } from './check.ts';
 import type { CheckFinding } from './finding.ts';
@@ -68,7 +69,7 @@ export function examinedOutput(logDirectory: string): Promise<NodeOutput> {
 
 export interface ExamineOptions {
   readonly limits?: Partial<DoctorLimits>;
-  /** On abort, the current check finishes and the remaining checks are reported as skipped. */
+  /** On abort, the nodes are killed, and the current and the remaining checks are reported as skipped. */
   readonly signal?: AbortSignal;
   /** The checks to run. The default is all checks. */
   readonly checks?: readonly Check[] | undefined;
@@ -80,17 +81,27 @@ export interface ExamineOptions {
  * exist. Later errors in the lab are reported as skipped checks.
  */
 export async function* examine(cluster: Cluster, options: ExamineOptions = {}): AsyncGenerator<CheckFinding> {
-  const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits });
-  let blocker = await startCluster(nodes);
+  const { signal } = options;
+  const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits }, signal);
+  const interruption = new SkipError('lab', 'the examination was interrupted');
+  const unlessInterrupted = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
+    const isAborted = (): boolean => signal?.aborted === true;
+    if (isAborted()) return otherwise;
+    const [end] = await Promise.allSettled([killOnAbort(cluster, nodes.names, signal, work())]);
+    if (isAborted()) return otherwise;
+    if (end.status === 'rejected') throw end.reason;
+    return end.value;
+  };
+  let blocker = await unlessInterrupted(() => startCluster(nodes), interruption);
   for (const check of options.checks ?? catalogue) {
-    if (options.signal?.aborted) blocker = new SkipError('lab', 'the examination was interrupted');
+    if (signal?.aborted) blocker = interruption;
     const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause !== 'lab';
     if (blocker !== undefined && !runsWithNodesDown) {
       yield skippedFinding(check, blocker);
       continue;
     }
-    yield await runCheck(nodes, check);
-    blocker ??= await recoverNodes(nodes);
+    yield await unlessInterrupted(() => runCheck(nodes, check), skippedFinding(check, interruption));
+    blocker ??= await unlessInterrupted(() => recoverNodes(nodes), interruption);
   }
 }
 

@@ -28,10 +28,13 @@ export class ExaminedNodes {
   /** The outcome of each node's first start. */
   readonly starts = new Map<NodeId, StartOutcome>();
   readonly #running = new Set<NodeId>();
+  readonly #signal: AbortSignal | undefined;
   #leader: NodeId | undefined;
   #keysUsed = 0;
 
-  constructor(cluster: Cluster, limits: DoctorLimits) {
+  /** @param signal once it has aborted, every request, start and poll rejects */
+  constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal) {
+    this.#signal = signal;
     this.cluster = cluster;
     this.limits = limits;
     this.names = cluster.nodes;
@@ -177,7 +180,7 @@ export class ExaminedNodes {
       const result = await poll();
       if (result !== undefined && result !== false) return result;
       if (this.cluster.clock.nowNs() > until) return undefined;
-      await this.cluster.clock.sleep(pollMs);
+      await this.cluster.clock.sleep(pollMs, this.#signal);
     }
   }
 
@@ -217,6 +220,7 @@ export class ExaminedNodes {
   }
 
   async #start(node: NodeId): Promise<StartOutcome> {
+    this.#signal?.throwIfAborted();
     try {
       await this.cluster.start(node);
       this.#running.add(node);
@@ -228,6 +232,7 @@ export class ExaminedNodes {
   }
 
   async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
+    this.#signal?.throwIfAborted();
     const response = await exchange(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;

@@ -42,7 +42,9 @@ export const rpcCheck: Check = {
       if (typeof term !== 'number')
         throw new SkipError('earlier-failure', `${first} does not report its term`);
       const pending = peers.call(leader, { type: 'AppendEntries', term: term + termsAhead, ...heartbeat });
-      return Promise.race([pending, cluster.clock.sleep(limits.callMs).then(() => problems.length > 0)]);
+      const responded = new AbortController();
+      const late = cluster.clock.sleep(limits.callMs, responded.signal).then(() => problems.length > 0);
+      return Promise.race([pending, late]).finally(() => responded.abort());
     });
     const [problem] = problems;
     if (problem !== undefined) throw problem;
