@@ -2,6 +2,7 @@
  * Runs the conformance suite in virtual time. A correct node must pass every test case, and each mutant must
  * fail the test case that targets its bug.
  */
+import { writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import type { Position } from '@raft-lab/node/core/entry.ts';
 import { Raft } from '@raft-lab/node/core/raft.ts';
@@ -12,6 +13,7 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { ChangeParts } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import { mutantNamed } from '../support/mutants.ts';
+import { caseDurations } from '../conformance/runner/case-queue.ts';
 import { failedCases, exitCodeOf } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { selectCases, allCases, casesWithoutCrashPoints } from '../conformance/cases/all-cases.ts';
@@ -29,7 +31,24 @@ test('the reference node passes every test case, and those with crash points are
   );
   expect(results).toHaveLength(allCases.length);
   expect(exitCodeOf(results)).toBe(0);
+  expectListedDurations(results.filter((result) => !hasCrashPoints(result)));
 });
+
+/** The durations only decide the order of the test cases, so a factor of two is close enough. */
+function expectListedDurations(results: readonly TestResult[]): void {
+  const measured = results
+    .map(({ testCase, ms }) => [testCase.name, Math.ceil(ms / 100) / 10] as const)
+    .toSorted(([a], [b]) => a.localeCompare(b, 'en'));
+  if (process.env.GOLDEN === 'rewrite') {
+    const file = new URL('../conformance/runner/case-durations.json', import.meta.url);
+    writeFileSync(file, `${JSON.stringify(Object.fromEntries(measured), null, 2)}\n`);
+    return;
+  }
+  expect(Object.keys(caseDurations)).toEqual(measured.map(([name]) => name));
+  // An election more or less, which is a matter of chance, adds or saves up to a second.
+  const isFarOff = (a: number, b: number): boolean => Math.max(a, b) > 2 * Math.min(a, b) + 1;
+  expect(measured.filter(([name, seconds]) => isFarOff(seconds, caseDurations[name] ?? 0))).toEqual([]);
+}
 
 test('a voter that rejects a log equal to its own fails', async () => {
   const mutant = {

@@ -3,7 +3,9 @@
  * running a typical test case.
  */
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
+import { HarnessStopped } from '../harness/outcome.ts';
 import { heartbeatMs, realNode, harnessNodes, type HarnessSettings } from '../harness/settings.ts';
+import { killOnAbort } from '../kill-on-abort.ts';
 
 /** Creates a cluster in which only n1, the node under test, will be started. */
 export type OpenCluster = (
@@ -13,8 +15,10 @@ export type OpenCluster = (
 export class ClusterPool implements AsyncDisposable {
   readonly #open: OpenCluster;
   readonly #idle: { readonly cluster: Cluster; readonly settings: string }[] = [];
-
   readonly #uses = new Set<Promise<unknown>>();
+  readonly #disposed = new AbortController();
+  /** Aborts when the pool is disposed of. The pool then kills the nodes that are still in use. */
+  readonly signal = this.#disposed.signal;
 
   constructor(open: OpenCluster) {
     this.#open = open;
@@ -28,6 +32,7 @@ export class ClusterPool implements AsyncDisposable {
   }
 
   async #use<T>(wanted: HarnessSettings, use: (cluster: Cluster) => Promise<T>): Promise<T> {
+    this.signal.throwIfAborted();
     const settings = JSON.stringify(wanted);
     const index = this.#idle.findIndex((idle) => idle.settings === settings);
     const [idle] = this.#idle.splice(Math.max(0, index), 1);
@@ -36,14 +41,15 @@ export class ClusterPool implements AsyncDisposable {
     const options = { ...wanted, nodes: harnessNodes, alone: realNode, heartbeatMs };
     const cluster = index < 0 || idle === undefined ? await this.#open(options) : idle.cluster;
     try {
-      return await use(cluster);
+      return await killOnAbort(cluster, [realNode], this.signal, use(cluster));
     } finally {
       this.#idle.push({ cluster, settings });
     }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // Wait for all clusters to be returned: if one test case threw an error, others may still be running.
+    this.#disposed.abort(new HarnessStopped('the test runner is disposed'));
+    // Test cases and probes may still be running, if the suite has ended early.
     await Promise.allSettled(this.#uses);
     await Promise.all(this.#idle.splice(0).map(({ cluster }) => cluster[Symbol.asyncDispose]()));
   }

@@ -42,7 +42,6 @@ export class HabitProbes {
 
   /** Resolves with undefined if the node does not get through the probe. */
   #probe<T>(profile: NodeProfile, probe: (harness: Harness) => Promise<T>): Promise<T | undefined> {
-    this.#options.signal?.throwIfAborted();
     const settings = { ...defaultHarnessSettings, snapshotEntries: noSnapshotEntries };
     return this.#clusters.use(settings, async (cluster) => {
       await using harness = new Harness({ ...this.#options, cluster, settings, profile });

@@ -126,11 +126,9 @@ export class NodeProfiles {
       request.supply === undefined ? defaultHarnessSettings.snapshotEntries : noSnapshotEntries;
     const snapshotEntries = request.wantsSnapshot ? earlySnapshotEntries : withoutSnapshot;
     const settings = { ...defaultHarnessSettings, voters: request.voters, snapshotEntries };
-    const { result } = await confirm(() => {
-      // The pool is disposed after an abort, so a cluster opened now would never be closed.
-      this.#options.signal?.throwIfAborted();
-      return this.#clusters.use(settings, (cluster) => this.#probeOnce(cluster, settings, request));
-    });
+    const { result } = await confirm(() =>
+      this.#clusters.use(settings, (cluster) => this.#probeOnce(cluster, settings, request)),
+    );
     return result;
   }
 

@@ -29,6 +29,8 @@ export interface RepeatOptions {
    * trying the next sequence of steps is a better use of its time than repeating this one.
    */
   readonly acceptsInconclusive?: boolean;
+  /** Called after each attempt that failed, before the failure is confirmed. */
+  readonly onSuspicion?: (failure: TestResult<CheckName>) => void;
 }
 
 /**
@@ -42,11 +44,12 @@ export const noStall = 'the lab runs without stalling';
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
-  { confirms = true, isProvisional = false, acceptsInconclusive = false }: RepeatOptions,
+  { confirms = true, isProvisional = false, acceptsInconclusive = false, onSuspicion }: RepeatOptions,
 ): Promise<TestResult<Rule>> {
   const attempt = async (): Promise<TestResult<Rule>> => {
     const repeat = isProvisional ? 'never' : 'same-limits';
     const { result, isInconclusive } = await confirm(() => runOnce(testCase, options), repeat);
+    if (result.outcome === 'failed') onSuspicion?.(result);
     if (!isInconclusive || result.outcome !== 'failed') return result;
     const { ms, transcript, output } = result;
     const reason = { precondition: noStall, seen: `a stall may explain why ${result.seen}` };

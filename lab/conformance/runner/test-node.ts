@@ -5,11 +5,11 @@ import { isRoot } from '../../cluster/process/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher, type SingleNode } from './node-launcher.ts';
-import { runSuite, type SuiteOptions } from './run-suite.ts';
+import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
 
-interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough'> {
+interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' | 'stopsAtFailure'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[] | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -46,9 +46,11 @@ export function clusterKindForSuite(
  */
 export async function* testNode(node: SingleNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
   const cases: TestCase[] = [];
-  for await (const result of runCases(node, options))
+  for await (const result of runCases(node, options)) {
     if (isRoot() && needsLoopDisk(result)) cases.push(result.testCase);
     else yield result;
+    if (endsSuite(result, options)) return;
+  }
   if (cases.length === 0) return;
   const create: SingleNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
   yield* runCases({ ...node, create }, { ...options, cases });
@@ -62,9 +64,9 @@ function needsLoopDisk(result: TestResult): boolean {
 
 async function* runCases(
   node: SingleNode,
-  { cases = allCases, signal, readyTimeoutMs, expected, isThorough }: TestNodeOptions,
+  { cases = allCases, readyTimeoutMs, ...options }: TestNodeOptions,
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher);
-  yield* runSuite(runner, cases, { atATime: nodesAtATime(node), signal, expected, isThorough });
+  yield* runSuite(runner, cases, { ...options, atATime: nodesAtATime(node) });
 }

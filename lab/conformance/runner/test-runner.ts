@@ -3,7 +3,7 @@
  */
 import type { Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
-import { HarnessStopped, unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
+import { unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
 import type { NodeHabits } from '../harness/profile.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -32,12 +32,11 @@ export class TestRunner implements AsyncDisposable {
   readonly #target: TestTarget;
   readonly #clusters: ClusterPool;
   readonly #habits: HabitProbes;
-  readonly #disposed = new AbortController();
 
   constructor(target: TestTarget) {
     this.#target = target;
     this.#clusters = new ClusterPool((settings) => target.open(settings));
-    const options = { stalls: target.stalls, signal: this.#disposed.signal };
+    const options = { stalls: target.stalls, signal: this.#clusters.signal };
     this.profiles = new NodeProfiles(this.#clusters, options);
     this.#habits = new HabitProbes(this.#clusters, options);
   }
@@ -48,8 +47,9 @@ export class TestRunner implements AsyncDisposable {
    */
   async run<Rule extends CheckName>(
     testCase: TestCase<Rule>,
-    { signal, ...repeat }: RunOptions = {},
+    { signal: own, ...repeat }: RunOptions = {},
   ): Promise<TestResult<Rule>> {
+    const signal = AbortSignal.any([this.#clusters.signal, own ?? this.#clusters.signal]);
     const profile = await unlessAborted(() => this.profileFor(testCase), signal);
     if (profile === undefined) return interruptedResult(testCase);
     const result = resultIfNotRunnable(testCase, profile);
@@ -64,6 +64,14 @@ export class TestRunner implements AsyncDisposable {
     const habits = await unlessAborted(() => this.#habits.toExplain(first, profile), signal);
     if (habits === undefined) return interruptedResult(testCase);
     return needsRerun(first, assumed, habits) ? run(habits) : first;
+  }
+
+  /** Starts the probes that `run` needs if it confirms this failure, so that they run beside the confirmation. */
+  prepareToExplain(failure: TestResult<CheckName>): void {
+    this.profileFor(failure.testCase)
+      .then((profile) => this.#habits.toExplain(failure, profile))
+      // The probes are cached, so `run` gets the same error.
+      .catch(() => undefined);
   }
 
   #runWith<Rule extends CheckName>(
@@ -109,8 +117,6 @@ export class TestRunner implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // An aborted test case may have left a probe of the node running. Stop that probe.
-    this.#disposed.abort(new HarnessStopped('the test runner is disposed'));
     await this.#clusters[Symbol.asyncDispose]();
   }
 }
@@ -151,7 +157,7 @@ export function resultIfNotRunnable<Rule extends CheckName>(
  * Resolves with the result of `work`, or with undefined as soon as `signal` is aborted. `work` is not
  * cancelled, because other test cases may be waiting for it too.
  */
-async function unlessAborted<T>(
+export async function unlessAborted<T>(
   work: () => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T | undefined> {
