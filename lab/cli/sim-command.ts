@@ -28,11 +28,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
       false,
     )
     .option('--power', 'measure which mutants a default black-box run catches, with --seeds runs each', false)
-    .option(
-      '--rules',
-      'run the conformance tests against every mutant, --mutant or --course (docs/rules.md)',
-      false,
-    )
+    .option('--rules', 'run the conformance tests in virtual time (docs/rules.md)', false)
     .option(
       '--variants',
       'run the conformance tests against --seeds random combinations of variants, or against --variant',
@@ -45,10 +41,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
         [1, 10_000],
       ),
     )
-    .option(
-      '--only <name>',
-      'with --variants or --course --rules: run only this test case ("steps": the generated steps)',
-    )
+    .option('--only <name>', 'with --rules, for your raft.go: run only this test case')
     .option(
       '--mine',
       'search --seeds runs for faults that make the bug of --mutant visible to clients',
@@ -98,7 +91,20 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .option('--no-stalls', 'never hold a goroutine')
     .option('--no-shrink', 'do not search for the stalls that a failure needs')
     .action(async (options: SimCommandOptions) => finish(await sim(options, command)));
+  for (const option of command.options) if (maintainerFlags.includes(option.long ?? '')) option.hideHelp();
 }
+
+/** These measure the lab itself, for the targets of the Makefile. The help does not show them. */
+const maintainerFlags = [
+  '--mutants',
+  '--power',
+  '--variants',
+  '--mine',
+  '--resume',
+  '--sample',
+  '--table',
+  '--figures',
+];
 
 const courseGroup = 'Options for your raft.go (defaults: 3 nodes, 20 s, 10 operations per second):';
 /** The flags that apply to both the reference core and a student's code. */
