@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { MarkdownRenderer, SiteConfig } from 'vitepress';
-import { escaped } from '../../lab/support/escape.ts';
+import { joined, markup, type Markup } from '../../lab/support/escape.ts';
 import { htmlPage } from '../../lab/results/report/html-page.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -65,18 +65,20 @@ export async function writeFilePages({ outDir }: SiteConfig): Promise<void> {
   for (const path of linkedPaths) {
     const file = join(outDir, `${path}.html`);
     const isFolder = statSync(join(root, path)).isDirectory();
-    const text = isFolder ? listFolder(path) : escaped(readFileSync(join(root, path), 'utf8'));
+    const text = isFolder ? listFolder(path) : readFileSync(join(root, path), 'utf8');
     await mkdir(dirname(file), { recursive: true });
-    await writeFile(file, htmlPage(path, css, [`<main><h1>${path}</h1><pre>${text}</pre></main>`]));
+    await writeFile(file, htmlPage(path, css, [markup`<main><h1>${path}</h1><pre>${text}</pre></main>`]));
   }
 }
 
-const listFolder = (folder: string): string =>
-  readdirSync(join(root, folder))
-    .filter((name) => !/^(\..*|dist|node_modules)$/.test(name))
-    .map((name) =>
-      name.endsWith('.md')
-        ? `<a href="${basename(folder)}/${name.replace(/\.md$/, '.html')}">${name}</a>`
-        : name,
-    )
-    .join('\n');
+const listFolder = (folder: string): Markup =>
+  joined(
+    readdirSync(join(root, folder))
+      .filter((name) => !/^(\..*|dist|node_modules)$/.test(name))
+      .map((name) =>
+        name.endsWith('.md')
+          ? markup`<a href="${basename(folder)}/${name.replace(/\.md$/, '.html')}">${name}</a>`
+          : name,
+      ),
+    '\n',
+  );

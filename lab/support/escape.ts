@@ -1,3 +1,49 @@
+/**
+ * Builds HTML, SVG and XML. Everything that is interpolated into a `markup` template is escaped, unless it is
+ * `Markup` already. The tag is not named `html`, because Prettier would then reformat the templates.
+ */
+
+/** A fragment that is safe to insert into a document. Only this file creates one. */
+class Markup {
+  /** Keeps other objects with a `text` from having this type. */
+  declare private readonly brand: never;
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+export type { Markup };
+
+/** What a template accepts. The elements of an array are concatenated. */
+export type Content = Markup | string | number | readonly Content[];
+
+/** The values are escaped for element content and quoted attributes, but not for URLs, CSS or scripts. */
+export function markup(literals: TemplateStringsArray, ...values: readonly Content[]): Markup {
+  return new Markup(literals.reduce((text, literal, at) => text + textOf(values[at - 1] ?? '') + literal));
+}
+
+export const nothing = new Markup('');
+
+export function joined(parts: readonly Content[], separator: Content = ''): Markup {
+  return new Markup(parts.map(textOf).join(textOf(separator)));
+}
+
+/** Puts each fragment on its own line. */
+export function stacked(lines: readonly Markup[]): Markup {
+  return joined(lines, '\n');
+}
+
+/** Inserts the lab's own style sheet or script unescaped. Never use it for text from a node or a user. */
+export function trusted(source: string): Markup {
+  return new Markup(source);
+}
+
+function textOf(content: Content): string {
+  if (content instanceof Markup) return content.text;
+  return Array.isArray(content) ? content.map(textOf).join('') : escaped(String(content));
+}
+
 const entities: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
@@ -6,11 +52,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/**
- * Escapes text for HTML and XML content and quoted attributes. All text from nodes and users must pass
- * through it.
- */
-export function escaped(text: string): string {
+function escaped(text: string): string {
   return withoutControls(text).replaceAll(/[&<>"']/g, (character) => entities[character] ?? character);
 }
 

@@ -2,7 +2,7 @@
 import { describeExamined } from '../../support/check-outcome.ts';
 import { diagramCss } from '../../results/diagram/colours.ts';
 import { renderKey, keyCss } from '../../results/diagram/key.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
@@ -46,40 +46,44 @@ export function resultsPage(
   ];
   const passed = results.filter(({ outcome }) => outcome === 'passed').length;
   return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css, comparisonCss].join('\n'), [
-    '<main>',
-    `<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
-    `<p class="soft">${escaped(node)}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
-    ...countCrashPoints(results).map((line) => `<p class="soft">${escaped(line)}</p>`),
+    markup`<main>`,
+    markup`<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
+    markup`<p class="soft">${node}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
+    ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
     ...(fuzz !== undefined && 'examined' in fuzz
       ? [
-          `<p class="soft">Fuzzing: ${fuzz.passed} generated scenarios passed (${describeExamined(fuzz.examined)}).</p>`,
+          markup`<p class="soft">Fuzzing: ${fuzz.passed} generated scenarios passed (${describeExamined(fuzz.examined)}).</p>`,
         ]
       : []),
     ...(failures.length === 0 ? [] : [renderKey('en', ['messages'])]),
     ...failures.map(failureSection),
     comparisonHtml(comparison),
     ...suiteSkips(results, fuzz).map(skipSection),
-    ...(results.length === 0 ? [] : ['<h2>Test cases by section</h2>', ...caseSections(results, comparison)]),
-    '</main>',
+    ...(results.length === 0
+      ? []
+      : [markup`<h2>Test cases by section</h2>`, ...caseSections(results, comparison)]),
+    markup`</main>`,
   ]);
 }
 
-function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): string {
+function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): Markup {
   const rows = Object.entries({ reason, remedy, cases: names.join(', ') });
-  return `<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
+  return markup`<section class="skip"><h2>${names.length} skipped</h2>${definitions(rows)}</section>`;
 }
 
-function definitions(rows: FailureDescription['rows']): string {
-  return `<dl>${rows.map(([label, text]) => `<dt>${label}</dt><dd>${escaped(text)}</dd>`).join('')}</dl>`;
+function definitions(rows: FailureDescription['rows']): Markup {
+  return markup`<dl>${rows.map(([label, text]) => markup`<dt>${label}</dt><dd>${text}</dd>`)}</dl>`;
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */
-function callList(calls: readonly string[] | undefined, style = ''): string {
+function callList(calls: readonly string[] | undefined, style = ''): Markup {
   const items = calls?.map((call) => {
-    const text = escaped(call).replaceAll(/`([^`]*)`/g, '<code>$1</code>');
-    return `<li${isFaultyCall(call) ? ' class="failed"' : ''}>${text}</li>`;
+    const text = call
+      .split(/`([^`]*)`/)
+      .map((part, at) => (at % 2 === 0 ? part : markup`<code>${part}</code>`));
+    return markup`<li${isFaultyCall(call) ? markup` class="failed"` : ''}>${text}</li>`;
   });
-  return items === undefined ? '' : `<ul class="calls ${style}">${items.join('')}</ul>`;
+  return items === undefined ? nothing : markup`<ul class="calls ${style}">${items}</ul>`;
 }
 
 /** The outcomes in the order in which the page lists them, and their CSS classes. */
@@ -100,7 +104,7 @@ interface CaseRow {
 }
 
 /** Renders the sections. Those with failures come first and are open, and each lists its failures first. */
-function caseSections(results: readonly TestResult[], comparison: Comparison | undefined): string[] {
+function caseSections(results: readonly TestResult[], comparison: Comparison | undefined): Markup[] {
   const rank = ({ outcome }: CaseRow): number => outcomeOrder.indexOf(outcome);
   return groupBySection(results)
     .map(({ name, cites, results: own }) => {
@@ -110,19 +114,20 @@ function caseSections(results: readonly TestResult[], comparison: Comparison | u
     .toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed))
     .map(({ name, cites, rows, hasFailed }) => {
       const counts = [...Map.groupBy(rows, ({ outcome }) => outcome)].map(
-        ([outcome, { length }]) => `<span class="${outcomeStyles[outcome]}">${length} ${outcome}</span>`,
+        ([outcome, { length }]) =>
+          markup`<span class="${outcomeStyles[outcome]}">${length} ${outcome}</span>`,
       );
       // An open section folds its passed test cases, so that the failures of the next section are in view.
       const folded = hasFailed ? rows.filter(({ outcome }) => outcome === 'passed') : [];
-      return [
-        `<details class="cases"${hasFailed ? ' open' : ''}>`,
-        `<summary><b>${name}</b> <span class="soft">${cites}</span> ${counts.join(' ')}</summary>`,
+      return stacked([
+        markup`<details class="cases"${hasFailed ? ' open' : ''}>`,
+        markup`<summary><b>${name}</b> <span class="soft">${cites}</span> ${joined(counts, ' ')}</summary>`,
         table(rows.filter((row) => !folded.includes(row))),
         folded.length === 0
-          ? ''
-          : `<details><summary class="soft">Passed test cases</summary>${table(folded)}</details>`,
-        '</details>',
-      ].join('\n');
+          ? nothing
+          : markup`<details><summary class="soft">Passed test cases</summary>${table(folded)}</details>`,
+        markup`</details>`,
+      ]);
     });
 }
 
@@ -142,30 +147,30 @@ function caseRow(result: TestResult, comparison: Comparison | undefined): CaseRo
   }
 }
 
-function table(rows: readonly CaseRow[]): string {
-  return `<table>${rows.map(tableRow).join('\n')}</table>`;
+function table(rows: readonly CaseRow[]): Markup {
+  return markup`<table>${stacked(rows.map(tableRow))}</table>`;
 }
 
-function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): string {
-  return [
-    `<tr><td class="${outcomeStyles[outcome]}">${outcome}</td>`,
-    `<td><code>${escaped(testCase.name)}</code> <small class="soft">${escaped(testCase.source)}</small><br>`,
-    `${escaped(testCase.says)}<br><small class="soft">${escaped(detail)}</small>`,
-    `${callList(crash?.calls, 'soft')}</td></tr>`,
-  ].join('');
+function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): Markup {
+  return joined([
+    markup`<tr><td class="${outcomeStyles[outcome]}">${outcome}</td>`,
+    markup`<td><code>${testCase.name}</code> <small class="soft">${testCase.source}</small><br>`,
+    markup`${testCase.says}<br><small class="soft">${detail}</small>`,
+    markup`${callList(crash?.calls, 'soft')}</td></tr>`,
+  ]);
 }
 
 const unfoldedMessagesMax = 20;
 
-function failureSection({ name, title, rows, steps, calls, transcript }: FailureDescription): string {
+function failureSection({ name, title, rows, steps, calls, transcript }: FailureDescription): Markup {
   const messages = renderTranscript(transcript, Infinity);
-  return [
-    `<section id="${name}"><code class="failed">${name}</code><h2>${escaped(title)}</h2>`,
+  return stacked([
+    markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
     definitions(rows),
-    steps === undefined ? '' : `<ol>${steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
+    steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     callList(calls),
     renderSequenceDiagram(transcript, 'failed'),
-    `<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
-    `<pre>${escaped(messages.join('\n'))}</pre></details></section>`,
-  ].join('\n');
+    markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
+    markup`<pre>${messages.join('\n')}</pre></details></section>`,
+  ]);
 }

@@ -1,4 +1,5 @@
 /** Renders the end of a test case's transcript as a sequence diagram. */
+import type { Markup } from '../../support/escape.ts';
 import { renderSpaceTime } from '../../results/diagram/space-time.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
@@ -16,7 +17,7 @@ const arrowDelayMs = 0.6;
 export function renderSequenceDiagram(
   transcript: readonly TranscriptEntry[],
   outcome: TestResult['outcome'],
-): string {
+): Markup {
   const endMs = (transcript.at(-1)?.atMs ?? 0) + arrowDelayMs;
   const messages = transcript.filter(({ kind, atMs }) => kind !== 'event' && atMs >= endMs - shownMs);
   const fromNs = ((messages[0]?.atMs ?? endMs) - arrowDelayMs) * nsPerMs;

@@ -3,8 +3,8 @@
  * need the instructor's attention.
  */
 import { readFileSync } from 'node:fs';
-import { escaped } from '../../support/escape.ts';
-import { htmlPage } from '../../results/report/html-page.ts';
+import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
+import { htmlPage, moduleScript } from '../../results/report/html-page.ts';
 import { joinedScript } from '../../results/report/page-script.ts';
 import {
   isUngraded,
@@ -43,22 +43,22 @@ export function renderClassPage(grades: readonly Grade[], info: ClassInfo): stri
     info.cluster === 'docker' ? 'in containers' : 'in processes',
   ];
   const body = [
-    '<header><div class="wide">',
-    `<div class="headline"><h1>${escaped(info.title)}</h1></div>`,
-    `<p class="soft">${facts.join(' · ')}</p>`,
-    '</div></header>',
-    '<main>',
-    '<div class="beside">',
+    markup`<header><div class="wide">`,
+    markup`<div class="headline"><h1>${info.title}</h1></div>`,
+    markup`<p class="soft">${facts.join(' · ')}</p>`,
+    markup`</div></header>`,
+    markup`<main>`,
+    markup`<div class="beside">`,
     ...progressSection(grades, info.workers),
     ...mostLostSection(grades),
-    '</div>',
-    ...describeClocks(grades).map((line) => `<p>${escaped(line)}</p>`),
+    markup`</div>`,
+    ...describeClocks(grades).map((line) => markup`<p>${line}</p>`),
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
-    `<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
-    '</main>',
-    `<script type="module">${script}</script>`,
+    markup`<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
+    markup`</main>`,
+    moduleScript(script),
   ];
   return htmlPage(info.title, css, body, 'scripts');
 }
@@ -88,108 +88,113 @@ export function mostLost(grades: readonly Grade[]) {
     .slice(0, lossesMax);
 }
 
-function mostLostSection(grades: readonly Grade[]): string[] {
+function mostLostSection(grades: readonly Grade[]): Markup[] {
   const losses = mostLost(grades);
   if (losses.length === 0) return [];
-  return ['<section class="losses"><h2>Most often lost</h2><ol>', ...losses.map(lossLine), '</ol></section>'];
+  return [
+    markup`<section class="losses"><h2>Most often lost</h2><ol>`,
+    ...losses.map(lossLine),
+    markup`</ol></section>`,
+  ];
 }
 
 /**
  * Renders one commonly failed rubric item with two links. The first link filters the table to the submissions
  * that failed the item, and needs JavaScript. The second link opens one such submission as an example.
  */
-function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): string {
+function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): Markup {
   // The best-scoring submission is the clearest example, because it has the fewest other bugs.
   const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
-  return [
-    `<li><a class="filter" href="#lost=${part}.${item.name}">${part}: ${item.name}</a>`,
-    `<b>${lostBy.length} of ${graded}</b> <span>${escaped(item.says)}</span>`,
-    example && ` <span>such as <a href="${partLink(example, part)}">${escaped(example.name)}</a></span>`,
-    '</li>',
-  ].join('');
+  return joined([
+    markup`<li><a class="filter" href="#lost=${part}.${item.name}">${part}: ${item.name}</a>`,
+    markup`<b>${lostBy.length} of ${graded}</b> <span>${item.says}</span>`,
+    example === undefined
+      ? nothing
+      : markup` <span>such as <a href="${partLink(example, part)}">${example.name}</a></span>`,
+    markup`</li>`,
+  ]);
 }
 
 /**
  * Lists why rubric items were skipped. Each reason appears once, since it usually applies to all students.
  */
-function skippedSection(grades: readonly Grade[]): string[] {
-  const reasons = describeSkips(grades).map((line) => `<p>${escaped(line)}</p>`);
+function skippedSection(grades: readonly Grade[]): Markup[] {
+  const reasons = describeSkips(grades).map((line) => markup`<p>${line}</p>`);
   if (reasons.length === 0) return [];
   return [
-    `<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons.join('')}`,
-    '<p>These points are excluded from both the score and the maximum. To grade them, run the same command on a machine that can test them.</p></section>',
+    markup`<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons}`,
+    markup`<p>These points are excluded from both the score and the maximum. To grade them, run the same command on a machine that can test them.</p></section>`,
   ];
 }
 
 /** Lists the rubric items that were inconclusive, for each submission. */
-function notGradedSection(grades: readonly Grade[]): string[] {
+function notGradedSection(grades: readonly Grade[]): Markup[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
   return [
-    `<details class="begin doubt" id="not-graded"><summary><h2>Not graded: ${lines.length} ${lines.length === 1 ? 'item' : 'items'}</h2></summary>`,
-    '<p>These points are excluded from both the score and the maximum, because the lab or this machine is at fault. Run the same command to retry them.</p>',
-    `<ul>${lines.join('')}</ul></details>`,
+    markup`<details class="begin doubt" id="not-graded"><summary><h2>Not graded: ${lines.length} ${lines.length === 1 ? 'item' : 'items'}</h2></summary>`,
+    markup`<p>These points are excluded from both the score and the maximum, because the lab or this machine is at fault. Run the same command to retry them.</p>`,
+    markup`<ul>${lines}</ul></details>`,
   ];
 }
 
-function linesOf(grade: Grade, { name: part, items }: PartGrade): string[] {
+function linesOf(grade: Grade, { name: part, items }: PartGrade): Markup[] {
   return items.flatMap(({ name, points, status }) =>
     status.state === 'not-graded'
       ? [
-          `<li><a href="${partLink(grade, part)}">${escaped(grade.name)}</a>, ${part}: ${name} (${points}): ${escaped(status.why.split('\n')[0] ?? '')}</li>`,
+          markup`<li><a href="${partLink(grade, part)}">${grade.name}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,
         ]
       : [],
   );
 }
 
-/**
- * Renders a row for each submission and a column for each rubric part. The names of parts and items need no
- * HTML escaping, because `rubric.ts` allows only a-z, 0-9 and hyphens in them.
- */
-function classTable(grades: readonly Grade[]): string[] {
+/** Renders a row for each submission and a column for each rubric part. */
+function classTable(grades: readonly Grade[]): Markup[] {
   const parts = grades[0]?.parts ?? [];
   return [
     filterForm(parts, grades.length),
-    `<table class="class" style="--parts:${parts.length}">`,
-    `<thead><tr><th scope="col"><span>submission</span></th><th scope="col" class="total"><span>score</span></th>${parts.map(({ name, points }) => `<th scope="col" class="part"><span>${name} <i>${points}</i></span></th>`).join('')}</tr></thead>`,
-    '<tbody>',
+    markup`<table class="class" style="--parts:${parts.length}">`,
+    markup`<thead><tr><th scope="col"><span>submission</span></th><th scope="col" class="total"><span>score</span></th>${parts.map(({ name, points }) => markup`<th scope="col" class="part"><span>${name} <i>${points}</i></span></th>`)}</tr></thead>`,
+    markup`<tbody>`,
     ...grades.map(row),
-    '</tbody></table>',
+    markup`</tbody></table>`,
   ];
 }
 
 /** The form needs JavaScript, and is hidden without it. */
-function filterForm(parts: readonly PartGrade[], count: number): string {
+function filterForm(parts: readonly PartGrade[], count: number): Markup {
   const choices = parts.map(({ name, items }) => {
-    const each = items.map((item) => `<option value="${name}.${item.name}">${name}: ${item.name}</option>`);
-    return `<optgroup label="${name}"><option value="${name}">${name}</option>${each.join('')}</optgroup>`;
+    const each = items.map(
+      (item) => markup`<option value="${name}.${item.name}">${name}: ${item.name}</option>`,
+    );
+    return markup`<optgroup label="${name}"><option value="${name}">${name}</option>${each}</optgroup>`;
   });
-  return [
-    '<form class="scripted" id="filter">',
-    '<label>Name <input type="search" id="name" autocomplete="off"></label>',
-    `<label>Lost points in <select id="lost"><option value="">any part or none</option>${choices.join('')}</select></label>`,
-    `<output>${count} of ${count}</output>`,
-    '</form>',
-  ].join('');
+  return joined([
+    markup`<form class="scripted" id="filter">`,
+    markup`<label>Name <input type="search" id="name" autocomplete="off"></label>`,
+    markup`<label>Lost points in <select id="lost"><option value="">any part or none</option>${choices}</select></label>`,
+    markup`<output>${count} of ${count}</output>`,
+    markup`</form>`,
+  ]);
 }
 
-function row(grade: Grade): string {
+function row(grade: Grade): Markup {
   const lost = grade.parts.flatMap(lostIn).join(' ');
   const note = grade.blocker?.why.split('\n')[0];
-  return [
-    `<tr${lost === '' ? '' : ` data-lost="${lost}"`}>`,
-    `<th scope="row"><a href="${partLink(grade)}">${escaped(grade.name)}</a>${note === undefined ? '' : `<small>${escaped(note)}</small>`}</th>`,
-    `<td class="total"><span class="score ${scoreClass(grade)}">${renderScore(grade)}</span></td>`,
+  return joined([
+    markup`<tr${lost === '' ? '' : markup` data-lost="${lost}"`}>`,
+    markup`<th scope="row"><a href="${partLink(grade)}">${grade.name}</a>${note === undefined ? '' : markup`<small>${note}</small>`}</th>`,
+    markup`<td class="total"><span class="score ${scoreClass(grade)}">${renderScore(grade)}</span></td>`,
     ...grade.parts.map((part) => cell(grade, part)),
-    '</tr>',
-  ].join('');
+    markup`</tr>`,
+  ]);
 }
 
-function cell(grade: Grade, part: PartGrade): string {
+function cell(grade: Grade, part: PartGrade): Markup {
   const missing = ungradedPoints(part);
-  const title = missing > 0 ? ` title="${missing} points not graded"` : '';
-  const mark = missing > 0 ? '<sup>?</sup>' : '';
-  return `<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : formatEarned(part)}${mark}</a></td>`;
+  const title = missing > 0 ? markup` title="${missing} points not graded"` : '';
+  const mark = missing > 0 ? markup`<sup>?</sup>` : '';
+  return markup`<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : formatEarned(part)}${mark}</a></td>`;
 }
 
 /**
@@ -204,10 +209,10 @@ function lostIn({ name, items }: PartGrade): string[] {
 }
 
 /**
- * Returns the escaped URL of a submission's page, relative to the overview page. With `part`, the URL points
+ * Returns the URL of a submission's page, relative to the overview page. With `part`, the URL points
  * to the section for that rubric part.
  */
 function partLink({ id }: Grade, part?: string): string {
-  const page = `submissions/${escaped(encodeURIComponent(id))}/index.html`;
+  const page = `submissions/${encodeURIComponent(id)}/index.html`;
   return part === undefined ? page : `${page}#${part}`;
 }

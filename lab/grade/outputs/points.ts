@@ -1,4 +1,5 @@
 /** Formats scores for the HTML pages. A score has a neutral colour until all its rubric items have run. */
+import { markup, type Markup } from '../../support/escape.ts';
 import { itemsOf, ungradedPoints, type Grade, type ItemGrade, type PartGrade } from '../score/grade.ts';
 
 export function isPending({ status }: ItemGrade): boolean {
@@ -14,8 +15,8 @@ export function formatEarned(graded: Grade | PartGrade): string {
 }
 
 /** Renders `87 / 100`, with the score in a larger font than the maximum. */
-export function renderScore(graded: Grade | PartGrade): string {
-  return `<b>${formatEarned(graded)}</b><i>/ ${graded.maximum}</i>`;
+export function renderScore(graded: Grade | PartGrade): Markup {
+  return markup`<b>${formatEarned(graded)}</b><i>/ ${graded.maximum}</i>`;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Renders the progress section of the grade overview page: the number of finished submissions, the estimated
  * remaining time, and the workers.
  */
-import { escaped } from '../../support/escape.ts';
+import { markup, type Markup } from '../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
@@ -12,28 +12,28 @@ import { isPending } from './points.ts';
  * Renders the progress section, or nothing once every submission is graded. The page keeps reloading itself
  * as long as it contains this section.
  */
-export function progressSection(grades: readonly Grade[], workers: readonly WorkerStatus[]): string[] {
+export function progressSection(grades: readonly Grade[], workers: readonly WorkerStatus[]): Markup[] {
   const finished = grades.filter((grade) => grade.finished).length;
   if (finished === grades.length) return [];
   const processes = workers.reduce((sum, worker) => sum + worker.processes, 0);
   const restMs = remainingMs(grades, processes);
   return [
-    '<section class="progress" id="progress">',
-    `<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${formatEstimate(restMs)} to go`}</h2>`,
-    `<progress max="${grades.length}" value="${finished}" aria-label="graded submissions"></progress>`,
+    markup`<section class="progress" id="progress">`,
+    markup`<h2>${finished} of ${grades.length} graded${restMs === undefined ? '' : `, ${formatEstimate(restMs)} to go`}</h2>`,
+    markup`<progress max="${grades.length}" value="${finished}" aria-label="graded submissions"></progress>`,
     workers.length === 0
-      ? '<p>No worker is running. If grading was stopped, run the same command to resume.</p>'
-      : `<ul>${workers.map(workerLine).join('')}</ul>`,
-    '<label class="scripted"><input type="checkbox" id="renew" checked> Keep this page up to date</label>',
-    '</section>',
+      ? markup`<p>No worker is running. If grading was stopped, run the same command to resume.</p>`
+      : markup`<ul>${workers.map(workerLine)}</ul>`,
+    markup`<label class="scripted"><input type="checkbox" id="renew" checked> Keep this page up to date</label>`,
+    markup`</section>`,
   ];
 }
 
-function workerLine({ name, busy, processes, measured }: WorkerStatus, at: number): string {
-  const work = `<b>${escaped(name)}</b>: ${busy} of ${processes} ${processes === 1 ? 'process' : 'processes'} busy`;
-  if (measured === undefined) return `<li>${work}, not calibrated yet</li>`;
+function workerLine({ name, busy, processes, measured }: WorkerStatus, at: number): Markup {
+  const work = markup`<b>${name}</b>: ${busy} of ${processes} ${processes === 1 ? 'process' : 'processes'} busy`;
+  if (measured === undefined) return markup`<li>${work}, not calibrated yet</li>`;
   const { factor, says } = measured;
-  return `<li><details id="worker-${at}"><summary>${work}, time limits × ${factor}</summary><p>${escaped(says)}</p></details></li>`;
+  return markup`<li><details id="worker-${at}"><summary>${work}, time limits × ${factor}</summary><p>${says}</p></details></li>`;
 }
 
 /**

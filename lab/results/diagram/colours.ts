@@ -1,3 +1,4 @@
+import type { Markup } from '../../support/escape.ts';
 import { paletteCss } from './palette.ts';
 import type { Topic } from './moment.ts';
 
@@ -65,6 +66,6 @@ export const diagramCss = [
 ].join('\n');
 
 /** Turns an inline SVG into a standalone file by adding the namespace and the styles. */
-export function standalone(svg: string): string {
-  return `${svg.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"').replace('>', `><style>${paletteCss}\n${diagramCss}</style>`)}\n`;
+export function standalone(svg: Markup): string {
+  return `${svg.text.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"').replace('>', `><style>${paletteCss}\n${diagramCss}</style>`)}\n`;
 }

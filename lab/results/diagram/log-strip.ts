@@ -1,5 +1,5 @@
 /** Renders a node's log as a row of entries, coloured by term. */
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
 import type { NodeMoment } from './moment.ts';
 
@@ -9,40 +9,40 @@ const entryHeight = 24;
 /**
  * Renders a header row of `count` log indexes, starting at `fromIndex`. Indexes in `marked` are highlighted.
  */
-export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): string {
+export function renderIndexes(fromIndex: number, count: number, marked: readonly number[] = []): Markup {
   const size = Math.min(9, 32 / String(fromIndex + count).length);
   const numbers = Array.from({ length: count }, (_, at) => {
     const x = (at + 0.5) * entryWidth;
     const style = marked.includes(fromIndex + at) ? 'marked' : 'soft';
-    return `<text class="${style}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
+    return markup`<text class="${style}" style="font-size:${size}px" x="${x}" y="10">${fromIndex + at}</text>`;
   });
-  return `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers.join('')}</svg>`;
+  return markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} 13" aria-hidden="true">${numbers}</svg>`;
 }
 
 /**
  * Renders a node's log as SVG. Committed entries are solid, uncommitted entries are pale, and unflushed
  * entries have a dashed border.
  */
-export function renderLog(node: NodeMoment, fromIndex: number, count: number): string {
+export function renderLog(node: NodeMoment, fromIndex: number, count: number): Markup {
   const { entries, snapshotIndex, commitIndex, flushedIndex } = node;
   const x = (index: number): number => (index - fromIndex) * entryWidth + 1;
   const covered = Math.min(snapshotIndex - fromIndex + 1, count);
   const visibleEntries = entries.filter(({ index }) => index >= fromIndex && index < fromIndex + count);
-  return [
-    `<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${escaped(node.id)}: last index ${node.lastIndex}, commit index ${commitIndex}">`,
-    `<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
+  return joined([
+    markup`<svg class="diagram log" viewBox="0 0 ${count * entryWidth + 2} ${entryHeight + 2}" role="img" aria-label="log of ${node.id}: last index ${node.lastIndex}, commit index ${commitIndex}">`,
+    markup`<rect x="1" y="1" width="${count * entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--surface)"/>`,
     covered > 0
-      ? `<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>snapshot up to index ${snapshotIndex}</title></rect>`
+      ? markup`<rect x="1" y="6" width="${covered * entryWidth - 2}" height="12" rx="6" fill="var(--line)"><title>snapshot up to index ${snapshotIndex}</title></rect>`
       : '',
     ...visibleEntries.map(({ index, term, says }) => {
       const isCommitted = index <= commitIndex;
-      const edge = index <= flushedIndex ? '' : ' stroke-dasharray="2 2"';
-      return [
-        `<g style="--term:${termColour(term)}"><title>${escaped(`${index}: ${says} (term ${term})`)}</title>`,
-        `<rect x="${x(index)}" y="1" width="${entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--term)" fill-opacity="${isCommitted ? 0.95 : 0.18}" stroke="var(--term)"${edge}/>`,
-        `<text x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px;fill:var(--${isCommitted ? 'leader-text' : 'text'})">${term}</text></g>`,
-      ].join('');
+      const edge = index <= flushedIndex ? '' : markup` stroke-dasharray="2 2"`;
+      return joined([
+        markup`<g style="--term:${termColour(term)}"><title>${`${index}: ${says} (term ${term})`}</title>`,
+        markup`<rect x="${x(index)}" y="1" width="${entryWidth - 2}" height="${entryHeight - 2}" rx="3" fill="var(--term)" fill-opacity="${isCommitted ? 0.95 : 0.18}" stroke="var(--term)"${edge}/>`,
+        markup`<text x="${x(index) + entryWidth / 2 - 1}" y="16" style="font-size:10.5px;fill:var(--${isCommitted ? 'leader-text' : 'text'})">${term}</text></g>`,
+      ]);
     }),
-    '</svg>',
-  ].join('');
+    markup`</svg>`,
+  ]);
 }

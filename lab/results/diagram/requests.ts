@@ -1,5 +1,5 @@
 /** The table of the most recent client requests and their responses. */
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import type { ClientEvent } from '../../formats/history/history.ts';
 
 /** The number of rows that fit next to the cluster diagram. */
@@ -35,24 +35,24 @@ export class LatestRequests {
       );
   }
 
-  rows(language: 'en' | 'zh' = 'en'): string {
+  rows(language: 'en' | 'zh' = 'en'): Markup {
     const translate: Translate = (name) => words[name][language];
-    if (this.#all.length === 0) return `<tr><td>${translate('none')}</td></tr>`;
-    return this.#all.map((request) => row(request, translate)).join('');
+    if (this.#all.length === 0) return markup`<tr><td>${translate('none')}</td></tr>`;
+    return joined(this.#all.map((request) => row(request, translate)));
   }
 }
 
-function row({ invocation, completion }: Request, translate: Translate): string {
+function row({ invocation, completion }: Request, translate: Translate): Markup {
   const cells = [
     completion?.node ?? invocation.node,
     formatRequest(invocation),
     formatResponse(completion, translate),
   ];
-  return [
-    `<tr class="${completion?.type ?? ''}"><td class="soft">${(invocation.time / 1e9).toFixed(2)} s</td>`,
-    ...cells.map((cell) => `<td>${escaped(cell)}</td>`),
-    '</tr>',
-  ].join('');
+  return joined([
+    markup`<tr class="${completion?.type ?? ''}"><td class="soft">${(invocation.time / 1e9).toFixed(2)} s</td>`,
+    ...cells.map((cell) => markup`<td>${cell}</td>`),
+    markup`</tr>`,
+  ]);
 }
 
 /** Formats a request compactly, such as `x ← 7`. */

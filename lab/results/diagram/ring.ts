@@ -1,5 +1,5 @@
 /** Renders the nodes in a ring, with the messages that are in flight between them. */
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
 import { describeRole, type Moment, type NodeMoment, type NodeRole, type Transmission } from './moment.ts';
 
@@ -25,16 +25,16 @@ interface Point {
  * Renders the ring as SVG. For click handlers, each node has a `data-node` attribute and each link has a
  * `data-link` attribute.
  */
-export function renderRing(moment: Moment): string {
+export function renderRing(moment: Moment): Markup {
   const { nodes, transmissions, atNs } = moment;
   const positions = new Map(nodes.map(({ id }, at) => [id, positionOf(at, nodes.length)]));
-  return [
-    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="nodes and messages in flight">`,
+  return joined([
+    markup`<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="nodes and messages in flight">`,
     ...linksOf(moment, positions),
     ...transmissions.flatMap((transmission) => dot(transmission, atNs, positions)),
     ...nodes.map((node) => renderNode(node, positions.get(node.id) ?? centre, atNs)),
-    '</svg>',
-  ].join('');
+    markup`</svg>`,
+  ]);
 }
 
 function positionOf(at: number, count: number): Point {
@@ -42,7 +42,7 @@ function positionOf(at: number, count: number): Point {
   return { x: centre.x + radius * Math.cos(angle), y: centre.y + radius * Math.sin(angle) };
 }
 
-function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>): string[] {
+function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>): Markup[] {
   return nodes.flatMap(({ id: first }, at) =>
     nodes.slice(at + 1).map(({ id: second }) => {
       const isCut = cuts.some(
@@ -50,9 +50,9 @@ function linksOf({ nodes, cuts }: Moment, positions: ReadonlyMap<string, Point>)
       );
       const from = positions.get(first) ?? centre;
       const to = positions.get(second) ?? centre;
-      const ends = `x1="${round(from.x)}" y1="${round(from.y)}" x2="${round(to.x)}" y2="${round(to.y)}"`;
-      const name = escaped(`${first} ${second}`);
-      return `<g class="link-hold" data-link="${name}"><line class="grip" ${ends}/><line class="link${isCut ? ' cut' : ''}" ${ends}/></g>`;
+      const ends = markup`x1="${round(from.x)}" y1="${round(from.y)}" x2="${round(to.x)}" y2="${round(to.y)}"`;
+      const name = `${first} ${second}`;
+      return markup`<g class="link-hold" data-link="${name}"><line class="grip" ${ends}/><line class="link${isCut ? ' cut' : ''}" ${ends}/></g>`;
     }),
   );
 }
@@ -61,7 +61,7 @@ function dot(
   { from, to, topic, says, sentNs, endNs }: Transmission,
   atNs: number,
   positions: ReadonlyMap<string, Point>,
-): string[] {
+): Markup[] {
   const begin = positions.get(from);
   const end = positions.get(to);
   if (begin === undefined || end === undefined) return [];
@@ -72,44 +72,44 @@ function dot(
   const way = nodeRadius + share * (length - 2 * nodeRadius);
   const x = begin.x + along.x * way - along.y * laneOffset;
   const y = begin.y + along.y * way + along.x * laneOffset;
-  const title = `<title>${escaped(`${from} → ${to}: ${says}`)}</title>`;
+  const title = markup`<title>${`${from} → ${to}: ${says}`}</title>`;
   return [
     topic === 'entries' || topic === 'snapshot'
-      ? `<rect class="${topic}" x="${round(x - 5)}" y="${round(y - 5)}" width="10" height="10" rx="2">${title}</rect>`
-      : `<circle class="${topic}" cx="${round(x)}" cy="${round(y)}" r="${topic === 'heartbeat' ? 2.5 : 5}">${title}</circle>`,
+      ? markup`<rect class="${topic}" x="${round(x - 5)}" y="${round(y - 5)}" width="10" height="10" rx="2">${title}</rect>`
+      : markup`<circle class="${topic}" cx="${round(x)}" cy="${round(y)}" r="${topic === 'heartbeat' ? 2.5 : 5}">${title}</circle>`,
   ];
 }
 
-function renderNode(node: NodeMoment, { x, y }: Point, atNs: number): string {
+function renderNode(node: NodeMoment, { x, y }: Point, atNs: number): Markup {
   const { id, state, role, term } = node;
-  return [
-    `<g class="node ${state} ${state === 'down' ? '' : role}" style="--term:${termColour(term)}" data-node="${escaped(id)}" transform="translate(${round(x)} ${round(y)})">`,
-    `<circle class="body" r="${nodeRadius}"/>`,
+  return joined([
+    markup`<g class="node ${state} ${state === 'down' ? '' : role}" style="--term:${termColour(term)}" data-node="${id}" transform="translate(${round(x)} ${round(y)})">`,
+    markup`<circle class="body" r="${nodeRadius}"/>`,
     electionTimer(node, atNs),
     ...ballots(node),
-    `<text class="name" y="1">${escaped(id)}</text>`,
-    `<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
-    `<text class="soft" y="${nodeRadius + 18}">${describeRole(node)}</text>`,
-    '</g>',
-  ].join('');
+    markup`<text class="name" y="1">${id}</text>`,
+    markup`<text class="name" style="font-size:11px;font-weight:500" y="16">term ${term}</text>`,
+    markup`<text class="soft" y="${nodeRadius + 18}">${describeRole(node)}</text>`,
+    markup`</g>`,
+  ]);
 }
 
 /**
  * Renders the remaining election timeout as an arc. The node with the shortest arc starts the next election.
  */
-function electionTimer({ state, role, timer }: NodeMoment, atNs: number): string {
-  if (timer === undefined || state !== 'up' || !rolesWithElectionTimer.has(role)) return '';
+function electionTimer({ state, role, timer }: NodeMoment, atNs: number): Markup {
+  if (timer === undefined || state !== 'up' || !rolesWithElectionTimer.has(role)) return nothing;
   const left = Math.max(0, (timer.endNs - atNs) / timer.longestNs);
-  return `<circle class="timer" r="${nodeRadius + 5}" pathLength="1" stroke-dasharray="${left.toFixed(3)} 1" transform="rotate(-90)"/>`;
+  return markup`<circle class="timer" r="${nodeRadius + 5}" pathLength="1" stroke-dasharray="${left.toFixed(3)} 1" transform="rotate(-90)"/>`;
 }
 
 /** Renders one dot per voter, filled if that voter voted for this node. */
-function ballots({ voters, outgoing, votes = [] }: NodeMoment): string[] {
+function ballots({ voters, outgoing, votes = [] }: NodeMoment): Markup[] {
   if (votes.length === 0) return [];
   const all = [...new Set([...voters, ...outgoing])];
   return all.map(
     (voter, at) =>
-      `<circle class="ballot${votes.includes(voter) ? ' given' : ''}" cx="${(at - (all.length - 1) / 2) * ballotWidth}" cy="-20" r="3.2"/>`,
+      markup`<circle class="ballot${votes.includes(voter) ? ' given' : ''}" cx="${(at - (all.length - 1) / 2) * ballotWidth}" cy="-20" r="3.2"/>`,
   );
 }
 

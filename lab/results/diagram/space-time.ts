@@ -1,5 +1,5 @@
 /** Renders a space-time diagram: one lane per node, and one arrow per message from sender to receiver. */
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import { termColour } from './colours.ts';
 import { describeRole, type Mark, type Transmission, type RoleSpan, type TimeWindow } from './moment.ts';
 import { round } from './ring.ts';
@@ -13,19 +13,19 @@ const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
 /** @param nowNs the current time, which is marked by a vertical line */
-export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): string {
+export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): Markup {
   const { fromNs, toNs, nodes, roleSpans, transmissions, marks } = timeWindow;
   const height = top + nodes.length * laneHeight;
   const x = (atNs: number): number =>
     round(left + ((clamped(atNs, timeWindow) - fromNs) / Math.max(1, toNs - fromNs)) * (width - left - 8));
   const y = (node: string): number => top + (nodes.indexOf(node) + 0.5) * laneHeight;
   const hasLane = (node: string): boolean => nodes.includes(node);
-  return [
-    `<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes from ${inMs(fromNs)} to ${inMs(toNs)}">`,
+  return joined([
+    markup`<svg class="diagram" viewBox="0 0 ${width} ${height}" role="img" aria-label="messages between the nodes from ${inMs(fromNs)} to ${inMs(toNs)}">`,
     ...grid(timeWindow, x, height),
     ...nodes.map(
       (node) =>
-        `<text x="14" y="${y(node) + 4}">${escaped(node)}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${escaped(node)}</text>`,
+        markup`<text x="14" y="${y(node) + 4}">${node}</text><text class="end-label" x="${width - 14}" y="${y(node) - 8}">${node}</text>`,
     ),
     ...roleSpans.filter(({ node }) => hasLane(node)).map((span) => lane(span, x, y)),
     ...transmissions
@@ -34,9 +34,9 @@ export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): string 
     ...marks.filter(({ node }) => hasLane(node)).map((mark) => renderMark(mark, x, y)),
     nowNs === undefined
       ? ''
-      : `<line class="now" x1="${x(nowNs)}" x2="${x(nowNs)}" y1="${top - 6}" y2="${height}"/>`,
-    '</svg>',
-  ].join('');
+      : markup`<line class="now" x1="${x(nowNs)}" x2="${x(nowNs)}" y1="${top - 6}" y2="${height}"/>`,
+    markup`</svg>`,
+  ]);
 }
 
 type Across = (atNs: number) => number;
@@ -46,44 +46,44 @@ function clamped(atNs: number, { fromNs, toNs }: TimeWindow): number {
   return Math.min(toNs, Math.max(fromNs, atNs));
 }
 
-function grid({ fromNs, toNs }: TimeWindow, x: Across, height: number): string[] {
+function grid({ fromNs, toNs }: TimeWindow, x: Across, height: number): Markup[] {
   const wanted = (toNs - fromNs) / gridLines / 1e6;
   const stepNs = (stepsMs.find((step) => step >= wanted) ?? 60_000) * 1e6;
-  const lines: string[] = [];
+  const lines: Markup[] = [];
   for (let atNs = Math.ceil(fromNs / stepNs) * stepNs; atNs <= toNs; atNs += stepNs) {
     lines.push(
-      `<line x1="${x(atNs)}" x2="${x(atNs)}" y1="${top - 4}" y2="${height}" stroke="var(--grid)"/>`,
-      `<text class="soft" style="font-size:10px" x="${Math.min(x(atNs), width - 20)}" y="12">${inMs(atNs)}</text>`,
+      markup`<line x1="${x(atNs)}" x2="${x(atNs)}" y1="${top - 4}" y2="${height}" stroke="var(--grid)"/>`,
+      markup`<text class="soft" style="font-size:10px" x="${Math.min(x(atNs), width - 20)}" y="12">${inMs(atNs)}</text>`,
     );
   }
   return lines;
 }
 
-function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y: Down): string {
+function lane({ node, fromNs, toNs, state, role, term }: RoleSpan, x: Across, y: Down): Markup {
   const style = state === 'down' || state === 'starting' ? 'down' : `${state} ${role}`;
-  return `<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${escaped(node)}: ${describeRole({ state, role })}, term ${term}</title></line>`;
+  return markup`<line class="lane ${style}" style="--term:${termColour(term)}" x1="${x(fromNs)}" x2="${x(toNs)}" y1="${y(node)}" y2="${y(node)}"><title>${node}: ${describeRole({ state, role })}, term ${term}</title></line>`;
 }
 
-function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): string[] {
+function arrow(transmission: Transmission, toNs: number, x: Across, y: Down): Markup[] {
   const { from, to, topic, says, sentNs, endNs = toNs, delivery } = transmission;
   const begin = { x: x(sentNs), y: y(from) };
   // The arrow of a lost message stops halfway.
   const isLost = delivery === 'lost';
   const part = isLost ? 0.5 : endNs > toNs ? (toNs - sentNs) / (endNs - sentNs) : 1;
   const end = { x: x(Math.min(endNs, toNs)), y: begin.y + (y(to) - begin.y) * part };
-  const line = `<line class="${topic}${isLost ? ' lost' : ''}" stroke-width="${topic === 'heartbeat' ? 0.6 : 1.6}" x1="${begin.x}" y1="${begin.y}" x2="${end.x}" y2="${round(end.y)}"><title>${escaped(`${from} → ${to}: ${says}${isLost ? ' (lost)' : ''}`)}</title></line>`;
+  const line = markup`<line class="${topic}${isLost ? ' lost' : ''}" stroke-width="${topic === 'heartbeat' ? 0.6 : 1.6}" x1="${begin.x}" y1="${begin.y}" x2="${end.x}" y2="${round(end.y)}"><title>${`${from} → ${to}: ${says}${isLost ? ' (lost)' : ''}`}</title></line>`;
   const hasArrived = delivery === 'arrived' && endNs <= toNs;
   if (topic === 'heartbeat' || (!hasArrived && !isLost)) return [line];
   const tip = isLost
-    ? `<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`
-    : `<circle class="${topic}" cx="${end.x}" cy="${end.y}" r="2.6"/>`;
+    ? markup`<text style="fill:var(--failed)" x="${end.x}" y="${round(end.y) + 4}">×</text>`
+    : markup`<circle class="${topic}" cx="${end.x}" cy="${end.y}" r="2.6"/>`;
   return [line, tip];
 }
 
-function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): string {
+function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): Markup {
   const at = { x: x(atNs), y: y(node) };
   const title = kind === 'rule' ? 'Raft rule violated' : 'linearizability violated';
-  return `<path class="mark" d="M${at.x} ${at.y - 7}l6 11h-12z"><title>${title}</title></path>`;
+  return markup`<path class="mark" d="M${at.x} ${at.y - 7}l6 11h-12z"><title>${title}</title></path>`;
 }
 
 function inMs(atNs: number): string {

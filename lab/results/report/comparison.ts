@@ -5,7 +5,7 @@ import {
   type Failure,
   type FailureId,
 } from '../../check/expected/expected-failures.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { Row as ScreenRow } from './failure-screen.ts';
 import type { JunitCase } from './junit-xml.ts';
 import { markdownText } from './markdown.ts';
@@ -97,24 +97,26 @@ export const comparisonCss = [
   '.comparison .new td:first-child{color:var(--failed)}',
 ].join('\n');
 
-export function comparisonHtml(comparison: Comparison | undefined): string {
+export function comparisonHtml(comparison: Comparison | undefined): Markup {
   const rows = comparison === undefined ? [] : rowsOf(comparison);
-  if (comparison === undefined || rows.length === 0) return '';
+  if (comparison === undefined || rows.length === 0) return nothing;
   const evidence = comparison.expected.map(
-    (failure) => `<p><b>${describeId(failure)}</b><br><span class="soft">${escaped(failure.seen)}</span></p>`,
+    (failure) => markup`<p><b>${describeId(failure)}</b><br><span class="soft">${failure.seen}</span></p>`,
   );
-  return [
-    `<div class="comparison"><h2>${escaped(titleOf(comparison))}</h2><table>`,
+  return stacked([
+    markup`<div class="comparison"><h2>${titleOf(comparison)}</h2><table>`,
     ...rows.map(
       ({ label, names, text }) =>
-        `<tr class="${label}"><td>${label}</td><td>${names}<br><span class="soft">${escaped(text)}</span></td></tr>`,
+        markup`<tr class="${label}"><td>${label}</td><td>${names}<br><span class="soft">${text}</span></td></tr>`,
     ),
-    '</table>',
+    markup`</table>`,
     ...(evidence.length === 0
       ? []
-      : [`<details><summary>Evidence of the expected failures</summary>${evidence.join('\n')}</details>`]),
-    '</div>',
-  ].join('\n');
+      : [
+          markup`<details><summary>Evidence of the expected failures</summary>${stacked(evidence)}</details>`,
+        ]),
+    markup`</div>`,
+  ]);
 }
 
 /** JUnit has no outcome for an expected failure. Like pytest, the lab reports it as skipped. */

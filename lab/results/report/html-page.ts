@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { diagramCss } from '../diagram/colours.ts';
 import { paletteCss } from '../diagram/palette.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup, nothing, stacked, trusted, type Markup } from '../../support/escape.ts';
 import type { Text } from '../story/text.ts';
 
 /** The base styles of all pages. */
@@ -35,10 +35,10 @@ export function styleSheets(...paths: readonly string[]): string {
 }
 
 const policies = {
-  'no scripts': '',
-  scripts: "; script-src 'unsafe-inline'",
+  'no scripts': nothing,
+  scripts: markup`; script-src 'unsafe-inline'`,
   /** Also allows scripts to connect to the server that served the page. */
-  'connected scripts': "; script-src 'unsafe-inline'; connect-src 'self'",
+  'connected scripts': markup`; script-src 'unsafe-inline'; connect-src 'self'`,
 };
 export type Scripts = keyof typeof policies;
 
@@ -46,36 +46,40 @@ export type Scripts = keyof typeof policies;
 export function htmlPage(
   title: string,
   css: string,
-  body: readonly string[],
+  body: readonly Markup[],
   scripts: Scripts = 'no scripts',
 ): string {
-  const policy = `default-src 'none'; style-src 'unsafe-inline'${policies[scripts]}`;
-  return [
-    '<!doctype html>',
-    '<html lang="en">',
-    '<head>',
-    '<meta charset="utf-8">',
-    `<meta http-equiv="Content-Security-Policy" content="${policy}">`,
-    '<meta name="viewport" content="width=device-width, initial-scale=1">',
-    `<title>${escaped(title)}</title>`,
-    `<style>${paletteCss}\n${baseCss}\n${css}</style>`,
-    '</head>',
-    '<body>',
+  const policy = markup`default-src 'none'; style-src 'unsafe-inline'${policies[scripts]}`;
+  return stacked([
+    markup`<!doctype html>`,
+    markup`<html lang="en">`,
+    markup`<head>`,
+    markup`<meta charset="utf-8">`,
+    markup`<meta http-equiv="Content-Security-Policy" content="${policy}">`,
+    markup`<meta name="viewport" content="width=device-width, initial-scale=1">`,
+    markup`<title>${title}</title>`,
+    markup`<style>${trusted([paletteCss, baseCss, css].join('\n'))}</style>`,
+    markup`</head>`,
+    markup`<body>`,
     ...body,
-    '</body>',
-    '</html>',
-    '',
-  ].join('\n');
+    markup`</body>`,
+    markup`</html>`,
+    nothing,
+  ]).text;
+}
+
+/** Returns the element for one of the lab's own scripts. */
+export function moduleScript(source: string): Markup {
+  return markup`<script type="module">${trusted(source)}</script>`;
 }
 
 /**
  * Returns an element with English text. The page script swaps in the Chinese text if the browser prefers
  * Chinese.
  */
-export function bilingual(tag: string, { en, zh }: Text, attributes = ''): string {
-  return `<${tag} ${attributes} data-zh="${escaped(zh)}">${escaped(en)}</${tag}>`;
+export function bilingual(tag: string, { en, zh }: Text, attributes = nothing): Markup {
+  return markup`<${tag} ${attributes} data-zh="${zh}">${en}</${tag}>`;
 }
 
 /** HTML that explains the notation used in the evidence and on the timeline. */
-export const notationHelp =
-  'Times are measured from the start of the run. A <b>process</b> is a test client; after a request with an unknown outcome, the client continues under a new process number. <code>c14-22</code> is the 22nd value that client 14 wrote.';
+export const notationHelp = markup`Times are measured from the start of the run. A <b>process</b> is a test client; after a request with an unknown outcome, the client continues under a new process number. <code>c14-22</code> is the 22nd value that client 14 wrote.`;

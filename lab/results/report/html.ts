@@ -5,9 +5,9 @@
 import type { Story } from '../story/story.ts';
 import { buildStory } from '../story/build-story.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
 import { ruleViolationNote, headline } from './headline.ts';
-import { bilingual, htmlPage, notationHelp, styleSheets } from './html-page.ts';
+import { bilingual, htmlPage, moduleScript, notationHelp, styleSheets } from './html-page.ts';
 import { checkCommand, type RunInfo } from './run-info.ts';
 import { packedData } from './packed-data.ts';
 import { propertyCards } from './property-cards.ts';
@@ -36,27 +36,27 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
   const story = buildStory(judgement);
   const body = [
     pageHeader(judgement, results, info, story),
-    '<main>',
+    markup`<main>`,
     ...(story === undefined
-      ? [`<div class="column">${compared}${cards.first}</div>`]
+      ? [markup`<div class="column">${compared}${cards.first}</div>`]
       : [...sourceSection(info.source), storySection(story, facts, info)]),
     timelineSection,
-    '<div class="column">',
+    markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),
     cards.rest,
     ...(story === undefined ? [] : [runFacts(results, info)]),
-    '<div class="tables tiles">',
+    markup`<div class="tables tiles">`,
     latencyTable(results),
     coverageTable(results),
-    '</div>',
+    markup`</div>`,
     faultTable(timeline),
     planDetails(facts.plan),
     footer(info),
-    '</div>',
-    '</main>',
-    '<div id="tip" hidden></div>',
-    `<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
-    `<script type="module">${pageScript}</script>`,
+    markup`</div>`,
+    markup`</main>`,
+    markup`<div id="tip" hidden></div>`,
+    markup`<script type="text/plain" id="run-data">${packedData(timeline)}</script>`,
+    moduleScript(pageScript),
   ];
   return htmlPage(`${judgement.verdict}: ${info.runId}`, `${pageCss}\n${comparisonCss}`, body, 'scripts');
 }
@@ -65,26 +65,26 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
  * Renders the page header. For a failed run, it summarizes the failure in one sentence. For any other run, it
  * shows the verdict and the statistics.
  */
-function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): string {
-  const theme = '<button id="theme" title="switch between light and dark theme">◐</button>';
+function pageHeader(judgement: Judgement, results: Results, info: RunInfo, story: Story | undefined): Markup {
+  const theme = markup`<button id="theme" title="switch between light and dark theme">◐</button>`;
   const note = ruleViolationNote(judgement);
   const top =
     story === undefined
       ? [
-          `<div class="row"><h1>${judgement.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
+          markup`<div class="row"><h1>${judgement.verdict}</h1>${bilingual('p', headline(judgement))}${theme}</div>`,
           runFacts(results, info),
-          ...(note === undefined ? [] : [bilingual('p', note, 'class="notes soft"')]),
+          ...(note === undefined ? [] : [bilingual('p', note, markup`class="notes soft"`)]),
         ]
       : [
-          `<div class="row">${bilingual('h1', { ...story.headline, en: info.source?.headline ?? story.headline.en })}${theme}</div>`,
+          markup`<div class="row">${bilingual('h1', { ...story.headline, en: info.source?.headline ?? story.headline.en })}${theme}</div>`,
         ];
-  return [`<header class="${judgement.verdict}"><div>`, ...top, '</div></header>'].join('\n');
+  return stacked([markup`<header class="${judgement.verdict}"><div>`, ...top, markup`</div></header>`]);
 }
 
 function runFacts(
   { operations, okPerSecond, cluster, proxy, seed, nodes, node, durationsMs, verdict, survived }: Results,
   info: RunInfo,
-): string {
+): Markup {
   const facts: [string, string][] = [
     [
       'cluster',
@@ -103,10 +103,10 @@ function runFacts(
     ...(info.notes ?? []),
     ...(unreached === '' ? [] : [`Unreached: ${unreached}`]),
   ];
-  return [
-    `<ul class="facts row">${facts.map(([name, value]) => `<li><span class="soft">${name}</span><b>${escaped(value)}</b></li>`).join('')}</ul>`,
-    ...notes.map((note) => `<p class="notes soft">${escaped(note)}</p>`),
-  ].join('\n');
+  return stacked([
+    markup`<ul class="facts row">${facts.map(([name, value]) => markup`<li><span class="soft">${name}</span><b>${value}</b></li>`)}</ul>`,
+    ...notes.map((note) => markup`<p class="notes soft">${note}</p>`),
+  ]);
 }
 
 const swatches: readonly (readonly [name: string, colour: string])[] = [
@@ -122,31 +122,34 @@ const swatches: readonly (readonly [name: string, colour: string])[] = [
   ['test runner stalled', 'lag-veil'],
 ];
 
-const timelineSection = [
-  '<section id="timeline-section">',
-  '<h2>Timeline</h2>',
-  `<p class="small">${notationHelp}</p>`,
-  '<div class="row buttons">',
-  '<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>',
-  '<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>',
-  '<button id="forget" hidden>clear highlight</button>',
-  '<span id="span" class="mono"></span>',
-  '<span class="hint small">drag to pan · Ctrl + wheel to zoom · drag the overview to select · keys: + − 0 ← →, Shift + ← →</span>',
-  '</div>',
-  '<div class="stage"><canvas id="overview" aria-label="overview of the run"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>',
-  '<div id="cursor"></div>',
-  '<details id="nodes" open><summary>Last reported node status at <b></b></summary><div class="scroll" tabindex="0"><table></table></div></details>',
-  '</div>',
-  '<div class="legend row small">',
-  ...swatches.map(([name, colour]) => `<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
-  '</div>',
-  '</section>',
-].join('\n');
+const timelineSection = stacked([
+  markup`<section id="timeline-section">`,
+  markup`<h2>Timeline</h2>`,
+  markup`<p class="small">${notationHelp}</p>`,
+  markup`<div class="row buttons">`,
+  markup`<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>`,
+  markup`<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>`,
+  markup`<button id="forget" hidden>clear highlight</button>`,
+  markup`<span id="span" class="mono"></span>`,
+  markup`<span class="hint small">drag to pan · Ctrl + wheel to zoom · drag the overview to select · keys: + − 0 ← →, Shift + ← →</span>`,
+  markup`</div>`,
+  markup`<div class="stage"><canvas id="overview" aria-label="overview of the run"></canvas><canvas id="timeline" tabindex="0" aria-label="timeline of the run"></canvas>`,
+  markup`<div id="cursor"></div>`,
+  markup`<details id="nodes" open><summary>Last reported node status at <b></b></summary><div class="scroll" tabindex="0"><table></table></div></details>`,
+  markup`</div>`,
+  markup`<div class="legend row small">`,
+  ...swatches.map(([name, colour]) => markup`<span><i style="--swatch:var(--${colour})"></i>${name}</span>`),
+  markup`</div>`,
+  markup`</section>`,
+]);
 
-function footer(info: RunInfo): string {
+function footer(info: RunInfo): Markup {
   const commands = [
     checkCommand({ ...info, command: 'raft-lab' }),
     ...(info.replay === undefined ? [] : [info.replay]),
   ];
-  return `<footer class="small">${commands.map((command) => `<code>${escaped(command)}</code>`).join(' · ')}</footer>`;
+  return markup`<footer class="small">${joined(
+    commands.map((command) => markup`<code>${command}</code>`),
+    ' · ',
+  )}</footer>`;
 }

@@ -1,5 +1,5 @@
 /** Renders test cases as JUnit XML for CI systems. */
-import { escaped } from '../../support/escape.ts';
+import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 
 export interface JunitCase {
   readonly name: string;
@@ -23,41 +23,41 @@ export interface TestSuite {
 
 export function junitXml(name: string, ms: number, suites: readonly TestSuite[]): string {
   const all = suites.flatMap(({ cases }) => cases);
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="${escaped(name)}" ${counts(all, ms)}>`,
+  return stacked([
+    markup`<?xml version="1.0" encoding="UTF-8"?>`,
+    markup`<testsuites name="${name}" ${counts(all, ms)}>`,
     ...suites.flatMap(suiteLines),
-    '</testsuites>',
-    '',
-  ].join('\n');
+    markup`</testsuites>`,
+    nothing,
+  ]).text;
 }
 
-function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite): string[] {
+function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite): Markup[] {
   const facts = Object.entries(properties).map(
-    ([fact, value]) => `      <property name="${fact}" value="${escaped(String(value))}"/>`,
+    ([fact, value]) => markup`      <property name="${fact}" value="${value}"/>`,
   );
   return [
-    `  <testsuite name="${escaped(name)}" ${counts(cases, ms)}>`,
-    ...(facts.length === 0 ? [] : ['    <properties>', ...facts, '    </properties>']),
-    ...cases.map((testCase) => `    ${caseLine(name, testCase)}`),
-    ...(output.length === 0 ? [] : [`    <system-out>${escaped(output.join('\n'))}</system-out>`]),
-    '  </testsuite>',
+    markup`  <testsuite name="${name}" ${counts(cases, ms)}>`,
+    ...(facts.length === 0 ? [] : [markup`    <properties>`, ...facts, markup`    </properties>`]),
+    ...cases.map((testCase) => markup`    ${caseLine(name, testCase)}`),
+    ...(output.length === 0 ? [] : [markup`    <system-out>${output.join('\n')}</system-out>`]),
+    markup`  </testsuite>`,
   ];
 }
 
-function counts(cases: readonly JunitCase[], ms: number | undefined): string {
+function counts(cases: readonly JunitCase[], ms: number | undefined): Markup {
   const count = (wanted: JunitCase['outcome']) => cases.filter(({ outcome }) => outcome === wanted).length;
-  const time = ms === undefined ? '' : ` time="${(ms / 1_000).toFixed(3)}"`;
-  return `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"${time}`;
+  const time = ms === undefined ? '' : markup` time="${(ms / 1_000).toFixed(3)}"`;
+  return markup`tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"${time}`;
 }
 
-function caseLine(suite: string, { name, outcome, type = '', message = '', text = '' }: JunitCase): string {
-  const attributes = `classname="${escaped(suite)}" name="${escaped(name)}"`;
-  if (outcome === 'passed') return `<testcase ${attributes}/>`;
-  const why = `message="${escaped(message)}"`;
+function caseLine(suite: string, { name, outcome, type = '', message = '', text = '' }: JunitCase): Markup {
+  const attributes = markup`classname="${suite}" name="${name}"`;
+  if (outcome === 'passed') return markup`<testcase ${attributes}/>`;
+  const why = markup`message="${message}"`;
   const inner =
     outcome === 'skipped'
-      ? `<skipped ${why}/>`
-      : `<${outcome} type="${type}" ${why}>${escaped(text)}</${outcome}>`;
-  return `<testcase ${attributes}>${inner}</testcase>`;
+      ? markup`<skipped ${why}/>`
+      : markup`<${outcome} type="${type}" ${why}>${text}</${outcome}>`;
+  return markup`<testcase ${attributes}>${inner}</testcase>`;
 }

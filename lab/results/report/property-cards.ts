@@ -3,7 +3,7 @@
  * evidence. Passed and skipped checks are grouped in collapsible sections.
  */
 import { describeExamined } from '../../support/check-outcome.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
@@ -29,69 +29,69 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
    * Renders one property. Only its first piece of evidence is expanded, because the others are usually
    * similar.
    */
-  const card = ({ name, verdict, evidence }: PropertyResult, at: number): string => {
+  const card = ({ name, verdict, evidence }: PropertyResult, at: number): Markup => {
     const [first = '', ...others] = evidence.map((item, place) =>
       evidenceBlock(item, facts, at === 0 && place === 0, hasLogs),
     );
     const more =
       others.length === 0
         ? ''
-        : `<details><summary>${others.length} more</summary>${others.join('\n')}</details>`;
-    return section(verdict, name, words[verdict], describeProperty(name), `${first}\n${more}`);
+        : markup`<details><summary>${others.length} more</summary>${stacked(others)}</details>`;
+    return section(verdict, name, words[verdict], describeProperty(name), markup`${first}\n${more}`);
   };
-  const ticks = passed.map(({ name }) => `<span><b>✓</b> ${escaped(name)}</span>`);
-  const rest = [
-    ...(passed.length === 0 ? [] : [line('pass', ticks.join(' '), passed.map(compactCard))]),
+  const ticks = passed.map(({ name }) => markup`<span><b>✓</b> ${name}</span>`);
+  const rest = stacked([
+    ...(passed.length === 0 ? [] : [line('pass', joined(ticks, ' '), passed.map(compactCard))]),
     ...(skipped.length === 0 ? [] : [skipList(skipped, failed.length === 0)]),
-  ].join('\n');
+  ]);
   if (failed.length > 0) {
     const why = facts.phases.has('recover') ? '' : ' because the run ended before the cluster was healed';
-    const names = undecided.map(({ name }) => escaped(name)).join(', ');
+    const names = undecided.map(({ name }) => name).join(', ');
     // If any property failed, the inconclusive properties are collapsed, because they are usually a side
     // effect of the failure.
     const inconclusiveLine = line(
       'undecided',
-      `<b>?</b> Inconclusive${why}: ${names}`,
+      markup`<b>?</b> Inconclusive${why}: ${names}`,
       undecided.map(compactCard),
     );
     return {
-      first: `<h2>Failed checks</h2>${failed.map(card).join('\n')}`,
-      rest: undecided.length === 0 ? rest : `${inconclusiveLine}\n${rest}`,
+      first: markup`<h2>Failed checks</h2>${stacked(failed.map(card))}`,
+      rest: undecided.length === 0 ? rest : stacked([inconclusiveLine, rest]),
     };
   }
   return undecided.length === 0
-    ? { first: rest, rest: '' }
-    : { first: `<h2>Inconclusive checks</h2>${undecided.map(card).join('\n')}`, rest };
+    ? { first: rest, rest: nothing }
+    : { first: markup`<h2>Inconclusive checks</h2>${stacked(undecided.map(card))}`, rest };
 }
 
-function skipList(skipped: Judgement['skipped'], isOpen: boolean): string {
+function skipList(skipped: Judgement['skipped'], isOpen: boolean): Markup {
   const items = groupSkips(skipped).map(
-    ({ names, why }) => `<li><b>${escaped(names)}</b><br><span class="soft">${escaped(why)}</span></li>`,
+    ({ names, why }) => markup`<li><b>${names}</b><br><span class="soft">${why}</span></li>`,
   );
   const count = skipped.length === 1 ? '1 check' : `${skipped.length} checks`;
-  return `<details class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items.join('')}</ul></details>`;
+  return markup`<details class="line skipped"${isOpen ? ' open' : ''}><summary><b>–</b> ${count} skipped</summary><ul class="skips">${items}</ul></details>`;
 }
 
-function compactCard(result: PropertyResult): string {
+function compactCard(result: PropertyResult): Markup {
   const { name, verdict, evidence } = result;
-  const summaries = [
-    ...evidence.map(({ summary }) => summary),
-    ...(result.verdict === 'pass' ? [`Examined ${describeExamined(result.examined)}.`] : []),
-  ]
-    .map((text) => `<p class="small">${escaped(text)}</p>`)
-    .join('\n');
+  const summaries = stacked(
+    [
+      ...evidence.map(({ summary }) => summary),
+      ...(result.verdict === 'pass' ? [`Examined ${describeExamined(result.examined)}.`] : []),
+    ].map((text) => markup`<p class="small">${text}</p>`),
+  );
   return section(verdict, name, words[verdict], describeProperty(name), summaries);
 }
 
-function line(kind: string, summary: string, cards: readonly string[]): string {
-  return `<details class="line ${kind}"><summary>${summary}</summary><div class="tiles">${cards.join('\n')}</div></details>`;
+function line(kind: string, summary: Markup, cards: readonly Markup[]): Markup {
+  return markup`<details class="line ${kind}"><summary>${summary}</summary><div class="tiles">${stacked(cards)}</div></details>`;
 }
 
-function section(kind: string, name: string, word: string, invariant: string, content = ''): string {
-  return [
-    `<section class="property ${kind}" id="${escaped(name)}"><div class="row"><b class="name">${escaped(name)}</b>`,
-    `<b class="word">${word}</b><span class="invariant soft">${escaped(invariant)}</span></div>${content}</section>`,
-  ].join('');
+function section(kind: string, name: string, word: string, invariant: string, content: Markup): Markup {
+  return joined([
+    markup`<section class="property ${kind}" id="${name}"><div class="row"><b class="name">${name}</b>`,
+    markup`<b class="word">${word}</b><span class="invariant soft">${invariant}</span></div>${content}</section>`,
+  ]);
 }
 
 /**
@@ -103,24 +103,24 @@ function evidenceBlock(
   facts: Facts,
   isOpen: boolean,
   hasLogs: boolean,
-): string {
-  const text = details.length === 0 ? '' : `<pre tabindex="0">${details.map(escaped).join('\n')}</pre>`;
-  const more = [text, whereToLook(events, facts, hasLogs)].join('\n');
+): Markup {
+  const text = details.length === 0 ? nothing : markup`<pre tabindex="0">${details.join('\n')}</pre>`;
+  const more = stacked([text, whereToLook(events, facts, hasLogs)]);
   const folded =
-    more.trim() === '' ? '' : `<details class="small"><summary>details</summary>${more}</details>`;
-  return `<div class="evidence">\n<p>${escaped(summary)}</p>\n${isOpen ? more : folded}\n</div>`;
+    more.text.trim() === '' ? '' : markup`<details class="small"><summary>details</summary>${more}</details>`;
+  return markup`<div class="evidence">\n<p>${summary}</p>\n${isOpen ? more : folded}\n</div>`;
 }
 
-function whereToLook(lines: readonly number[], { history }: Facts, hasLogs: boolean): string {
+function whereToLook(lines: readonly number[], { history }: Facts, hasLogs: boolean): Markup {
   const events = lines.flatMap((line) => history[line] ?? []);
   const [first, last] = [events[0], events.at(-1)];
-  if (first === undefined || last === undefined) return '';
+  if (first === undefined || last === undefined) return nothing;
   const logs = [...new Set(events.flatMap(nodesOf))].toSorted().map((node) => `nodes/${node}.log`);
   const output =
     hasLogs && logs.length > 0
-      ? `<small>or read the node logs from ${seconds(first.time)} to ${seconds(last.time)}: ${escaped(listed(logs))}</small>`
+      ? markup`<small>or read the node logs from ${seconds(first.time)} to ${seconds(last.time)}: ${listed(logs)}</small>`
       : '';
-  return `<p class="row"><button data-lines="${escaped(JSON.stringify(lines))}">Show on the timeline</button>${output}</p>`;
+  return markup`<p class="row"><button data-lines="${JSON.stringify(lines)}">Show on the timeline</button>${output}</p>`;
 }
 
 function nodesOf(event: HistoryEvent): readonly NodeId[] {

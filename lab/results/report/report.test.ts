@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
 import { notationHelp } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
@@ -261,8 +261,8 @@ test('reports name the violated rule: in the headline of a failed run, and in a 
   expect(summaryOf(failed)).toContain(`FAIL ${headline}\n`);
   expect(summaryOf(failed).replaceAll(/\s+/g, ' ')).toContain(correct);
   const html = renderHtml(failed, renderResults(failed, info), info);
-  expect(html).toContain(`>${escaped(headline ?? '')}</h1>`);
-  expect(html).toContain(`>${escaped(correct ?? '')}</p>`);
+  expect(html).toContain(markup`>${headline ?? ''}</h1>`.text);
+  expect(html).toContain(markup`>${correct ?? ''}</p>`.text);
   const passed = { ...withProperties(), verdict: 'pass', cause } as const;
   expect(summaryOf(passed).replaceAll(/\s+/g, ' ')).toContain(cause.says);
   expect(renderHtml(passed, renderResults(passed, info), info)).toContain(cause.says);
@@ -291,7 +291,7 @@ describe('report.html', () => {
     const html = renderHtml(judgement, results, info);
     expect(html).toMatch(/0\.\d{3} s\D+0\.\d{3} s: nodes\/n\d\.log/);
     expect(html).toMatch(/<code>isolate-1<\/code><\/td><td>isolate n1/);
-    expect(html).toContain(notationHelp);
+    expect(html).toContain(notationHelp.text);
   });
 
   test('loads no external resources', () => {

@@ -4,7 +4,7 @@
  */
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, stacked, type Markup } from '../../support/escape.ts';
 import { windowsBefore } from '../story/message-arrows.ts';
 import { scenarioFor } from '../story/playground-scenarios.ts';
 import { markSigns, type StoryStep, type Story } from '../story/story.ts';
@@ -53,55 +53,53 @@ const texts = {
   },
 } as const;
 
-export function storySection(story: Story, facts: Facts, info: RunInfo): string {
+export function storySection(story: Story, facts: Facts, info: RunInfo): Markup {
   const { playground, known } = info;
   const last = story.steps.length - 1;
-  return [
-    '<section class="column story" id="story">',
+  return stacked([
+    markup`<section class="column story" id="story">`,
     ...reproducerSection(info),
     ...story.steps.map((step, at) => picture(story, step, at, at === last)),
-    `<ol class="steps">${story.steps.map((step, at) => stepButton(step, at, at === last)).join('')}</ol>`,
+    markup`<ol class="steps">${story.steps.map((step, at) => stepButton(step, at, at === last))}</ol>`,
     markLegend(story),
-    `<div class="sides tiles">${sidesOf(story)
-      .map(
-        ([heading, sentence], at) =>
-          `<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`,
-      )
-      .join('')}</div>`,
-    ...(known === undefined ? [] : [`<p>${bilingual('span', texts.known)} ${escaped(known)}</p>`]),
+    markup`<div class="sides tiles">${sidesOf(story).map(
+      ([heading, sentence], at) =>
+        markup`<section class="${at === 0 ? 'fail' : 'pass'}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`,
+    )}</div>`,
+    ...(known === undefined ? [] : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),
     ...playgroundLink(story),
-    '<p class="row">',
+    markup`<p class="row">`,
     bilingual(
       'button',
       texts.again,
-      `id="story-next" data-next="${texts.next.en}" data-next-zh="${texts.next.zh}"`,
+      markup`id="story-next" data-next="${texts.next.en}" data-next-zh="${texts.next.zh}"`,
     ),
-    bilingual('button', texts.back, 'id="story-back"'),
-    `<span>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${escaped(nextCommand(info))}</code></span>`,
-    '</p>',
+    bilingual('button', texts.back, markup`id="story-back"`),
+    markup`<span>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></span>`,
+    markup`</p>`,
     ...messages(story, facts),
-    '</section>',
-  ].join('\n');
+    markup`</section>`,
+  ]);
 }
 
-function messages({ steps }: Story, facts: Facts): string[] {
+function messages({ steps }: Story, facts: Facts): Markup[] {
   const timesNs = steps.map(({ atNs }) => atNs);
   return windowsBefore(timesNs, facts).map(
     (timeWindow, at) =>
-      `<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(timeWindow, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
+      markup`<figure data-messages="${at}"${at === steps.length - 1 ? '' : ' hidden'}><div class="space-time" tabindex="0">${renderSpaceTime(timeWindow, timesNs[at])}</div>${bilingual('small', texts.messages)}</figure>`,
   );
 }
 
 /** Renders the reproducer's steps and its replay command. */
-function reproducerSection({ reproducer: test }: RunInfo): string[] {
+function reproducerSection({ reproducer: test }: RunInfo): Markup[] {
   if (test === undefined) return [];
   return [
-    '<div class="reproducer">',
+    markup`<div class="reproducer">`,
     bilingual('h2', texts.reproducer),
-    `<ol>${test.steps.map((step) => `<li>${escaped(step)}</li>`).join('')}</ol>`,
-    `<p><b>${escaped(test.seen)}</b></p>`,
-    `<p>${bilingual('span', texts.replay)} <code>${escaped(test.again)}</code></p>`,
-    '</div>',
+    markup`<ol>${test.steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
+    markup`<p><b>${test.seen}</b></p>`,
+    markup`<p>${bilingual('span', texts.replay)} <code>${test.again}</code></p>`,
+    markup`</div>`,
   ];
 }
 
@@ -109,48 +107,50 @@ function reproducerSection({ reproducer: test }: RunInfo): string[] {
  * Renders the legend for the symbols that mark the steps. The legend also explains that each node is shown in
  * its last reported state. Without that note, readers would wonder why a follower can be ahead of its leader.
  */
-function markLegend({ steps }: Story): string {
+function markLegend({ steps }: Story): Markup {
   const marks = (['violation', 'symptom'] as const).filter((mark) =>
     steps.some((step) => step.mark === mark),
   );
-  const explained = marks.map((mark) => `<span>${markSigns[mark]} ${bilingual('span', texts[mark])}</span>`);
-  return `<p class="signs row small">${[...explained, bilingual('span', texts.lastReported)].join('')}</p>`;
+  const explained = marks.map(
+    (mark) => markup`<span>${markSigns[mark]} ${bilingual('span', texts[mark])}</span>`,
+  );
+  return markup`<p class="signs row small">${[...explained, bilingual('span', texts.lastReported)]}</p>`;
 }
 
 /** Links to the playground scenario in which correct nodes face the same situation. */
-function playgroundLink({ rule }: Story): string[] {
+function playgroundLink({ rule }: Story): Markup[] {
   const scenario = rule && scenarioFor[rule];
   if (scenario === undefined) return [];
   return [
-    `<p>${bilingual('span', texts.correct)} <code>docs/playground.html#scenario=${scenario}</code></p>`,
+    markup`<p>${bilingual('span', texts.correct)} <code>docs/playground.html#scenario=${scenario}</code></p>`,
   ];
 }
 
-function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean): string {
-  return [
-    `<div data-picture="${at}"${isCurrent ? '' : ' hidden'}>`,
+function picture(story: Story, step: StoryStep, at: number, isCurrent: boolean): Markup {
+  return joined([
+    markup`<div data-picture="${at}"${isCurrent ? '' : ' hidden'}>`,
     bilingual('small', texts.step(at + 1, story.steps.length, timeOf(step.atNs))),
-    bilingual('p', step.sentence, 'class="sentence" aria-live="polite"'),
+    bilingual('p', step.sentence, markup`class="sentence" aria-live="polite"`),
     ...printedLines(step),
-    `<div class="view">${renderRing(step.moment)}<div>${storyLogs(story, step)}</div></div>`,
-    '</div>',
-  ].join('');
+    markup`<div class="view">${renderRing(step.moment)}<div>${storyLogs(story, step)}</div></div>`,
+    markup`</div>`,
+  ]);
 }
 
 /**
  * Renders the debug output that a node printed at this step, such as a student's `DPrintf` lines in MIT's
  * course.
  */
-function printedLines({ printed }: StoryStep): string[] {
+function printedLines({ printed }: StoryStep): Markup[] {
   if (printed === undefined) return [];
   return [
-    `<pre class="printed">${printed.lines.map((line) => `${escaped(printed.node)}: ${escaped(line)}`).join('\n')}</pre>`,
+    markup`<pre class="printed">${printed.lines.map((line) => `${printed.node}: ${line}`).join('\n')}</pre>`,
   ];
 }
 
-function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boolean): string {
+function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boolean): Markup {
   const sign = mark === undefined ? '' : ` ${markSigns[mark]}`;
-  return `<li><button data-to="${at}"${mark === undefined ? '' : ` class="${mark}"`}${isCurrent ? ' aria-current="step"' : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
+  return markup`<li><button data-to="${at}"${mark === undefined ? '' : markup` class="${mark}"`}${isCurrent ? markup` aria-current="step"` : ''}><b>${at + 1} · ${timeOf(atNs)}${sign}</b>${bilingual('span', title)}</button></li>`;
 }
 
 /**
@@ -160,29 +160,29 @@ function stepButton({ atNs, title, mark }: StoryStep, at: number, isCurrent: boo
 function storyLogs(
   { steps, key, marked }: Story,
   { moment, part, mark, node: responder }: StoryStep,
-): string {
+): Markup {
   // Show a column in all steps if any step has data for it, so that the table keeps its layout.
   const occurs = (of: (node: NodeMoment) => boolean): boolean =>
     steps.some((step) => step.moment.nodes.some(of));
   const hasLogs = occurs(({ entries }) => entries.length > 0);
   const hasValues = occurs(({ registers }) => registers.size > 0);
-  const row = (node: NodeMoment): string => {
+  const row = (node: NodeMoment): Markup => {
     const { id, role, state, registers, commitIndex } = node;
     const leads = role === 'leader' && state === 'up' ? ' ★' : '';
-    const log = hasLogs ? renderLog(node, part.from, part.count) : String(commitIndex);
+    const log = hasLogs ? renderLog(node, part.from, part.count) : commitIndex;
     const value = shortened(registers.get(key ?? '') ?? '?');
-    const rowClass = id === responder ? ` class="responder ${mark ?? ''}"` : '';
-    return `<tr${rowClass}><th>${escaped(id)}${leads}</th><td>${log}</td>${hasValues ? `<td class="value mono">${escaped(value)}</td>` : ''}</tr>`;
+    const rowClass = id === responder ? markup` class="responder ${mark ?? ''}"` : '';
+    return markup`<tr${rowClass}><th>${id}${leads}</th><td>${log}</td>${hasValues ? markup`<td class="value mono">${value}</td>` : ''}</tr>`;
   };
   const head = hasLogs
-    ? `${bilingual('th', texts.log)}<td>${renderIndexes(part.from, part.count, marked)}</td>`
-    : `<td></td>${bilingual('th', texts.committed)}`;
-  return [
-    `<table><tr>${head}${hasValues ? bilingual('th', texts.valueOf(key ?? '')) : ''}</tr>`,
+    ? markup`${bilingual('th', texts.log)}<td>${renderIndexes(part.from, part.count, marked)}</td>`
+    : markup`<td></td>${bilingual('th', texts.committed)}`;
+  return joined([
+    markup`<table><tr>${head}${hasValues ? bilingual('th', texts.valueOf(key ?? '')) : ''}</tr>`,
     ...moment.nodes.map(row),
-    '</table>',
+    markup`</table>`,
     bilingual('small', hasLogs ? texts.legend : texts.unknown),
-  ].join('');
+  ]);
 }
 
 const valueMax = 16;

@@ -1,6 +1,6 @@
 /** The page that compares the results of two runs side by side. */
 import { describeSkip } from '../../support/check-outcome.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { badge } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
 import { skipsOf, type ResultsExcerpt } from './stored-runs.ts';
@@ -11,35 +11,34 @@ export interface JudgedRun {
 }
 
 /** A table row: its heading, and the HTML of the cell for each run. */
-type Row = readonly [name: string, first: string, second: string];
+type Row = readonly [name: string, first: Markup, second: Markup];
 
 export function comparePage(first: JudgedRun, second: JudgedRun): string {
-  const isSame = ([, a, b]: Row): boolean => a === b;
+  const isSame = ([, a, b]: Row): boolean => a.text === b.text;
   const rows = rowsOf(first.results, second.results);
-  const head = ({ id }: JudgedRun) =>
-    `<th><a href="/runs/${encodeURIComponent(id)}/">${escaped(id)}</a></th>`;
-  const renderRow = ([name, a, b]: Row) => `<tr><th>${escaped(name)}</th><td>${a}</td><td>${b}</td></tr>`;
+  const head = ({ id }: JudgedRun) => markup`<th><a href="/runs/${encodeURIComponent(id)}/">${id}</a></th>`;
+  const renderRow = ([name, a, b]: Row) => markup`<tr><th>${name}</th><td>${a}</td><td>${b}</td></tr>`;
   const table = (caption: string, some: readonly Row[]) =>
     some.length === 0
-      ? ''
-      : `<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(first)}${head(second)}</tr></thead><tbody>${some.map(renderRow).join('')}</tbody></table>`;
+      ? nothing
+      : markup`<h2>${caption}</h2><table class="compared"><thead><tr><td></td>${head(first)}${head(second)}</tr></thead><tbody>${some.map(renderRow)}</tbody></table>`;
   return servedPage('Compare runs', [
-    '<header class="row"><h1>Compare runs</h1><a href="/">All runs</a></header>',
-    '<main>',
+    markup`<header class="row"><h1>Compare runs</h1><a href="/">All runs</a></header>`,
+    markup`<main>`,
     table(
       'Differences',
       rows.filter((row) => !isSame(row)),
     ),
     table('Same in both runs', rows.filter(isSame)),
-    '</main>',
+    markup`</main>`,
   ]);
 }
 
 function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
   const row = (name: string, of: (results: ResultsExcerpt) => string | number): Row => [
     name,
-    escaped(String(of(first))),
-    escaped(String(of(second))),
+    markup`${of(first)}`,
+    markup`${of(second)}`,
   ];
   const properties = namesIn(first, second, (results) =>
     [...results.properties, ...skipsOf(results)].map(({ name }) => name),
@@ -72,14 +71,14 @@ function namesIn(
  * Renders a property's result as a table cell. The cell includes the evidence, so that two runs which failed
  * the same property for different reasons do not look identical.
  */
-function propertyOf(results: ResultsExcerpt, wanted: string): string {
+function propertyOf(results: ResultsExcerpt, wanted: string): Markup {
   const skip = skipsOf(results).find(({ name }) => name === wanted);
-  if (skip !== undefined) return `<b>skipped</b> ${escaped(describeSkip(skip))}`;
+  if (skip !== undefined) return markup`<b>skipped</b> ${describeSkip(skip)}`;
   const property = results.properties.find(({ name }) => name === wanted);
-  if (property === undefined) return '–';
+  if (property === undefined) return markup`–`;
   const [first] = property.evidence;
-  const summary = property.verdict === 'pass' || first === undefined ? '' : ` ${escaped(first.summary)}`;
-  return `<b class="word ${property.verdict}">${property.verdict}</b>${summary}`;
+  const summary = property.verdict === 'pass' || first === undefined ? '' : ` ${first.summary}`;
+  return markup`<b class="word ${property.verdict}">${property.verdict}</b>${summary}`;
 }
 
 function formatLatency(latency: ResultsExcerpt['latencyMs'][string] | undefined): string {

@@ -4,10 +4,11 @@
  */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup, type Markup } from '../../support/escape.ts';
 import { joinedScript } from '../report/page-script.ts';
 import { cardOf, panelOf } from './live-parts.ts';
 import { servedPage } from './page-shell.ts';
+import { moduleScript } from '../report/html-page.ts';
 
 const script = joinedScript(new URL('./page/main.mjs', import.meta.url));
 
@@ -17,40 +18,40 @@ export function livePage(id: string, node: string, plan: Plan, isDriven: boolean
   return servedPage(
     title,
     [
-      `<header class="row"><h1>${escaped(title)}</h1><span class="soft">${escaped(id)}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
-      '<main>',
-      '<div class="panel outcome" role="status" id="outcome"></div>',
-      '<p class="notice" role="alert" id="problem"></p>',
-      '<div class="stage">',
-      '<div class="ring" id="ring"></div>',
-      '<div class="side">',
-      '<section class="panel" aria-label="Current status"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>',
-      `<ul class="nodes">${plan.nodes.map((name) => `<li>${cardHolder(name, isDriven)}</li>`).join('')}</ul>`,
+      markup`<header class="row"><h1>${title}</h1><span class="soft">${id}, seed ${plan.seed}</span><a href="/">All runs</a></header>`,
+      markup`<main>`,
+      markup`<div class="panel outcome" role="status" id="outcome"></div>`,
+      markup`<p class="notice" role="alert" id="problem"></p>`,
+      markup`<div class="stage">`,
+      markup`<div class="ring" id="ring"></div>`,
+      markup`<div class="side">`,
+      markup`<section class="panel" aria-label="Current status"><dl id="numbers"><dt class="soft">phase</dt><dd>reading the history …</dd></dl></section>`,
+      markup`<ul class="nodes">${plan.nodes.map((name) => markup`<li>${cardHolder(name, isDriven)}</li>`)}</ul>`,
       ...(isDriven
-        ? [...plan.nodes.map(panel), '<p class="soft" id="hint">Select a node to see its actions.</p>']
+        ? [...plan.nodes.map(panel), markup`<p class="soft" id="hint">Select a node to see its actions.</p>`]
         : []),
-      '<section class="panel clients"><h2>Clients</h2><table id="requests"></table></section>',
-      '</div>',
-      '<div class="space-time" id="lately" tabindex="0" role="group" aria-label="Recent events"></div>',
-      '</div>',
-      '</main>',
-      `<script type="module">${script}</script>`,
+      markup`<section class="panel clients"><h2>Clients</h2><table id="requests"></table></section>`,
+      markup`</div>`,
+      markup`<div class="space-time" id="lately" tabindex="0" role="group" aria-label="Recent events"></div>`,
+      markup`</div>`,
+      markup`</main>`,
+      moduleScript(script),
     ],
     'connected scripts',
   );
 }
 
-function panel(node: NodeId): string {
-  return `<section class="panel" aria-label="${escaped(node)}" data-of="${escaped(node)}" id="${escaped(panelOf(node))}" hidden></section>`;
+function panel(node: NodeId): Markup {
+  return markup`<section class="panel" aria-label="${node}" data-of="${node}" id="${panelOf(node)}" hidden></section>`;
 }
 
 /**
  * Returns the HTML element that will show a node's status. It is a button if the page can control the
  * cluster.
  */
-function cardHolder(node: NodeId, isDriven: boolean): string {
-  const id = escaped(cardOf(node));
+function cardHolder(node: NodeId, isDriven: boolean): Markup {
+  const id = cardOf(node);
   return isDriven
-    ? `<button id="${id}" data-node="${escaped(node)}" aria-pressed="false"></button>`
-    : `<div id="${id}"></div>`;
+    ? markup`<button id="${id}" data-node="${node}" aria-pressed="false"></button>`
+    : markup`<div id="${id}"></div>`;
 }

@@ -4,13 +4,13 @@ import { describeRole, type NodeMoment } from '../diagram/moment.ts';
 import { renderRing } from '../diagram/ring.ts';
 import { renderSpaceTime } from '../diagram/space-time.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { phaseLabels } from '../../run/progress.ts';
 import type { LiveRun } from './live-run.ts';
 import { nodeButtons } from './node-buttons.ts';
 
 /** Maps element ids to their inner HTML. */
-export type Parts = Readonly<Record<string, string>>;
+export type Parts = Readonly<Record<string, Markup>>;
 
 /** The space-time diagram shows the last 20 seconds of the run. */
 const recentWindowNs = 20e9;
@@ -27,7 +27,7 @@ export const panelOf = (node: NodeId): string => `acts-${node}`;
  */
 export function frequentParts(run: LiveRun, isDriven: boolean): Parts {
   const { moment, progress } = run;
-  const buttons = (node: NodeMoment) => (progress.phase === 'faults' ? nodeButtons(run, node) : '');
+  const buttons = (node: NodeMoment) => (progress.phase === 'faults' ? nodeButtons(run, node) : nothing);
   return {
     ring: renderRing(moment),
     ...(isDriven ? Object.fromEntries(moment.nodes.map((node) => [panelOf(node.id), buttons(node)])) : {}),
@@ -49,11 +49,11 @@ export function perSecondParts(run: LiveRun): Parts {
 }
 
 /** Renders the same progress rows that the terminal shows. */
-function numbers({ progress, nowNs }: LiveRun): string {
+function numbers({ progress, nowNs }: LiveRun): Markup {
   const { counts, faults, alarms, leader, term, phase } = progress;
-  const row = (name: string, value: string, mark = ''): string =>
-    `<dt class="soft">${name}</dt><dd class="${mark}">${escaped(value)}</dd>`;
-  return [
+  const row = (name: string, value: string, mark = ''): Markup =>
+    markup`<dt class="soft">${name}</dt><dd class="${mark}">${value}</dd>`;
+  return joined([
     row('phase', `${phaseLabels[phase]}, at ${Math.floor(nowNs / 1e9)} s`),
     row('clients', `${progress.okPerSecond(nowNs)} ok/s`),
     row('', `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`),
@@ -66,14 +66,14 @@ function numbers({ progress, nowNs }: LiveRun): string {
       faults.size === 0 ? '' : 'word fail',
     ),
     ...alarms.map((alarm) => row('alarm', alarm, 'word fail')),
-  ].join('');
+  ]);
 }
 
-function card({ id, state, role, term, commitIndex, lastIndex }: NodeMoment, { members }: LiveRun): string {
+function card({ id, state, role, term, commitIndex, lastIndex }: NodeMoment, { members }: LiveRun): Markup {
   const isMember = members.voters.includes(id) || members.learners.includes(id);
   // Term 0 means that there is no status to show. A spare node, for example, reports none until it joins the
   // cluster.
   const figures = term === 0 ? [] : [`term ${term}`, `committed ${commitIndex} of ${lastIndex}`];
   const rest = [...figures, ...(isMember ? [] : ['not a member'])].join(', ');
-  return `<i style="--term:${termColour(term)}"></i><b>${escaped(id)}</b> ${describeRole({ state, role })} <span class="soft">${rest}</span>`;
+  return markup`<i style="--term:${termColour(term)}"></i><b>${id}</b> ${describeRole({ state, role })} <span class="soft">${rest}</span>`;
 }

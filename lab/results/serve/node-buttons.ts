@@ -1,7 +1,7 @@
 /** Renders the buttons for the actions that are currently possible on a real node and its links. */
 import type { NodeMoment } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import { isRemovedBy, type ButtonAction } from './actions.ts';
 import type { LiveRun } from './live-run.ts';
 
@@ -26,23 +26,23 @@ const labels: Readonly<Record<ButtonAction['do'], string>> = {
   heal: 'heal',
 };
 
-export function nodeButtons(run: LiveRun, node: NodeMoment): string {
+export function nodeButtons(run: LiveRun, node: NodeMoment): Markup {
   const { id } = node;
   const hasFaultFor = (action: ButtonAction): boolean =>
     run.activeFaults.some((fault) => isRemovedBy(action, fault));
   const others = run.moment.nodes.filter((peer) => peer.id !== id && peer.state === 'up');
-  return [
-    `<h2>${escaped(id)}</h2><div class="row buttons">`,
+  return joined([
+    markup`<h2>${id}</h2><div class="row buttons">`,
     ...actionsOn(run, node, hasFaultFor).map((action) => button({ do: action, node: id })),
-    '</div>',
+    markup`</div>`,
     ...(node.state !== 'up' || others.length === 0
       ? []
       : [
-          '<h3>Links to</h3><div class="row">',
+          markup`<h3>Links to</h3><div class="row">`,
           ...others.map((other) => linkButtons([id, other.id], hasFaultFor)),
-          '</div>',
+          markup`</div>`,
         ]),
-  ].join('');
+  ]);
 }
 
 function actionsOn(
@@ -64,20 +64,22 @@ function actionsOn(
   ];
 }
 
-function linkButtons(link: [NodeId, NodeId], hasFaultFor: (action: ButtonAction) => boolean): string {
+function linkButtons(link: [NodeId, NodeId], hasFaultFor: (action: ButtonAction) => boolean): Markup {
   const actions = hasFaultFor({ do: 'heal', link }) ? (['heal'] as const) : (['cut', 'slow'] as const);
-  return `<span><b>${escaped(link[1])}</b> ${actions.map((action) => button({ do: action, link })).join(' ')}</span>`;
+  return markup`<span><b>${link[1]}</b> ${joined(
+    actions.map((action) => button({ do: action, link })),
+    ' ',
+  )}</span>`;
 }
 
 /**
  * Renders an action's button. Its id is stable, so that the page can restore the keyboard focus after an
  * update.
  */
-function button(action: ButtonAction): string {
+function button(action: ButtonAction): Markup {
   const about = 'link' in action ? action.link : [action.node];
-  const label =
-    'link' in action ? ` aria-label="${escaped(`${labels[action.do]} ${about.join(' – ')}`)}"` : '';
-  return `<button id="${escaped([replacedButtons[action.do] ?? action.do, ...about].join('-'))}" data-act="${escaped(JSON.stringify(action))}"${label}>${labels[action.do]}</button>`;
+  const label = 'link' in action ? markup` aria-label="${`${labels[action.do]} ${about.join(' – ')}`}"` : '';
+  return markup`<button id="${[replacedButtons[action.do] ?? action.do, ...about].join('-')}" data-act="${JSON.stringify(action)}"${label}>${labels[action.do]}</button>`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Renders the outcome of a stored run as HTML, in the same colours as the terminal. */
 import { join } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { headline } from '../report/headline.ts';
 import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
@@ -10,9 +10,9 @@ import { skipsOf, type RunState, type StoredRun } from './stored-runs.ts';
 /** Display names for run states. A state that is not listed is shown under its internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
 
-export function badge(state: RunState): string {
+export function badge(state: RunState): Markup {
   const name = state.kind === 'judged' ? state.results.verdict : state.kind;
-  return `<b class="badge ${name}">${stateNames[name] ?? name}</b>`;
+  return markup`<b class="badge ${name}">${stateNames[name] ?? name}</b>`;
 }
 
 /**
@@ -40,23 +40,20 @@ export function finding(store: string, { id, state }: StoredRun): string {
 }
 
 /** Renders a run's skipped checks, with their reasons and remedies in a collapsed section. */
-export function skipsHtml(state: RunState): string {
+export function skipsHtml(state: RunState): Markup {
   const skipped = state.kind === 'judged' ? skipsOf(state.results) : [];
-  if (skipped.length === 0) return '';
-  const lines = skipLines(skipped).map((line) => `<p>${escaped(line)}</p>`);
+  if (skipped.length === 0) return nothing;
+  const lines = skipLines(skipped).map((line) => markup`<p>${line}</p>`);
   const names = skipped.map(({ name }) => name).filter((name) => !name.includes('/'));
   const more = skipped.length - names.length;
   const summary = [...names, ...(more > 0 ? [`${more} of the sub-checks`] : [])].join(', ');
-  return `<details class="soft"><summary>skipped: ${escaped(summary)}</summary>${lines.join('')}</details>`;
+  return markup`<details class="soft"><summary>skipped: ${summary}</summary>${lines}</details>`;
 }
 
-/**
- * Renders the banner with a run's outcome for its live web page. Returns an empty string while the run is in
- * progress.
- */
-export function outcomeOf(store: string, run: StoredRun | undefined): string {
-  if (run === undefined) return 'The folder of this run was removed.';
-  if (run.state.kind === 'running') return '';
-  const report = run.state.kind === 'judged' ? ' <a href="report.html">Open the report</a>' : '';
-  return `${badge(run.state)} ${escaped(finding(store, run))}${report}${skipsHtml(run.state)}`;
+/** Renders the banner with a run's outcome for its live web page. It is empty while the run is in progress. */
+export function outcomeOf(store: string, run: StoredRun | undefined): Markup {
+  if (run === undefined) return markup`The folder of this run was removed.`;
+  if (run.state.kind === 'running') return nothing;
+  const report = run.state.kind === 'judged' ? markup` <a href="report.html">Open the report</a>` : '';
+  return markup`${badge(run.state)} ${finding(store, run)}${report}${skipsHtml(run.state)}`;
 }

@@ -1,17 +1,17 @@
 /** The page frame that all served pages share. It uses the same panel styles as the playground. */
-import { escaped } from '../../support/escape.ts';
+import { markup, type Markup } from '../../support/escape.ts';
 import { htmlPage, styleSheets, type Scripts } from '../report/html-page.ts';
 
 const css = styleSheets('results/report/page/panels.css', 'results/serve/page/page.css');
 
-export function servedPage(title: string, body: readonly string[], scripts: Scripts = 'no scripts'): string {
+export function servedPage(title: string, body: readonly Markup[], scripts: Scripts = 'no scripts'): string {
   return htmlPage(title, css, body, scripts);
 }
 
 /** Returns a page that shows a single message, such as a 404 error. */
 export function messagePage(title: string, sentence: string): string {
   return servedPage(title, [
-    `<header class="row"><h1>${escaped(title)}</h1></header>`,
-    `<main><p>${escaped(sentence)}</p><p><a href="/">All runs</a></p></main>`,
+    markup`<header class="row"><h1>${title}</h1></header>`,
+    markup`<main><p>${sentence}</p><p><a href="/">All runs</a></p></main>`,
   ]);
 }

@@ -3,7 +3,7 @@
  */
 import { basename, resolve } from 'node:path';
 import { labCommand } from '../../support/lab-command.ts';
-import { escaped } from '../../support/escape.ts';
+import { joined, markup, type Markup } from '../../support/escape.ts';
 import { badge, finding, skipsHtml, stateNames } from './outcome.ts';
 import { servedPage } from './page-shell.ts';
 import type { StoredRun } from './stored-runs.ts';
@@ -22,12 +22,12 @@ export function runsPage(store: string, runs: readonly StoredRun[], filter: Filt
   const found = runs.filter((run) => isFound(store, run, filter));
   const name = basename(resolve(store));
   return servedPage(`${name}: runs`, [
-    `<header class="row"><h1>Runs in ${escaped(name)}</h1></header>`,
-    '<main>',
+    markup`<header class="row"><h1>Runs in ${name}</h1></header>`,
+    markup`<main>`,
     ...(runs.length === 0
-      ? [`<p>There are no runs yet. To start one, run: <code>${escaped(labCommand)} test</code></p>`]
+      ? [markup`<p>There are no runs yet. To start one, run: <code>${labCommand} test</code></p>`]
       : [filterForm(filter, found.length, runs.length), ...table(store, found)]),
-    '</main>',
+    markup`</main>`,
   ]);
 }
 
@@ -42,47 +42,50 @@ function isFound(store: string, run: StoredRun, { text, state }: Filter): boolea
     .every((word) => row.includes(word));
 }
 
-function filterForm({ text, state }: Filter, found: number, all: number): string {
+function filterForm({ text, state }: Filter, found: number, all: number): Markup {
   const option = (value: string, label = value) =>
-    `<option value="${value}"${value === state ? ' selected' : ''}>${label}</option>`;
-  return [
-    '<form class="filter row" role="search">',
-    `<label>Search <input type="search" name="text" value="${escaped(text)}" placeholder="node, seed, property …"></label>`,
-    `<label>Outcome <select name="state">${option('', 'any')}${states.map((name) => option(name, stateNames[name])).join('')}</select></label>`,
-    `<button>Filter</button> <span class="soft">${found} of ${all}</span>`,
-    '</form>',
-  ].join('');
+    markup`<option value="${value}"${value === state ? ' selected' : ''}>${label}</option>`;
+  return joined([
+    markup`<form class="filter row" role="search">`,
+    markup`<label>Search <input type="search" name="text" value="${text}" placeholder="node, seed, property …"></label>`,
+    markup`<label>Outcome <select name="state">${option('', 'any')}${states.map((name) => option(name, stateNames[name]))}</select></label>`,
+    markup`<button>Filter</button> <span class="soft">${found} of ${all}</span>`,
+    markup`</form>`,
+  ]);
 }
 
-function table(store: string, runs: readonly StoredRun[]): string[] {
+function table(store: string, runs: readonly StoredRun[]): Markup[] {
   const hidden = runs.length - shownMax;
   return [
-    '<form action="/compare">',
-    '<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Throughput (ok/s)</th></tr></thead>',
+    markup`<form action="/compare">`,
+    markup`<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Throughput (ok/s)</th></tr></thead>`,
     ...runs.slice(0, shownMax).map((run) => row(store, run)),
-    '</table>',
-    ...(hidden > 0 ? [`<p class="soft">… and ${hidden} older runs. Use the filter to find them.</p>`] : []),
-    '<p class="act"><button>Compare the two selected runs</button></p>',
-    '</form>',
+    markup`</table>`,
+    ...(hidden > 0
+      ? [markup`<p class="soft">… and ${hidden} older runs. Use the filter to find them.</p>`]
+      : []),
+    markup`<p class="act"><button>Compare the two selected runs</button></p>`,
+    markup`</form>`,
   ];
 }
 
-function row(store: string, run: StoredRun): string {
+function row(store: string, run: StoredRun): Markup {
   const { id, state } = run;
-  const name = escaped(id);
   const isJudged = state.kind === 'judged';
   // For a passed run, the badge is enough, so the summary sentence is omitted.
-  const text =
-    escaped(isJudged && state.results.verdict === 'pass' ? '' : finding(store, run)) + skipsHtml(state);
-  return [
-    `<tbody class="run"><tr><td>${isJudged ? `<input type="checkbox" name="run" value="${name}" aria-label="compare ${name}">` : ''}</td>`,
-    `<td>${badge(state)}</td>`,
-    `<td><a href="/runs/${encodeURIComponent(id)}/">${name}</a></td>`,
-    ...facts(run).map((fact) => `<td>${escaped(fact)}</td>`),
-    '</tr>',
-    text === '' ? '' : `<tr class="finding soft"><td></td><td colspan="6">${text}</td></tr>`,
-    '</tbody>',
-  ].join('');
+  const remarks = joined([
+    isJudged && state.results.verdict === 'pass' ? '' : finding(store, run),
+    skipsHtml(state),
+  ]);
+  return joined([
+    markup`<tbody class="run"><tr><td>${isJudged ? markup`<input type="checkbox" name="run" value="${id}" aria-label="compare ${id}">` : ''}</td>`,
+    markup`<td>${badge(state)}</td>`,
+    markup`<td><a href="/runs/${encodeURIComponent(id)}/">${id}</a></td>`,
+    ...facts(run).map((fact) => markup`<td>${fact}</td>`),
+    markup`</tr>`,
+    remarks.text === '' ? '' : markup`<tr class="finding soft"><td></td><td colspan="6">${remarks}</td></tr>`,
+    markup`</tbody>`,
+  ]);
 }
 
 function facts({ state }: StoredRun): string[] {

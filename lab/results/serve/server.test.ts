@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { describeSkip } from '../../support/check-outcome.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup } from '../../support/escape.ts';
 import { judge } from '../../check/verdict.ts';
 import { smallRun } from '../report/testdata/small-run.ts';
 import type { ButtonAction } from './actions.ts';
@@ -156,7 +156,7 @@ test('the list and the comparison show the skipped checks with their remedies', 
   expect(skipped.map(({ name }) => name)).toContain('compaction');
   for (const path of ['/', '/compare?run=1-calm&run=2-stale']) {
     const { text } = await send(path);
-    for (const skip of skipped) expect(text).toContain(escaped(describeSkip(skip)));
+    for (const skip of skipped) expect(text).toContain(markup`${describeSkip(skip)}`.text);
   }
 });
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../support/lab-error.ts';
-import { escaped } from '../../support/escape.ts';
+import { markup } from '../../support/escape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { followHistory } from './history-follower.ts';
 import { frequentParts, perSecondParts, type Parts } from './live-parts.ts';
@@ -11,7 +11,8 @@ import { runOf } from './stored-runs.ts';
 
 const drawEveryMs = 200;
 
-type Viewer = (changed: Parts) => void;
+/** Receives the inner HTML of elements, by id. */
+type Viewer = (changed: Readonly<Record<string, string>>) => void;
 /**
  * Subscribes a browser page to updates, and returns a function that unsubscribes it. The page first receives
  * the HTML of all elements, and after that only the HTML that changed.
@@ -26,16 +27,18 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();
-  let lastParts: Parts = {};
+  let lastParts: Parameters<Viewer>[0] = {};
   /** The run time, in whole seconds, at which `perSecondParts` was last rendered. */
   let atSecond = -1;
   let isFollowing = false;
 
   const show = (parts: Parts): void => {
     const changed = Object.fromEntries(
-      Object.entries(parts).filter(([part, html]) => lastParts[part] !== html),
+      Object.entries(parts)
+        .map(([part, { text }]) => [part, text] as const)
+        .filter(([part, text]) => lastParts[part] !== text),
     );
-    lastParts = { ...lastParts, ...parts };
+    lastParts = { ...lastParts, ...changed };
     if (Object.keys(changed).length > 0) for (const viewer of viewers) viewer(changed);
   };
 
@@ -55,7 +58,7 @@ export function watchRun(store: string, id: string, plan: Plan, isDriven: boolea
         show({ ...frequentParts(run, isDriven), ...steady, outcome: outcomeOf(store, stored) });
       } catch (error) {
         isOver = true;
-        show({ outcome: escaped(messageOf(error)) });
+        show({ outcome: markup`${messageOf(error)}` });
       }
       await sleep(drawEveryMs);
     }

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { keyCss } from '../../results/diagram/key.ts';
-import { htmlPage, styleSheets } from '../../results/report/html-page.ts';
+import { htmlPage, moduleScript, styleSheets } from '../../results/report/html-page.ts';
 
 /**
  * Returns the playground as a self-contained HTML page.
@@ -28,5 +28,5 @@ export async function playgroundPage(docs = '*.md'): Promise<string> {
   const css = styleSheets('results/report/page/panels.css', 'sim/playground/page/page.css') + keyCss;
   // Escape `</script`, which would close the script element even inside a string.
   const script = outputFiles.map(({ text }) => text.replaceAll('</script', '<\\/script')).join('');
-  return htmlPage('Raft playground', css, [`<script type="module">${script}</script>`], 'scripts');
+  return htmlPage('Raft playground', css, [moduleScript(script)], 'scripts');
 }

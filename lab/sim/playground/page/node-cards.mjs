@@ -11,7 +11,7 @@ export function nodeCards({ nodes, chosen, choose, translate }) {
   const last = Math.max(...nodes.map(({ lastIndex }) => lastIndex));
   const from = Math.max(1, last - entriesShown + 1);
   return html`<ul class="nodes">
-    <li class="indexes" aria-hidden="true">${unsafeHTML(renderIndexes(from, entriesShown))}</li>
+    <li class="indexes" aria-hidden="true">${unsafeHTML(renderIndexes(from, entriesShown).text)}</li>
     ${nodes.map(
       (node) =>
         html`<li>
@@ -27,7 +27,7 @@ export function nodeCards({ nodes, chosen, choose, translate }) {
               ${node.term}${node.votedFor === null ? '' : `, ${translate('votedFor')} ${node.votedFor}`}</span
             >
           </button>
-          ${unsafeHTML(renderLog(node, from, entriesShown))}
+          ${unsafeHTML(renderLog(node, from, entriesShown).text)}
           <span class="registers"
             >${[...node.registers].map(([key, value]) => html`<code>${key} = ${value}</code> `)}</span
           >

@@ -30,6 +30,6 @@ function resultSection({ outcome, expected, seen, transcript }, translate) {
       <b>${translate(outcome)}</b>
       ${outcome === 'failed' ? html`<span lang="en">${seen}; expected ${expected}</span>` : nothing}
     </p>
-    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(transcript, outcome))}</div>
+    <div class="space-time" tabindex="0">${unsafeHTML(renderSequenceDiagram(transcript, outcome).text)}</div>
     <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;
 }

@@ -48,21 +48,21 @@ export function view({ player, chosen, language, notice, testResult, handlers })
       ${narrator({ player, language, translate, handlers })}
       <div class="stage">
         <div>
-          <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment))}</div>
+          <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment).text)}</div>
           ${controls(player, translate, handlers)}
         </div>
         <div class="side">
           ${nodeCards(shared)} ${nodePanel(shared)} ${alerts(experiment.alerts, atNs, translate, handlers)}
-          <section aria-label=${translate('key')}>${unsafeHTML(renderKey(language))}</section>
+          <section aria-label=${translate('key')}>${unsafeHTML(renderKey(language).text)}</section>
           <section class="panel">
             <h2>${translate('requests')}</h2>
             <table>
-              ${unsafeHTML(requestsAt(player).rows(language))}
+              ${unsafeHTML(requestsAt(player).rows(language).text)}
             </table>
           </section>
         </div>
       </div>
-      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs))}</div>
+      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs).text)}</div>
       ${player.isGenerated ? nothing : rules(experiment, translate, handlers)}
       ${rulePanel({ testResult, translate, runTest: handlers.runTest })}
     </main>
