@@ -114,7 +114,7 @@ function reproducerFields(): string[] {
 }
 
 function matchers(): string[] {
-  const file = 'lab/jest/matchers.ts';
+  const file = 'lab/testkit/matchers.ts';
   return ts
     .createSourceFile(file, read(file), ts.ScriptTarget.Latest)
     .statements.filter(ts.isInterfaceDeclaration)

@@ -127,7 +127,7 @@ describe('a manually controlled cluster', () => {
     await using cluster = await startCluster(singleNode());
     await expect(cluster.partition('n1')).rejects.toMatchObject(usageError(/partition/));
     await expect(cluster.kill('n7')).rejects.toMatchObject(usageError(/n7.*n1/));
-    await expect(cluster.kill('leader!')).rejects.toMatchObject(usageError(/followers:K/));
+    await expect(cluster.kill('leader!')).rejects.toMatchObject(usageError(/followers:1/));
   });
 });
 

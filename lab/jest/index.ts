@@ -1,11 +1,13 @@
 /** The API of `raft-lab/testkit`, with Jest matchers and with support for Jest's test names and timeouts. */
 import '../support/needs-node.ts';
+import { expect } from '@jest/globals';
+import { matchers } from '../testkit/matchers.ts';
 import './jest-runner.ts';
-import './matchers.ts';
 import './matcher-types.ts';
 
+expect.extend(matchers);
+
 export * from '../testkit/index.ts';
-export type { RunMatchers } from './matchers.ts';
 
 // Former names of the exports, kept so that tests written for an earlier release still work.
 export {
@@ -15,13 +17,13 @@ export {
   type ConformanceResults as RuleAnswers,
   /** @deprecated Use `ConformanceSettings`. */
   type ConformanceSettings as RulesSettings,
-} from '../testkit/run-conformance-tests.ts';
+} from '../testkit/index.ts';
 export {
   /** @deprecated Use `replayReproducer`. */
   replayReproducer as playSmallTest,
   /** @deprecated Use `ReproducerResult`. */
   type ReproducerResult as SmallTestResult,
-} from '../testkit/replay-reproducer.ts';
+} from '../testkit/index.ts';
 export type {
   /** @deprecated Use `ActiveFault`. */
   ActiveFault as InForce,

@@ -1,5 +1,5 @@
 /** Declares the matchers to TypeScript, for both the `expect` of @jest/globals and the global `expect`. */
-import type { RunMatchers } from './matchers.ts';
+import type { RunMatchers } from '../testkit/matchers.ts';
 
 declare module 'expect' {
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- declaration merging needs an interface

@@ -129,7 +129,7 @@ describe('toBeLinearizable', () => {
 
   test.each([
     ['a promise', Promise.resolve(correct), 'await'],
-    ['an array', [], 'object'],
+    ['an array', [], 'runWorkload'],
   ])('rejects %s', (_name, received, hint) => {
     expect(failing(() => expect(received).toBeLinearizable())).toContain(hint);
   });

@@ -3,26 +3,25 @@
  * also if the check was inconclusive, because such a result proves nothing.
  */
 import { AssertionError } from 'node:assert';
-import { usage } from '../support/lab-error.ts';
 import {
   checkLinearizable,
   checkOneLeaderPerTerm,
   checkRecoversWithin,
   type TestOutcome,
 } from './history-checks.ts';
-import { ReproducerResult } from './replay-reproducer.ts';
-import { ConformanceResults } from './run-conformance-tests.ts';
+import type { ReproducerResult } from './replay-reproducer.ts';
+import type { ConformanceResults } from './run-conformance-tests.ts';
 import type { RunHistory } from './run-history.ts';
-import { ScenarioResult } from './run-scenario.ts';
+import type { ScenarioResult } from './run-scenario.ts';
 
 /** Asserts that the history is linearizable: each key behaves like a single register. */
 export function assertLinearizable(history: RunHistory): void {
-  requirePassed(checkLinearizable(history), assertLinearizable);
+  requirePassed(checkLinearizable(history));
 }
 
 /** Asserts that some node claimed to be leader, and that no two nodes did so in the same term. */
 export function assertOneLeaderPerTerm(history: RunHistory): void {
-  requirePassed(checkOneLeaderPerTerm(history), assertOneLeaderPerTerm);
+  requirePassed(checkOneLeaderPerTerm(history));
 }
 
 /**
@@ -30,20 +29,14 @@ export function assertOneLeaderPerTerm(history: RunHistory): void {
  * was lifted.
  */
 export function assertRecoversWithin(history: RunHistory, ms: number): void {
-  requirePassed(checkRecoversWithin(history, ms), assertRecoversWithin);
+  requirePassed(checkRecoversWithin(history, ms));
 }
 
 /** Asserts that the node passed the scenario, the conformance tests or the reproducer. */
 export function assertPassed(result: ScenarioResult | ConformanceResults | ReproducerResult): void {
-  if (![ScenarioResult, ConformanceResults, ReproducerResult].some((kind) => result instanceof kind))
-    throw usage(
-      'assertPassed expects the awaited result of runScenario, runConformanceTests or replayReproducer.',
-    );
-  requirePassed(result, assertPassed);
+  requirePassed(result);
 }
 
-/** The stack trace starts at the caller of `assertion`, which is a line of the user's test. */
-function requirePassed(result: TestOutcome, assertion: (...values: never[]) => void): void {
-  if (result.outcome !== 'passed')
-    throw new AssertionError({ message: result.toString(), operator: 'fail', stackStartFn: assertion });
+function requirePassed(result: TestOutcome): void {
+  if (result.outcome !== 'passed') throw new AssertionError({ message: result.toString(), operator: 'fail' });
 }

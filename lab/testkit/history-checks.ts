@@ -9,9 +9,8 @@ import {
 import { recoversFrom } from '../check/properties/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
-import { usage } from '../support/lab-error.ts';
 import { describeFailure } from './describe-failure.ts';
-import { RunHistory } from './run-history.ts';
+import type { RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */
 export interface TestOutcome {
@@ -19,15 +18,15 @@ export interface TestOutcome {
   toString(): string;
 }
 
-export function checkLinearizable(history: unknown): TestOutcome {
+export function checkLinearizable(history: RunHistory): TestOutcome {
   return checkProperty(history, linearizableIn);
 }
 
-export function checkOneLeaderPerTerm(history: unknown): TestOutcome {
+export function checkOneLeaderPerTerm(history: RunHistory): TestOutcome {
   return checkProperty(history, ({ judgement }) => oneLeaderPerTerm(judgement.facts));
 }
 
-export function checkRecoversWithin(history: unknown, ms: number): TestOutcome {
+export function checkRecoversWithin(history: RunHistory, ms: number): TestOutcome {
   return checkProperty(history, ({ judgement }) => recoversWithin(ms)(judgement.facts));
 }
 
@@ -41,8 +40,8 @@ const preconditions = ['lab', 'alive', 'coverage'] as const;
  * Checks one property of a run. A violation of the property is always reported. A pass counts only if the
  * `preconditions` passed too. Otherwise the result is inconclusive.
  */
-function checkProperty(history: unknown, propertyOf: (run: RunHistory) => PropertyResult): TestOutcome {
-  const run = historyIn(history).withoutExpectedFailures();
+function checkProperty(history: RunHistory, propertyOf: (run: RunHistory) => PropertyResult): TestOutcome {
+  const run = history.withoutExpectedFailures();
   const property = propertyOf(run);
   const result = (
     outcome: TestOutcome['outcome'],
@@ -57,12 +56,6 @@ function checkProperty(history: unknown, propertyOf: (run: RunHistory) => Proper
   const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
   if (doubtful.length > 0) return result('inconclusive', 'inconclusive: ', doubtful);
   return result('passed', 'but the property holds.\n\n', [property]);
-}
-
-function historyIn(received: unknown): RunHistory {
-  if (received instanceof RunHistory) return received;
-  const hint = received instanceof Promise ? 'a promise: await it first' : typeof received;
-  throw usage(`Expected the result of cluster.history(), runWorkload or runPlan, but received ${hint}.`);
 }
 
 function linearizableIn(run: RunHistory): PropertyResult {

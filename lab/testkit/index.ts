@@ -9,26 +9,29 @@ export {
   assertOneLeaderPerTerm,
   assertPassed,
   assertRecoversWithin,
-} from './assertions.ts';
+  replayReproducer,
+  runConformanceTests,
+  runPlan,
+  runScenario,
+  runWorkload,
+  startCluster,
+} from './functions.ts';
+export { matchers, type RunMatchers } from './matchers.ts';
 export type { HistoryEvent, Status } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
 export type { PropertyResult } from '../check/property.ts';
-export {
-  runConformanceTests,
-  type ConformanceResults,
-  type ConformanceSettings,
-} from './run-conformance-tests.ts';
-export { replayReproducer, type ReproducerResult } from './replay-reproducer.ts';
+export type { ConformanceResults, ConformanceSettings } from './run-conformance-tests.ts';
+export type { ReproducerResult } from './replay-reproducer.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';
-export { runScenario, type ScenarioResult } from './run-scenario.ts';
+export type { ScenarioResult } from './run-scenario.ts';
 export { PreconditionError, type Scenario } from './scenario.ts';
 export { scenarios } from './scenarios/index.ts';
 export type { CasResult, ClientOptions, ReadResult, TestClient, WriteResult } from './test-client.ts';
 export type { WaitOptions } from './wait-for.ts';
 export type { RunHistory } from './run-history.ts';
-export { runPlan, type PlanSettings } from './run-plan.ts';
-export { runWorkload, type WorkloadSettings } from './run-workload.ts';
+export type { PlanSettings } from './run-plan.ts';
+export type { WorkloadSettings } from './run-workload.ts';
 export type { NodeSettings } from './settings.ts';
-export { startCluster, type ClusterSettings } from './start-cluster.ts';
+export type { ClusterSettings } from './start-cluster.ts';
 export type { PartitionOptions, Targets, TestCluster } from './test-cluster.ts';

@@ -1,10 +1,13 @@
 import { join } from 'node:path';
+import * as z from 'zod';
 import type { RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Run } from '../check/facts/facts.ts';
 import type { PropertyResult, SkippedCheck } from '../check/property.ts';
-import type { Judgement, OverallVerdict } from '../check/verdict.ts';
+import { propertyNames, type Judgement, type OverallVerdict } from '../check/verdict.ts';
+import { noArguments } from './check-arguments.ts';
+import { guardMethods } from './guard.ts';
 
 /** A finished run: its history, its verdict and its folder. */
 export class RunHistory implements Run {
@@ -19,6 +22,10 @@ export class RunHistory implements Run {
     this.history = history;
     this.judgement = judgement;
     this.info = info;
+    guardMethods<RunHistory>(this, {
+      property: { parameters: { name: z.enum(propertyNames) }, example: "'linearizable'", isSync: true },
+      withoutExpectedFailures: { ...noArguments, isSync: true },
+    });
   }
 
   /** The verdict over all properties: `pass`, `fail`, `undecided`, or `error` if the lab itself failed. */

@@ -1,6 +1,5 @@
 /** Runs a scenario on a cluster of its own, and derives the scenario's outcome. */
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
-import { usage } from '../support/lab-error.ts';
 import { withoutFeature } from '../check/properties/skips.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
@@ -8,8 +7,9 @@ import { describeFailure } from './describe-failure.ts';
 import type { RunHistory } from './run-history.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
-import { startCluster } from './start-cluster.ts';
+import { startCluster, type ClusterSettings } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
+import { warnOnce } from './warn-once.ts';
 
 /** The result of `runScenario`, for `assertPassed` and `toPassScenario`. Only `passed` satisfies them. */
 export class ScenarioResult {
@@ -34,8 +34,9 @@ export class ScenarioResult {
  * node lacks a feature that it needs, and inconclusive if it throws a `PreconditionError` and no property failed.
  */
 export async function runScenario(scenario: Scenario, settings: NodeSettings = {}): Promise<ScenarioResult> {
-  if (typeof (scenario as Partial<Scenario> | undefined)?.run !== 'function')
-    throw usage('runScenario expects a scenario, such as scenarios.isolatedLeader, and then the settings.');
+  const { nodes } = settings as ClusterSettings;
+  if (nodes !== undefined && nodes !== scenario.nodes)
+    warnOnce(`runScenario ignores nodes: ${nodes}, because ${scenario.name} sets its own number of nodes.`);
   await using cluster = await startCluster({ ...settings, nodes: scenario.nodes });
   return await runScenarioOn(cluster, scenario);
 }

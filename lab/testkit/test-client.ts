@@ -1,9 +1,8 @@
 import type { RegisterRequest } from '@raft-lab/workloads';
-import { inspect } from 'node:util';
 import type { NodeId } from '../formats/history/history.ts';
-import { durationMsMax } from '../formats/plan/plan.ts';
 import type { Outcome, RegisterResult } from '../run/client/outcome.ts';
-import { usage } from '../support/lab-error.ts';
+import { clientSignatures } from './cluster-signatures.ts';
+import { guardMethods } from './guard.ts';
 import type { TestRun } from './test-run.ts';
 
 export interface ClientOptions {
@@ -24,9 +23,6 @@ export type WriteResult = { readonly outcome: 'ok' } | Unsuccessful;
 export type CasResult =
   { readonly outcome: 'ok'; readonly swapped: boolean; readonly value?: string | null } | Unsuccessful;
 
-/** The keys that the node contract allows. */
-const keyPattern = /^(?!\.\.?$)[A-Za-z0-9._-]{1,256}$/;
-
 /**
  * Sends operations to one node, and records them in the history. Each operation is sent once, without retries
  * or redirects. A refusal or a timeout is a result, not an error. Operations may overlap.
@@ -37,11 +33,10 @@ export class TestClient {
   readonly #timeoutMs: number | undefined;
 
   constructor(run: TestRun, node: NodeId, { timeoutMs }: ClientOptions = {}) {
-    if (timeoutMs !== undefined && !(timeoutMs > 0 && timeoutMs <= durationMsMax))
-      throw usage(`timeoutMs must be from 1 to ${durationMsMax}, but is ${inspect(timeoutMs)}.`);
     this.#run = run;
     this.#node = node;
     this.#timeoutMs = timeoutMs;
+    guardMethods<TestClient>(this, clientSignatures);
   }
 
   async read(key: string): Promise<ReadResult> {
@@ -52,36 +47,21 @@ export class TestClient {
   }
 
   async write(key: string, value: string): Promise<WriteResult> {
-    const outcome = await this.#perform({ f: 'write', key, value: checked(value) });
+    const outcome = await this.#perform({ f: 'write', key, value });
     return outcome.type === 'ok' ? { outcome: 'ok' } : unsuccessful(outcome);
   }
 
   /** Compare-and-set: writes `to` if the register contains `from`. A `from` of null means never written. */
   async cas(key: string, from: string | null, to: string): Promise<CasResult> {
-    const outcome = await this.#perform({
-      f: 'cas',
-      key,
-      from: from === null ? null : checked(from),
-      to: checked(to),
-    });
+    const outcome = await this.#perform({ f: 'cas', key, from, to });
     return outcome.type === 'ok'
       ? { outcome: 'ok', ...resultOf(outcome, 'cas').value }
       : unsuccessful(outcome);
   }
 
   #perform(request: RegisterRequest): Promise<Outcome> {
-    if (typeof request.key !== 'string' || !keyPattern.test(request.key))
-      throw usage(
-        `A key has 1 to 256 characters from A-Z a-z 0-9 . _ -, but this one is ${inspect(request.key)}.`,
-      );
     return this.#run.act((driver) => driver.perform(request, this.#node, this.#timeoutMs));
   }
-}
-
-/** Rejects other types, which a test in JavaScript could pass and the history could not store. */
-function checked(value: unknown): string {
-  if (typeof value === 'string') return value;
-  throw usage(`A register's value is a string, but this one is ${inspect(value)}. Convert it with String().`);
 }
 
 /** Narrows the type of a response. A response always has the same `f` as its request. */

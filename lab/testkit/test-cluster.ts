@@ -1,8 +1,11 @@
 import type { CutKind } from '../cluster/network/links.ts';
 import type { NodeId, Status } from '../formats/history/history.ts';
-import type { Fault } from '../formats/plan/plan.ts';
+import { durationMsMax, type Fault } from '../formats/plan/plan.ts';
 import type { ActiveFault } from '../run/manual-driver.ts';
 import { usage } from '../support/lab-error.ts';
+import { noArguments } from './check-arguments.ts';
+import { clusterSignatures } from './cluster-signatures.ts';
+import { guard, guardMethods } from './guard.ts';
 import type { RunHistory } from './run-history.ts';
 import { TestClient, type ClientOptions } from './test-client.ts';
 import type { TestRun } from './test-run.ts';
@@ -61,6 +64,7 @@ export class TestCluster implements AsyncDisposable {
     this.directory = run.directory;
     this.electionTimeoutMs = run.plan.electionMs[1];
     this.#run = run;
+    guardMethods<TestCluster>(this, clusterSignatures(this.nodes));
   }
 
   /**
@@ -70,12 +74,12 @@ export class TestCluster implements AsyncDisposable {
    */
   leader({ except }: LeaderOptions = {}): Promise<NodeId> {
     const description = `a leader${except === undefined ? '' : ` other than ${except}`}`;
-    return this.waitFor(description, () => this.#leaderExcept(except));
+    return this.#run.act((driver) => waitFor(driver, description, () => this.#leaderExcept(except)));
   }
 
   /** Returns a client that sends its operations to `node` and to no other node. */
   client(node: NodeId, options?: ClientOptions): TestClient {
-    return new TestClient(this.#run, this.#known(node), options);
+    return new TestClient(this.#run, node, options);
   }
 
   /**
@@ -107,26 +111,24 @@ export class TestCluster implements AsyncDisposable {
    * must not write to a key that the history contains.
    */
   address(node: NodeId): string {
-    const { origin } = this.#run.driver.context.cluster.endpoint(this.#known(node), 'clients');
+    const { origin } = this.#run.driver.context.cluster.endpoint(node, 'clients');
     if (origin === undefined) throw usage('The nodes of this cluster have no network addresses.');
     return origin;
   }
 
   /** Returns the node's next status response, or undefined if the node is down or does not respond. */
   status(node: NodeId): Promise<Status | undefined> {
-    return this.#run.act(({ context }) => nextStatus(context, this.#known(node)));
+    return this.#run.act(({ context }) => nextStatus(context, node));
   }
 
   /** Returns all that the node has printed so far, with timestamps. */
   output(node: NodeId): Promise<string> {
-    return this.#run.act(({ context }) => context.cluster.log(this.#known(node)));
+    return this.#run.act(({ context }) => context.cluster.log(node));
   }
 
   /** Returns the number of bytes that the node has sent to its peers so far. */
   bytesSent(node: NodeId): Promise<number> {
-    return this.#run.act(
-      async ({ context }) => (await context.cluster.peerBytesSent()).get(this.#known(node)) ?? 0,
-    );
+    return this.#run.act(async ({ context }) => (await context.cluster.peerBytesSent()).get(node) ?? 0);
   }
 
   /**
@@ -149,7 +151,7 @@ export class TestCluster implements AsyncDisposable {
       cut,
       ...(others !== undefined && { others: targetOf(others) }),
     };
-    return this.injectFault(
+    return this.#inject(
       direction === undefined
         ? { kind: 'partition', shape: 'isolate', ...links }
         : { kind: 'partition', shape: 'one-way', ...links, direction },
@@ -158,7 +160,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Kills the target with SIGKILL. `restart` starts it again with its data. */
   kill(target: Targets): Promise<ActiveFault> {
-    return this.injectFault({ kind: 'kill', target: targetOf(target) });
+    return this.#inject({ kind: 'kill', target: targetOf(target) });
   }
 
   /**
@@ -166,12 +168,12 @@ export class TestCluster implements AsyncDisposable {
    * Rejects with `LabError('environment')` if the machine cannot inject disk faults (docs/plan.md).
    */
   cutPower(target: Targets): Promise<ActiveFault> {
-    return this.injectFault({ kind: 'power-cut', target: targetOf(target) });
+    return this.#inject({ kind: 'power-cut', target: targetOf(target) });
   }
 
   /** Pauses the target with SIGSTOP, until `resume` is called. */
   pause(target: Targets): Promise<ActiveFault> {
-    return this.injectFault({ kind: 'pause', target: targetOf(target) });
+    return this.#inject({ kind: 'pause', target: targetOf(target) });
   }
 
   /**
@@ -187,17 +189,17 @@ export class TestCluster implements AsyncDisposable {
   changeMembers(change: 'add'): Promise<ActiveFault>;
   changeMembers(change: MemberChange, target: Targets = 'spare'): Promise<ActiveFault> {
     const fault = { kind: 'membership', change, target: targetOf(target) } as const;
-    return this.injectFault(change === 'demote' ? fault : { ...fault, stays: true });
+    return this.#inject(change === 'demote' ? fault : { ...fault, stays: true });
   }
 
   /** Injects any fault of docs/plan.md. Resolves when the fault is active. */
   injectFault(fault: Fault): Promise<ActiveFault> {
-    return this.#run.act((driver) => driver.injectFault(fault));
+    return this.#inject(fault);
   }
 
   /** @deprecated Use `injectFault`. */
   inflict(fault: Fault): Promise<ActiveFault> {
-    return this.injectFault(fault);
+    return this.#inject(fault);
   }
 
   /** Lifts every network fault: partitions, latency, lost responses and so on. */
@@ -217,7 +219,7 @@ export class TestCluster implements AsyncDisposable {
   /** Waits while the clients keep running. Rejects if the run ends meanwhile. */
   async sleep(ms: number): Promise<void> {
     await this.#run.act(async (driver) => {
-      await driver.context.sleep(ms);
+      await driver.context.sleep(Math.min(ms, durationMsMax));
       driver.requireActive();
     });
   }
@@ -232,6 +234,11 @@ export class TestCluster implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #inject(wanted: Fault): Promise<ActiveFault> {
+    const { id, fault, nodes, lift } = await this.#run.act((driver) => driver.injectFault(wanted));
+    return { id, fault, nodes, lift: guard('lift', lift, noArguments) };
   }
 
   async #lift(which: (fault: ActiveFault) => boolean): Promise<void> {
@@ -255,12 +262,6 @@ export class TestCluster implements AsyncDisposable {
   #leaderExcept(except: NodeId | undefined): NodeId | undefined {
     const { leader } = this.#run.driver.context.observer;
     return leader === null || leader === except ? undefined : leader;
-  }
-
-  #known(node: NodeId): NodeId {
-    if (this.nodes.includes(node)) return node;
-    const given = typeof node === 'string' ? node : 'the argument (is an await missing?)';
-    throw usage(`${given} is not one of the nodes ${this.nodes.join(', ')}.`);
   }
 }
 

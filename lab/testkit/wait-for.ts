@@ -2,10 +2,10 @@
 import { inspect } from 'node:util';
 import type { NodeId, Status } from '../formats/history/history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
+import { durationMsMax } from '../formats/plan/plan.ts';
 import type { ManualDriver } from '../run/manual-driver.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import type { RunContext } from '../run/run-context.ts';
-import { usage } from '../support/lab-error.ts';
 
 type Unmet = false | null | undefined;
 export type Condition<Value> = () => Value | Unmet | Promise<Value | Unmet>;
@@ -27,14 +27,14 @@ export async function waitFor<Value>(
   condition: Condition<Value>,
   { timeoutMs = 2 * driver.context.plan.recoverWithinMs }: WaitOptions = {},
 ): Promise<Value> {
-  if (typeof condition !== 'function')
-    throw usage("waitFor needs a description and a function: waitFor('n2 to catch up', async () => …).");
   const { context } = driver;
   const untilNs = context.clock.nowNs() + timeoutMs * 1e6;
   const waiting = new AbortController();
   using _ = { [Symbol.dispose]: () => waiting.abort() };
   // A call of the condition may never return, for example if it sends a request to a paused node.
-  const overdue = context.sleep(timeoutMs + lastCallMs, waiting.signal).then(() => undefined);
+  const overdue = context
+    .sleep(Math.min(timeoutMs, durationMsMax) + lastCallMs, waiting.signal)
+    .then(() => undefined);
   for (;;) {
     driver.requireActive();
     const value = await Promise.race([condition(), overdue]);
