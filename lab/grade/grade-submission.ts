@@ -7,7 +7,7 @@ import { jobAttemptsMax } from '../support/overload.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { caseNamesOf, type Rubric } from './rubric/rubric.ts';
+import { caseNamesOf, itemFileName, type Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, ungradedPoints } from './score/grade.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
@@ -171,7 +171,8 @@ function taskOf(
       const part = rubric.parts.find(({ name }) => name === job.part);
       if (part === undefined) throw new TypeError(`${jobKey(job)} is not in the rubric`);
       const hasFailed = [...progress.values()].some(({ outcome }) => outcome.verdict === 'fail');
-      const run = join('submissions', id, 'runs', `${job.part}-${job.item}-${job.plan.seed}`);
+      const folder = `${itemFileName(rubric.parts, job.part, job.item)}-${job.plan.seed}`;
+      const run = join('submissions', id, 'runs', folder);
       return {
         kind: 'plan',
         plan: job.plan,

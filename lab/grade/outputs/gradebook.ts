@@ -4,8 +4,18 @@ import { isSkipped, itemsOf, ungradedPoints, type Grade, type PartGrade } from '
 import { describeFallbacks } from './describe-clock.ts';
 import { describeSkips } from './describe-grade.ts';
 
+const ownColumns = {
+  first: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished'],
+  last: ['note', 'digest'],
+};
+
+/** A part that is named like one of the lab's columns gets a prefix. No part has a space in its name. */
+function columnOf({ name }: PartGrade): string {
+  return Object.values(ownColumns).flat().includes(name) ? `part ${name}` : name;
+}
+
 export function renderGradebook(grades: readonly Grade[]): string {
-  const parts = grades[0]?.parts.map(({ name }) => name) ?? [];
+  const parts = grades[0]?.parts.map(columnOf) ?? [];
   const rows = grades.map((grade) => ({
     submission: grade.id,
     name: grade.name,
@@ -13,7 +23,7 @@ export function renderGradebook(grades: readonly Grade[]): string {
     maximum: grade.maximum,
     'not graded': ungradedPoints(grade),
     finished: grade.finished ? 'yes' : 'no',
-    ...Object.fromEntries(grade.parts.map((part) => [part.name, scoreOf(part)])),
+    ...Object.fromEntries(grade.parts.map((part) => [columnOf(part), scoreOf(part)])),
     note:
       grade.blocker?.why ??
       [...describeSkips([grade]), ...grade.byClusterRuns, ...describeFallbacks(grade)].join(' '),
@@ -21,7 +31,7 @@ export function renderGradebook(grades: readonly Grade[]): string {
   }));
   return stringify(rows, {
     header: true,
-    columns: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished', ...parts, 'note', 'digest'],
+    columns: [...ownColumns.first, ...parts, ...ownColumns.last],
     // A name that starts with "=" must not be evaluated as a formula by a spreadsheet.
     escape_formulas: true,
   });

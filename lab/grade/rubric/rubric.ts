@@ -231,6 +231,16 @@ export function caseNamesOf({ parts }: Pick<Rubric, 'parts'>): readonly string[]
   return [...new Set(named)].sort();
 }
 
+/**
+ * Returns `part-item`, for the name of a file or folder. If the hyphens in the names would give another item
+ * the same result, returns `part.item`.
+ */
+export function itemFileName(parts: readonly Part[], part: string, item: string): string {
+  const all = parts.flatMap(({ name, items }) => items.map((each) => `${name}-${each.name}`));
+  const hyphenated = `${part}-${item}`;
+  return all.indexOf(hyphenated) === all.lastIndexOf(hyphenated) ? hyphenated : `${part}.${item}`;
+}
+
 export function pointsOf(items: readonly { readonly points: number }[]): number {
   return items.reduce((sum, { points }) => sum + points, 0);
 }
