@@ -20,6 +20,7 @@ test('loads a built-in adapter by name', async () => {
 });
 
 test('explains an unknown name, a missing file and an incomplete adapter', async () => {
+  await expect(adapterFor('constructor')).rejects.toMatchObject({ code: 'usage' });
   await expect(adapterFor('consul')).rejects.toThrow(/etcd, nats.*\.\/consul\.ts/);
   await expect(adapterFor(join(folder, 'none.mjs'))).rejects.toThrow(
     /none\.mjs.*(Cannot find module|ENOENT)/,

@@ -54,7 +54,7 @@ export async function requirePeerProtocol(source: string): Promise<void> {
  */
 export async function adapterFor(source: string | Adapter): Promise<Adapter> {
   if (typeof source !== 'string') return checkAdapter(source, 'The option "adapter"');
-  const load = builtInAdapters[source];
+  const load = Object.hasOwn(builtInAdapters, source) ? builtInAdapters[source] : undefined;
   if (load !== undefined) return load();
   if (!/[./\\]/.test(source))
     throw usage(
