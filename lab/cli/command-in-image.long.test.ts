@@ -80,7 +80,9 @@ containerCases('in a container', (echoImage) => {
       expect(stdout).toContain(`./raft-lab drill --cmd 'python3 node.py' --image ${image}`);
       // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
       const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
-      expect(left.sort()).toEqual([...readdirSync(join(home, 'examples/starters/python')), 'store'].sort());
+      expect(left.sort()).toEqual(
+        [...readdirSync(join(home, 'examples/starters/python')), '.gitignore', 'store'].sort(),
+      );
     });
 
   test('a correct node passes and a faulty node fails', () => {

@@ -16,6 +16,18 @@ const starters = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../examples/starters' : '../starters', import.meta.url),
 );
 
+/**
+ * What the tools of each language write into a project. The starters cannot bring their own `.gitignore`,
+ * because npm leaves such files out of a package.
+ */
+const buildOutput: Readonly<Record<string, readonly string[]>> = {
+  go: ['/raft-node'],
+  java: ['/classes/'],
+  python: ['__pycache__/'],
+  rust: ['/target/'],
+  typescript: ['node_modules/'],
+};
+
 export function defineNew(command: Command): void {
   command
     .argument('<language>', 'go, java, python, rust or typescript')
@@ -37,6 +49,7 @@ async function createProject(language: string, folder: string): Promise<string> 
   await createEmptyFolder(folder);
   const starter = join(starters, language);
   await cp(starter, folder, { recursive: true });
+  await writeFile(join(folder, '.gitignore'), ['/store/', ...(buildOutput[language] ?? []), ''].join('\n'));
   const readme = join(folder, 'README.md');
   await writeFile(readme, adaptPage(await readFile(readme, 'utf8'), starter, folder));
   return [

@@ -1,6 +1,6 @@
 /** Tests the files and the output of `raft-lab new`. `docs/course.long.test.ts` builds and runs the starters. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -27,6 +27,22 @@ test('the commands and the links of a starter work from its folder', () => {
   const links = page.match(/(?<=\]\()[^)#]+/g) ?? [];
   expect(links.length).toBeGreaterThan(2);
   expect(links.filter((link) => !existsSync(resolve(directory, 'a/b', link)))).toEqual([]);
+});
+
+test.each([
+  ['go', 'raft-node'],
+  ['java', 'classes/Node.class'],
+  ['python', '__pycache__/calls.pyc'],
+  ['rust', 'target/release/my-node'],
+  ['typescript', 'node_modules/typescript/package.json'],
+])('in a %s project, git ignores the runs and %s, but no source', (language, built) => {
+  create(language, language);
+  const cwd = join(directory, language);
+  const sources = readdirSync(cwd, { recursive: true, encoding: 'utf8' });
+  const generated = ['store/latest/results.json', built];
+  spawnSync('git', ['init'], { cwd });
+  const check = ['-c', 'core.excludesFile=', 'check-ignore', ...sources, ...generated];
+  expect(spawnSync('git', check, { cwd, encoding: 'utf8' }).stdout.trim().split('\n')).toEqual(generated);
 });
 
 test('rejects a non-empty folder and an unknown language', () => {
