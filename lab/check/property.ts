@@ -2,6 +2,7 @@
  * The types and helpers for properties. A property is one check of a whole run, such as linearizability, and
  * has its own file in `properties/`.
  */
+import type { Anomaly } from 'porcupine-ts';
 import {
   conclude,
   describeSkip,
@@ -31,6 +32,8 @@ export interface Evidence extends HasDetails {
   readonly details?: readonly string[];
   /** The violated Raft rule, if no other cause could explain the evidence. */
   readonly rule?: RaftRuleName;
+  /** The kind of violation, if a history is not linearizable. */
+  readonly anomaly?: Anomaly;
   /** The result is inconclusive because the machine was overloaded. */
   readonly overloaded?: true;
 }

@@ -64,7 +64,9 @@ export function simViolationOf({
   simViolation,
   brokenLaw: former,
 }: HasSimViolation): SimViolation | undefined {
-  return simViolation ?? (former && { ...former, invariant: former.law });
+  if (former === undefined) return simViolation;
+  const { law: invariant, ...rest } = former;
+  return { invariant, ...rest };
 }
 
 /** If the proof consists of trace lines, `atNs` and `line` come from the violating node's last line in it. */

@@ -19,7 +19,6 @@ import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.
 import { phasesOf, type Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
-import { isPowerEstimate } from '../check/notes/power-estimate.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { nsPerMs } from '../check/format.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
@@ -160,7 +159,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     durationsMs,
     source,
     search,
-    notes: notes.filter((note) => !isPowerEstimate(note)),
+    notes,
     ...(replay !== null && { replay }),
     ...(reproducer !== null && { reproducer }),
   };

@@ -1,15 +1,16 @@
 import { expect, test } from '@jest/globals';
-import { buildLimits, BuildWatch, isBuildTimeout, type BuildLimits } from './build-watch.ts';
+import { buildLimits, BuildWatch, type BuildLimits } from './build-watch.ts';
 
-/** Returns the failure message for a build that prints two bytes and never finishes, under these limits. */
-async function problemWith(limits: Partial<BuildLimits>): Promise<string> {
+/** Watches a build that prints two bytes and never finishes, under these limits. */
+async function isTimedOutWith(limits: Partial<BuildLimits>): Promise<boolean> {
   const emptyDisk = () => Promise.resolve({ bytes: 0, files: 0 });
   using watch = new BuildWatch({ ...buildLimits, ...limits }, new AbortController().signal, emptyDisk);
   watch.write('..');
-  return (await watch.until(new Promise(() => undefined))) ?? '';
+  await watch.until(new Promise(() => undefined));
+  return watch.isTimedOut;
 }
 
-test('isBuildTimeout distinguishes the time limit from other limits', async () => {
-  expect(isBuildTimeout(await problemWith({ timeMs: 1 }))).toBe(true);
-  expect(isBuildTimeout(await problemWith({ outputBytes: 1 }))).toBe(false);
+test('isTimedOut distinguishes the time limit from other limits', async () => {
+  expect(await isTimedOutWith({ timeMs: 1 })).toBe(true);
+  expect(await isTimedOutWith({ outputBytes: 1 })).toBe(false);
 });

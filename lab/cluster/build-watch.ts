@@ -37,11 +37,6 @@ export interface BuildEnd {
   readonly output: string;
 }
 
-const timeoutPrefix = 'it did not finish within';
-
-/** Whether this failure message from `BuildWatch` means that the build exceeded its time limit. */
-export const isBuildTimeout = (problem: string): boolean => problem.startsWith(timeoutPrefix);
-
 const outputKeptCharacters = 16_384;
 const mebibyte = 2 ** 20;
 /** The interval between two checks of the disk usage. */
@@ -59,13 +54,17 @@ export class BuildWatch implements Disposable {
   #nextCheck: NodeJS.Timeout | undefined;
   #output = '';
   #printedBytes = 0;
+  #isTimedOut = false;
 
   constructor(limits: BuildLimits, signal: AbortSignal, measure: MeasureDisk) {
     this.#limits = limits;
     this.#signal = signal;
     this.#measure = measure;
     const { timeMs } = limits;
-    this.#timeLimit = setTimeout(() => this.#over.abort(`${timeoutPrefix} ${timeMs / 1_000} s`), timeMs);
+    this.#timeLimit = setTimeout(() => {
+      this.#isTimedOut = !this.#over.signal.aborted;
+      this.#over.abort(`it did not finish within ${timeMs / 1_000} s`);
+    }, timeMs);
     signal.addEventListener('abort', this.#interrupt);
     if (signal.aborted) this.#interrupt();
     void this.#check();
@@ -76,6 +75,11 @@ export class BuildWatch implements Disposable {
    */
   get over(): AbortSignal {
     return this.#over.signal;
+  }
+
+  /** Whether the first limit that the build exceeded is its time limit. */
+  get isTimedOut(): boolean {
+    return this.#isTimedOut;
   }
 
   get output(): string {

@@ -5,13 +5,7 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { faultKinds } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { chanceWithin } from './chance.ts';
-import {
-  expectedShown,
-  isPowerEstimate,
-  measuredPower,
-  powerEstimate,
-  worthwhileRuns,
-} from './power-estimate.ts';
+import { expectedShown, measuredPower, powerEstimate, worthwhileRuns } from './power-estimate.ts';
 import { expectWording, mentioning } from '../testdata/evidence.ts';
 
 test('computes the probability that a sample of runs detects a bug', () => {
@@ -107,13 +101,4 @@ test('a run with few responses, or without disk faults, gets a warning instead o
   const notes = weak.map((run) => powerEstimate(run.build()));
   for (const note of notes) expect(note).not.toMatch(mentioning(measuredPower.length));
   expectWording('weak-runs', ...notes);
-});
-
-test('both forms of the estimate are recognised among stored notes', () => {
-  const notes = [
-    estimateWith({}),
-    powerEstimate(runOf(short, features, 30).build()),
-    'The run was interrupted.',
-  ];
-  expect(notes.map((note) => isPowerEstimate(note ?? ''))).toEqual([true, true, false]);
 });

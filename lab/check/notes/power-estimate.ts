@@ -82,14 +82,6 @@ function hasCompleteCapture({ features: listed, captureSkipped, messages = [] }:
   return listed.has('rpc') && captureSkipped === undefined && messages.length > 0 && !hasGap;
 }
 
-/**
- * Returns whether a stored note is the estimate of how many bugs the run detects. That note is replaced when
- * the run is checked again. The pattern also matches the wording of earlier releases.
- */
-export function isPowerEstimate(note: string): boolean {
-  return /^(Of \d+ known|This run finds fewer bugs) /.test(note);
-}
-
 /** Returns why the measured figures do not apply to this run, or undefined if they do. */
 function weaknessOf(facts: Facts): string | undefined {
   const { fromNs, toNs } = facts.phases.get('faults') ?? { fromNs: 0, toNs: 0 };

@@ -119,6 +119,7 @@ function violationEvidence(
     {
       summary: [explanation, ...sent].join(' '),
       ...(rule === undefined ? {} : { rule }),
+      anomaly: found.anomaly,
       events: core
         .flatMap(({ invoke, completion }) =>
           completion === undefined ? [invoke.index] : [invoke.index, completion.index],

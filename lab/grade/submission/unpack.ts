@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { mkdir, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { buildLimits, BuildWatch, isBuildTimeout } from '../../cluster/build-watch.ts';
+import { buildLimits, BuildWatch } from '../../cluster/build-watch.ts';
 import { diskUseOf } from '../../cluster/process/disk-bytes.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../support/read-folder.ts';
@@ -136,7 +136,7 @@ async function run(
     const [line = problem] = problem.split('\n');
     if (child.exitCode === unsupportedMethod)
       throw cannotUnpackHere(name, 'unzip does not support its compression method');
-    const isMachineFailure = isBuildTimeout(problem) || machineFailure.test(problem);
+    const isMachineFailure = watch.isTimedOut || machineFailure.test(problem);
     throw isMachineFailure ? cannotUnpackHere(name, line) : new FolderError(line);
   } finally {
     child.kill('SIGKILL');

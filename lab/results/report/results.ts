@@ -2,20 +2,25 @@
  * Builds `results.json`, the machine-readable verdict and statistics. `docs/results.md` documents the format.
  */
 import type { Operation } from '../../formats/history/operations.ts';
+import { powerEstimate } from '../../check/notes/power-estimate.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { simViolationOf } from '../../check/violation-formats.ts';
 import type { RunInfo } from './run-info.ts';
 
 export type Results = ReturnType<typeof renderResults>;
 
 export function renderResults(judgement: Judgement, info: RunInfo) {
   const { plan, operations, phases } = judgement.facts;
+  const simViolation = simViolationOf(judgement.facts);
   const count = (outcome: 'ok' | 'fail' | 'info'): number =>
     operations.filter((operation) => operation.outcome === outcome).length;
   const working = phases.get('faults');
   const workedSeconds = working === undefined ? 0 : (working.toNs - working.fromNs) / 1e9;
   const succeeded = responseTimesDuringFaults(judgement.facts);
+  const { notes = [] } = info;
+  const estimate = notes.length === 0 ? undefined : powerEstimate(judgement.facts);
   return {
     version: 1 as const,
     run: info.runId,
@@ -62,13 +67,16 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
           .map(([kind, steps]) => [kind, steps.length]),
       ),
     },
-    notes: info.notes ?? [],
+    notes,
+    /** The note that estimates how many bugs the run detects. It is replaced when the run is checked again. */
+    powerEstimate: notes.find((note) => note === estimate) ?? null,
     /** The command that replays the plan, or null if there is none. */
     replay: info.replay ?? null,
     /** The minimal steps that reproduce the failure on a single node, or null if none were found. */
     smallTest: info.reproducer ?? null,
     /** How the failures compare with the user's file of expected failures, or null without such a file. */
     expectedFailures: judgement.comparison ?? null,
+    ...(simViolation && { simViolation }),
     ...(info.source && { source: info.source }),
     ...(info.search && { search: info.search }),
   };

@@ -12,6 +12,8 @@ import { sourceStory } from '../story/source-story.ts';
 import type { SimViolation } from '../../check/invariants/violation.ts';
 import { raftRuleNames } from '../../check/invariants/catalogue.ts';
 
+const invariants = [...raftRuleNames, 'core'] as const;
+
 const storedResults = z.looseObject({
   run: z.string(),
   cluster: z.enum(['docker', 'process', 'sim']),
@@ -19,6 +21,11 @@ const storedResults = z.looseObject({
   durationsMs: z.object({ start: z.number(), run: z.number() }),
   replay: z.string().nullable().default(null),
   notes: z.array(z.string()).default([]),
+  /** Absent in the files of version 0.1. */
+  powerEstimate: z.string().nullish(),
+  simViolation: z
+    .object({ invariant: z.enum(invariants), node: z.string(), message: z.string(), atNs: z.number() })
+    .optional(),
   smallTest: reproducerInfo.nullable().default(null),
   source: sourceStory.optional(),
   search: searchInfo.optional(),
@@ -42,13 +49,21 @@ const storedResults = z.looseObject({
 });
 export type StoredResults = z.infer<typeof storedResults>;
 
-/** Returns undefined if `results.json` is missing or corrupt. `raft-lab check` then writes a new one. */
+/** Version 0.1 did not mark its power estimate, which began with these words. */
+const unmarkedEstimate = /^(Of \d+ known|This run finds fewer bugs) /;
+
+/**
+ * Returns undefined if `results.json` is missing or corrupt. `raft-lab check` then writes a new one. The notes
+ * omit the power estimate, because its figures change between versions.
+ */
 export async function readStoredResults(directory: string): Promise<StoredResults | undefined> {
   const text = await readFile(join(directory, 'results.json'), 'utf8').catch(() => '');
-  return storedResults.safeParse(parseJson(text)).data;
+  const { data } = storedResults.safeParse(parseJson(text));
+  if (data === undefined) return undefined;
+  const isEstimate = (note: string): boolean =>
+    data.powerEstimate === undefined ? unmarkedEstimate.test(note) : note === data.powerEstimate;
+  return { ...data, notes: data.notes.filter((note) => !isEstimate(note)) };
 }
-
-const invariants = [...raftRuleNames, 'core'] as const;
 
 /**
  * Reads from `results.json` which invariant a node violated in a simulated run. The history does not contain
@@ -59,6 +74,8 @@ export function simulatorViolationIn(
   history: readonly HistoryEvent[],
 ): SimViolation | undefined {
   if (results?.cluster !== 'sim') return undefined;
+  if (results.simViolation !== undefined) return results.simViolation;
+  // Version 0.1 stored the violation only as the evidence of a property.
   for (const { name, evidence } of results.properties) {
     const violated = invariants.find((invariant) => invariant === name);
     const [shown] = evidence;
