@@ -153,8 +153,8 @@ test('killing Jest leaves no processes or folders behind', async () => {
   const child = startTests({});
   const exited = once(child, 'exit');
   const runId = await eventually(() => `${readlinkSync(join(project, 'store/latest'))}-${child.pid}`);
-  // Wait until the cluster is up: three nodes, the network proxy, the watchdog and the cluster's directory.
-  await eventually(() => expect(leftoversOf(runId).length).toBeGreaterThanOrEqual(6));
+  // Wait until the cluster is up: three nodes, the network proxy and the cluster's directory.
+  await eventually(() => expect(leftoversOf(runId).length).toBeGreaterThanOrEqual(5));
   child.kill('SIGKILL');
   await exited;
   await eventually(() => expect(leftoversOf(runId)).toEqual([]));

@@ -37,8 +37,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
 
-  // An environment variable that identifies the proxy and watchdog processes of this run. Nodes do not get
-  // it.
+  // An environment variable that identifies the proxy process of this run. Nodes do not get it.
   const mark = { RAFT_LAB_RUN: options.runId };
   const { adapter } = options;
   const portCount = portsNeeded(options.nodes.length, adapter?.extraPorts?.length);
@@ -47,7 +46,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   // Start the proxy without waiting for the watchdog. If the lab dies before the watchdog is ready, the
   // proxy's standard input closes, and the proxy exits by itself.
   const starts = [
-    Watchdog.start(mark).then((started) => building.use(started)),
+    Watchdog.start().then((started) => building.use(started)),
     options.alone === undefined
       ? ProxyProcess.start(topology.proxyAddress, mark).then((started) => building.use(started))
       : Promise.resolve(undefined),
@@ -60,7 +59,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   const runDirectory = runDirectoryOf(options.runId);
   const token = randomBytes(16).toString('hex');
   watchdog.guard({ kind: 'directory', path: runDirectory });
-  watchdog.guard({ kind: 'environment', variable: `RAFT_CLUSTER_TOKEN=${token}` });
+  const variable = `RAFT_CLUSTER_TOKEN=${token}`;
+  const releaseMarked = watchdog.guard({ kind: 'environment', variable });
   // On disposal, unregister the sandbox user from the watchdog. Otherwise the watchdog would kill the nodes
   // of other clusters that still run as the same user.
   if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
@@ -114,7 +114,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       if (kills.some(({ status }) => status === 'rejected')) return;
       // Also kill any other process that has this cluster's token in its environment. If a node asked an
       // external service to start a process, that process is not among the node's descendants.
-      await killMarked(`RAFT_CLUSTER_TOKEN=${token}`);
+      await killMarked(variable);
+      releaseMarked();
     },
     resources: building,
   });

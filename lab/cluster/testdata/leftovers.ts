@@ -5,7 +5,7 @@ import { livingProcesses } from '../process/proc.ts';
 
 /**
  * Lists everything that a process cluster has left on this machine: its directory, its node processes
- * (identified by `RAFT_DATA`), its proxy and watchdog processes, and its loop devices.
+ * (identified by `RAFT_DATA`), its proxy process, and its loop devices.
  */
 export function leftoversOf(runId: string): string[] {
   const directory = join(tmpdir(), `raft-lab-${runId}`);

@@ -29,11 +29,13 @@ export type Leftover =
   | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]] };
 
 /**
- * A message from the lab to its watchdog, which registers a resource for cleanup (`guard`) or unregisters
- * one.
+ * A message from the lab to its watchdog. It registers a resource for cleanup (`guard`), unregisters one
+ * (`release`), or has some cleaned up at once (`clear`). The watchdog answers `clear` with the message's `id`.
  */
 export type WatchdogMessage =
-  { readonly guard: Leftover; readonly id: number } | { readonly release: number };
+  | { readonly guard: Leftover; readonly id: number }
+  | { readonly release: number }
+  | { readonly clear: readonly number[]; readonly id: number };
 
 const run = promisify(execFile);
 const commandTimeoutMs = 30_000;

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { processGroupOf } from '../process/process-group.ts';
 import { livingProcesses, readStat } from '../process/proc.ts';
 import { eventually } from '../testdata/eventually.ts';
@@ -34,9 +35,9 @@ describe('when the lab is killed', () => {
       env: { PATH: process.env.PATH, RAFT_LAB_DISKS: disks },
     });
     await once(lab.stdout, 'data');
-    // Expect two nodes, their two daemons, the proxy, the watchdog and the run's directory, plus two loop
+    // Expect two nodes, their two daemons, the proxy and the run's directory, plus two loop
     // devices or two recorders. Only root can identify the recorders.
-    expect(leftoversOf(runId)).toHaveLength(isRoot() ? 9 : 7);
+    expect(leftoversOf(runId)).toHaveLength(isRoot() ? 8 : 6);
     if (lab.pid === undefined) throw new Error('the lab was not started');
     return Object.assign(lab, { pid: lab.pid });
   };
@@ -55,7 +56,7 @@ describe('when the lab is killed', () => {
 });
 
 describe('a watchdog', () => {
-  test('cleans up what was guarded and not released when the pipe closes', async () => {
+  test('cleans up what was guarded and not released when it is disposed of', async () => {
     const kept = join(scratch, 'raft-lab-kept');
     const removed = join(scratch, 'raft-lab-removed');
     const trace = join(scratch, 'trace');
@@ -71,6 +72,52 @@ describe('a watchdog', () => {
     expect(existsSync(kept)).toBe(true);
     expect(existsSync(removed)).toBe(false);
     expect(await readFile(trace, 'utf8')).toBe('ran\n');
+  });
+
+  const guardDirectory = async (watchdog: Watchdog, name: string): Promise<string> => {
+    const path = join(scratch, `raft-lab-${name}`);
+    await mkdir(path);
+    watchdog.guard({ kind: 'directory', path });
+    return path;
+  };
+
+  test('shares its process with concurrent and later ones, and cleans up only its own resources', async () => {
+    const [first, second] = await Promise.all([Watchdog.start(), Watchdog.start()]);
+    const { pid } = first;
+    const paths = [await guardDirectory(first, 'first'), await guardDirectory(second, 'second')];
+    await first[Symbol.asyncDispose]();
+    expect(paths.map((path) => existsSync(path))).toEqual([false, true]);
+    expect(second.pid).toBe(pid);
+    await second[Symbol.asyncDispose]();
+    expect(paths.map((path) => existsSync(path))).toEqual([false, false]);
+    await using later = await Watchdog.start();
+    expect(later.pid).toBe(pid);
+  });
+
+  test('that is killed has a successor, which takes over its resources', async () => {
+    const first = await Watchdog.start();
+    const path = await guardDirectory(first, 'inherited');
+    const { pid } = first;
+    if (pid === undefined) throw new Error('the watchdog was not started');
+    process.kill(pid, 'SIGKILL');
+    await using second = await Watchdog.start();
+    expect(second.pid).not.toBe(pid);
+    expect(existsSync(path)).toBe(true);
+    await first[Symbol.asyncDispose]();
+    expect(existsSync(path)).toBe(false);
+  });
+
+  test('does not keep the lab alive, and cleans up after it', async () => {
+    const path = join(scratch, 'raft-lab-forgotten');
+    await mkdir(path);
+    const script = `const { Watchdog } = await import(process.argv[1]);
+      const watchdog = await Watchdog.start();
+      watchdog.guard({ kind: 'directory', path: process.argv[2] });
+      console.log(watchdog.pid);`;
+    const module = new URL('./watchdog.ts', import.meta.url).href;
+    const { stdout } = await promisify(execFile)(process.execPath, ['-e', script, module, path]);
+    await eventually(() => expect(livingProcesses().map(({ pid }) => pid)).not.toContain(Number(stdout)));
+    expect(existsSync(path)).toBe(false);
   });
 
   test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('survives %s', async (signal) => {
@@ -91,6 +138,7 @@ describe('a watchdog', () => {
     expect(existsSync(directory)).toBe(true);
     await watchdog[Symbol.asyncDispose]();
     expect(existsSync(directory)).toBe(false);
+    expect(watchdog.pid).toBe(pid);
   });
 });
 
