@@ -70,7 +70,7 @@ class Storage:
     def append(self, records: list[list]) -> None:
         assert self.file is not None, "recover() opens the log"
         write_whole(self.file, b"".join(encoded(record) for record in records))
-        os.fdatasync(self.file)
+        getattr(os, "fdatasync", os.fsync)(self.file)  # macOS has no fdatasync
 
     def begin_log(self, records: list[list]) -> None:
         """Atomically replaces the log file with these records."""

@@ -10,7 +10,8 @@ import os
 import re
 import signal
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
 from typing import Any, Optional
 from urllib.parse import unquote_to_bytes
 
@@ -266,7 +267,8 @@ def status() -> Json:
 # Next, implement the optional features in the order of the labs, and list each in status().
 
 
-class Server(ThreadingHTTPServer):
+class Server(ThreadingTCPServer):  # ThreadingHTTPServer would look up its host name, which can be slow on macOS
+    allow_reuse_address = True
     daemon_threads = True
     request_queue_size = 256
 
