@@ -133,7 +133,7 @@ const minutes = 60_000;
   );
 
   test(
-    'blames the environment for an import with C code on a Mac, and names the import',
+    'blames the environment for an import with C code in a container on a Mac, and names the import',
     async () => {
       const raft = await moduleWith('with-c', {
         'go.mod': 'module 6.5840\n\ngo 1.22\n',
@@ -143,7 +143,9 @@ const minutes = 60_000;
       const { platform } = process;
       const setPlatform = (value: string): void => void Object.defineProperty(process, 'platform', { value });
       setPlatform('darwin');
-      await expect(buildCourse(raft, program).finally(() => setPlatform(platform))).rejects.toMatchObject({
+      await expect(
+        buildCourse(raft, program, { runsIn: 'docker' }).finally(() => setPlatform(platform)),
+      ).rejects.toMatchObject({
         code: 'environment',
         message: expect.stringContaining('6.5840/engine'),
       });

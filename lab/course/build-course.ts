@@ -13,6 +13,8 @@ import { overlayFor, type Hints } from './overlay.ts';
 
 export interface BuildCourseOptions {
   readonly hints?: Hints;
+  /** With `docker`, the program is built for Linux. By default it is built for this machine's system. */
+  readonly runsIn?: 'process' | 'docker';
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -24,32 +26,35 @@ const buildVcsSince = 18;
 const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd64', ia32: '386' };
 
 /**
- * Builds the folder into the program `out`, a static Linux binary for this machine's CPU that also runs in
- * any container. Needs Go 1.16 or newer. Needs no network if the imported modules are in Go's cache.
+ * Builds the folder into the program `out`, for this machine's CPU. A program for Linux is static, so it runs
+ * in any container. Needs Go 1.16 or newer. Needs no network if the imported modules are in Go's cache.
  * @throws LabError `usage` if there is no `raft.go` or it does not compile; `environment` if Go is unusable
  * or modules are missing
  */
 export async function buildCourse(
   folder: string,
   out: string,
-  { hints = {}, signal }: BuildCourseOptions = {},
+  { hints = {}, runsIn = 'process', signal }: BuildCourseOptions = {},
 ): Promise<void> {
   const course = await readCourseFolder(folder);
   const caches = await goCaches();
   const minor = await goVersion({ cwd: course.root, env: caches });
   const { overlay, program } = await overlayFor(course, hints);
   const flags = minor >= buildVcsSince ? ['-buildvcs=false'] : [];
-  const env = { ...caches, GOOS: 'linux', GOARCH: architectures[process.arch] ?? process.arch };
+  const system = runsIn === 'docker' ? 'linux' : process.platform;
+  // macOS does not support static programs.
+  const withC = system === 'linux' ? staticWithC : [];
+  const env = { ...caches, GOOS: system, GOARCH: architectures[process.arch] ?? process.arch };
   const build = (cgo: '0' | '1'): Promise<void> =>
     goWithOverlay(
       course,
       overlay,
-      ['build', ...flags, ...(cgo === '1' ? staticWithC : []), '-o', resolve(out), program],
+      ['build', ...flags, ...(cgo === '1' ? withC : []), '-o', resolve(out), program],
       { env: { ...env, CGO_ENABLED: cgo }, signal },
     );
   await build('0').catch((error: unknown) => {
     if (!messageOf(error).includes(needsC)) throw error;
-    if (process.platform !== 'linux')
+    if (system !== process.platform)
       throw new LabError('environment', whyNoCrossBuild(course, messageOf(error)));
     return build('1');
   });
@@ -58,5 +63,5 @@ export async function buildCourse(
 
 /** @param output Go's output, which lists the chain of imports that leads to the package with C code */
 function whyNoCrossBuild({ folder }: CourseFolder, output: string): string {
-  return `${folder} imports a package that contains C code, which cannot be compiled for Linux on this system. Run the lab on Linux, or remove the import from your raft package:\n\n${output.trim()}\n`;
+  return `${folder} imports a package that contains C code, which cannot be compiled for Linux on this system. Run the nodes as processes (omit --image), or remove the import from your raft package:\n\n${output.trim()}\n`;
 }

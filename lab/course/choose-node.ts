@@ -48,7 +48,11 @@ export async function chooseNode(
   const directory = await createBuildFolder();
   const program = join(directory, 'node');
   using _ = reportProgress(logLine, `Building ${course}`);
-  await buildCourse(course, program, { hints, signal });
+  await buildCourse(course, program, {
+    hints,
+    runsIn: choice.image === undefined ? 'process' : 'docker',
+    signal,
+  });
   const mapping = await readMapping(program);
   if (mapping.fatal.length === 0 && mapping.partial.length > 0) logLine(describeMapping(mapping, hints));
   const cmd = [choice.image === undefined ? program : './node'] as const;

@@ -30,11 +30,10 @@ const timeoutMs = 30_000;
 /**
  * Asks the program built from a student's raft.go which of the student's RPC fields it cannot map.
  *
- * On systems other than Linux the program cannot run outside a container, so no problems are found. They then
+ * A program that was built for a container on macOS cannot run here, so no problems are found. They then
  * appear in the node's log, and as skipped test cases.
  */
 export async function readMapping(program: string): Promise<Mapping> {
-  if (process.platform !== 'linux') return fullMapping;
   // A program that fails here is left to the test run, which reports that in more detail.
   const traits = await learnTraits(program).catch(() => undefined);
   if (traits === undefined) return fullMapping;
