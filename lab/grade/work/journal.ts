@@ -9,6 +9,7 @@ import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError, writeError } from '../../support/lab-error.ts';
 import { lockName } from '../../support/lock-name.ts';
+import { requireGradingSystem } from './require-grading-system.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { keyForJournal } from './journal-key.ts';
 import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
@@ -77,6 +78,7 @@ export async function beginGrading(
   gradedClass: GradedClass,
   logLine: (line: string) => void,
 ): Promise<Journal> {
+  requireGradingSystem();
   await openOutput(out);
   const lock = cleanup.use(await lockName(`grade-${hash('sha256', await realpath(out)).slice(0, 32)}`));
   if (lock === undefined)

@@ -9,6 +9,7 @@ import { siblingModule } from '../../support/sibling-module.ts';
 import { wideningFor, type Widening } from './calibration.ts';
 import { probeMachine } from './probe-disks.ts';
 import type { GradingCluster, TaskFolders, Task } from './task.ts';
+import { requireGradingSystem } from './require-grading-system.ts';
 import { WorkerProcess } from './worker-process.ts';
 import type { TaskResult, TaskScheduling, WorkerPool, WorkerStatus } from './worker-pool.ts';
 
@@ -28,6 +29,7 @@ export interface LocalPoolOptions {
 }
 
 export function startLocalPool({ name, processes: count, folder, shutdown, logLine }: LocalPoolOptions) {
+  requireGradingSystem();
   const entry = siblingModule(import.meta.url, './main');
   const processes = Array.from({ length: count }, () => new WorkerProcess(entry));
   const free = [...processes];
