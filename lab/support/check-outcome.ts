@@ -49,10 +49,9 @@ export function describeSkip({ reason, remedy }: Skip): string {
  * Returns the reason and the remedy for skipping a check because disk faults cannot be injected.
  * @param cause why the cluster cannot inject them
  */
-export function withoutDiskFaults(cause: string): Skip {
-  return {
-    reason: `power cuts and disk faults cannot be injected: ${cause}`,
-    remedy:
-      'Install a C compiler and allow ptrace, or run as root (sudo) or in containers (--cluster docker). Leave RAFT_LAB_DISKS unset.',
-  };
+export function withoutDiskFaults(
+  cause: string,
+  remedy = 'Install a C compiler and allow ptrace, or run as root (sudo) or in containers (--cluster docker). Leave RAFT_LAB_DISKS unset.',
+): Skip {
+  return { reason: `power cuts and disk faults cannot be injected: ${cause}`, remedy };
 }

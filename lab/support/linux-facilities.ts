@@ -3,7 +3,7 @@
  * sockets, and loopback addresses other than 127.0.0.1. `RAFT_LAB_LINUX=off` hides them on Linux, so that the
  * code for macOS can be tested there.
  */
-import { usage } from './lab-error.ts';
+import { LabError, usage } from './lab-error.ts';
 
 const systemNames: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' };
 
@@ -20,6 +20,15 @@ export function whyNoLinux(
     throw usage(`RAFT_LAB_LINUX must be auto or off, but is ${JSON.stringify(setting)}.`);
   if (platform !== 'linux') return `this is ${systemNames[platform] ?? platform}`;
   return setting === 'off' ? 'RAFT_LAB_LINUX is off' : undefined;
+}
+
+/**
+ * @param what the subject of "needs Linux"
+ * @throws LabError `environment` if the facilities are missing
+ */
+export function requireLinux(what: string, remedy: string): void {
+  const why = whyNoLinux();
+  if (why !== undefined) throw new LabError('environment', `${what} needs Linux, and ${why}. ${remedy}`);
 }
 
 export function hasLinuxFacilities(): boolean {

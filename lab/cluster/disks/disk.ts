@@ -53,8 +53,8 @@ export async function mountDisks(kinds: readonly DiskKind[], create: DiskFactori
   return noDisks(reasons.length === 0 ? 'RAFT_LAB_DISKS is set to none' : reasons.join(', and '));
 }
 
-export function noDisks(cause: string): NodeDisks {
-  return { disks: new Map(), diskFaultsSkipped: withoutDiskFaults(cause) };
+export function noDisks(cause: string, remedy?: string): NodeDisks {
+  return { disks: new Map(), diskFaultsSkipped: withoutDiskFaults(cause, remedy) };
 }
 
 /**

@@ -93,7 +93,7 @@ function linksThrough(
 async function startCapture(setting: LinkSetting, listenOf: (pair: Flow) => string): Promise<ProxyServer> {
   const { options, networks, server, watchdog, resources } = setting;
   const proxy = resources.use(await ProxyProcess.start('127.0.0.1:0', { RAFT_LAB_RUN: options.runId }));
-  watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
+  resources.defer(watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) }));
   const proxies = returnProxies(networks).map(({ from, to }): DirectedProxy => {
     const pair = { from, to };
     const upstream = new URL(server.urlOf(returnPortOf(networks, pair))).host;

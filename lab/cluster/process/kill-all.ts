@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError } from '../../support/lab-error.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
+import { listWithPs, type ListedProcess } from './ps.ts';
 
 /** How long to wait for SIGKILL or SIGSTOP to take effect. */
 export const signalTimeoutMs = 10_000;
@@ -13,8 +15,22 @@ const namedMax = 3;
  * their process group.
  */
 export async function killMarked(variable: string): Promise<void> {
+  if (!hasLinuxFacilities()) return killMarkedWithPs(variable);
   const search = new ProcessSearch(({ pid }) => pid !== process.pid && hasInEnvironment(pid, variable));
   await killAll('processes of the run', search);
+}
+
+async function killMarkedWithPs(variable: string): Promise<void> {
+  const deadline = performance.now() + signalTimeoutMs;
+  const isMarked = ({ pid, words }: ListedProcess) => pid !== process.pid && words.includes(` ${variable} `);
+  while (performance.now() < deadline) {
+    const killed = (await listWithPs()).filter(isMarked).filter(({ pid }) => signalTo(pid, 'SIGKILL'));
+    if (killed.length === 0) return;
+  }
+  throw new LabError(
+    'environment',
+    `Processes of the run were still alive ${signalTimeoutMs / 1_000} s after SIGKILL.`,
+  );
 }
 
 /**

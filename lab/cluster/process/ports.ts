@@ -1,7 +1,8 @@
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { LabError } from '../../support/lab-error.ts';
-import { lockName } from '../../support/lock-name.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { ephemeralPorts, type EphemeralPorts } from './proc.ts';
 
 /**
@@ -17,7 +18,7 @@ const blocksTriedMax = 1000;
 const usualHost = '127.0.0.1';
 /**
  * The fallback address. Outgoing connections never use this address as their source, so they cannot occupy
- * its ports, not even those in the ephemeral range.
+ * its ports, not even those in the ephemeral range. Only Linux has it.
  */
 const otherHost = '127.0.0.2';
 
@@ -68,7 +69,7 @@ async function reserveFrom(first: number, count: number, outgoing: EphemeralPort
       `${count} ports from ${first} on are not usable: they must lie in 1024-${highestPort}; choose another first port`,
     );
   }
-  const host = isEphemeral(first, count, outgoing) ? otherHost : usualHost;
+  const host = hasLinuxFacilities() && isEphemeral(first, count, outgoing) ? otherHost : usualHost;
   const range = await tryReserve(host, first, count);
   if ('first' in range) return range;
   throw new LabError('port', `${range.problem}; choose another first port, or omit it to let the lab choose`);
@@ -102,7 +103,7 @@ async function tryReserve(
   using locks = new DisposableStack();
   const lastBlock = Math.floor((first + count - 1) / blockPorts);
   for (let block = Math.floor(first / blockPorts); block <= lastBlock; block++) {
-    const lock = await lockName(`ports-${block * blockPorts}`);
+    const lock = await lockBlock(block * blockPorts);
     if (lock === undefined)
       return { problem: `ports ${block * blockPorts}-${(block + 1) * blockPorts - 1} belong to another run` };
     locks.use(lock);
@@ -113,6 +114,22 @@ async function tryReserve(
   if (problem !== undefined) return { problem };
   const reserved = locks.move();
   return { host, first, count, [Symbol.dispose]: () => reserved.dispose() };
+}
+
+/**
+ * Locks a block of TCP ports by binding the UDP port with the number of its first one. The kernel releases that
+ * even if the lab is killed. Resolves with undefined if the port is taken.
+ */
+async function lockBlock(first: number): Promise<Disposable | undefined> {
+  const socket = createSocket('udp4').unref();
+  try {
+    await once(socket.bind({ address: usualHost, port: first, exclusive: true }), 'listening');
+    return { [Symbol.dispose]: () => void socket.close() };
+  } catch (cause) {
+    socket.close();
+    if ((cause as NodeJS.ErrnoException).code === 'EADDRINUSE') return undefined;
+    throw new LabError('environment', `cannot lock port ${first}: ${messageOf(cause)}`, { cause });
+  }
 }
 
 async function whyNotFree(host: string, port: number): Promise<string | undefined> {

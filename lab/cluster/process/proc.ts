@@ -1,6 +1,8 @@
-/** Reads process and port information from Linux's /proc. Without /proc, the results are empty. */
+/** Reads process and port information from Linux's /proc. Without the facilities of Linux, the results are empty. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { constants } from 'node:os';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { saturationMeter } from './saturation.ts';
 
 export interface ProcessStat {
   readonly pid: number;
@@ -19,6 +21,7 @@ export interface ProcessStat {
 
 /** Reads a file below /proc. Returns an empty string if it is missing or unreadable. */
 function readProc(path: string): string {
+  if (!hasLinuxFacilities()) return '';
   try {
     // Node reads UTF-8 twice as fast as other encodings.
     return readFileSync(`/proc/${path}`, 'utf8');
@@ -54,6 +57,7 @@ function statFields(path: string): string[] | undefined {
 
 /** Returns the numeric entries of a directory below /proc, or none if the directory is missing. */
 function idsIn(path: string): number[] {
+  if (!hasLinuxFacilities()) return [];
   try {
     return readdirSync(`/proc/${path}`).map(Number).filter(Number.isInteger);
   } catch {
@@ -156,10 +160,14 @@ function rangesIn(setting: string, pattern: RegExp): Range[] {
   return [...text.matchAll(pattern)].map(([, first, last = first]) => [Number(first), Number(last)]);
 }
 
+const saturatedMs = saturationMeter();
+
 /**
  * Returns the total time during which at least one process on this machine was waiting for a CPU. The value
- * comes from Linux's pressure stall information, and is 0 where that is unavailable.
+ * comes from Linux's pressure stall information, and is 0 if the kernel lacks that. On other systems it is an
+ * estimate.
  */
 export function processorWaitMs(): number {
+  if (!hasLinuxFacilities()) return saturatedMs();
   return Number(/^some .*total=(\d+)/.exec(readProc('pressure/cpu'))?.[1] ?? 0) / 1e3;
 }

@@ -55,7 +55,8 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   // cleanup, and would be left running.
   await Promise.allSettled(starts);
   const [watchdog, proxy] = await Promise.all(starts);
-  if (proxy !== undefined) watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) });
+  if (proxy !== undefined)
+    building.defer(watchdog.guard({ kind: 'process-group', ...processGroupOf(proxy.pid) }));
   const runDirectory = runDirectoryOf(options.runId);
   const token = randomBytes(16).toString('hex');
   watchdog.guard({ kind: 'directory', path: runDirectory });

@@ -1,6 +1,7 @@
 /** The disks of a process cluster. */
 import { chmod, copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { whyNoLinux } from '../../support/linux-facilities.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { diskKinds, mountDisks, noDisks, type NodeDisks } from '../disks/disk.ts';
 import { LoopDisk, localShell } from '../disks/loop-disk.ts';
@@ -17,6 +18,12 @@ export async function processDisks(
   user: SandboxUser | undefined,
 ): Promise<NodeDisks> {
   if (options.powerCuts !== true) return noDisks('no power cut was planned');
+  const noLinux = whyNoLinux();
+  if (noLinux !== undefined)
+    return noDisks(
+      `they need Linux, and ${noLinux}`,
+      'Run the lab on Linux, or the nodes in containers (docs/systems.md).',
+    );
   const nodes = runningNodes(options);
   return mountDisks(diskKinds(options), {
     async loop() {

@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { signalTimeoutMs } from './kill-all.ts';
 import { livingProcesses, readStat, signalTo } from './proc.ts';
+import { listWithPs } from './ps.ts';
 
 const pollIntervalMs = 5;
 const signalsBeforeScan = 3;
 
-/** A Unix process group, identified by the pid and the start time of its first process. */
+/** A Unix process group, identified by the pid and the start time of its first process. Without /proc, that time is 0. */
 export interface ProcessGroup {
   readonly pid: number;
   readonly startTime: number;
@@ -20,10 +22,12 @@ export function processGroupOf(pid: number): ProcessGroup {
 export async function killGroup({ pid }: ProcessGroup): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
   // Sending a signal still succeeds if the group has only zombies left. Detecting that case is slow, because
-  // it reads every process in /proc. So check only after a few signals, when most groups are gone anyway.
+  // it reads every process. So check only after a few signals, when most groups are gone anyway.
   for (let signals = 1; signalTo(-pid, 'SIGKILL'); signals++) {
-    if (signals > signalsBeforeScan && !livingProcesses().some(({ processGroup }) => processGroup === pid))
-      return;
+    if (signals > signalsBeforeScan) {
+      const living = hasLinuxFacilities() ? livingProcesses() : await listWithPs();
+      if (!living.some(({ processGroup }) => processGroup === pid)) return;
+    }
     if (performance.now() > deadline)
       throw new Error(`process group ${pid} was still running ${signalTimeoutMs} ms after SIGKILL`);
     await sleep(pollIntervalMs);

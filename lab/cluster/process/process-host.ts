@@ -3,17 +3,18 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
+import { whyNoLinux } from '../../support/linux-facilities.ts';
 import { RecordedDisk } from '../disks/recorded-disk.ts';
 import { IncompleteRecord } from '../disks/recording.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
 import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../watchdog/watchdog.ts';
 import { diskUseOf } from './disk-bytes.ts';
-import { isForeign, notControlled } from './kill-all.ts';
 import { listenersOn } from './listeners.ts';
 import type { SandboxUser } from './sandbox-user.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from './proc.ts';
-import type { ProcessTree } from './process-tree.ts';
+import { ProcessTree, type NodeProcesses } from './process-tree.ts';
+import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
 import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
 
@@ -82,8 +83,7 @@ async function writeInitialData({
 class ProcessIncarnation implements Incarnation {
   readonly ended: Promise<NodeEnd>;
   readonly #options: ProcessHostOptions;
-  readonly #tree: ProcessTree;
-  readonly #port: number;
+  readonly #tree: NodeProcesses;
   /**
    * State that survives restarts of the node. `hasServed` is true once the node has been ready at least once.
    */
@@ -101,28 +101,16 @@ class ProcessIncarnation implements Incarnation {
   ) {
     this.#options = options;
     this.#tree = spawned.tree;
-    this.#port = Number(options.clientAddress.split(':').at(-1));
     this.#node = node;
     const release = options.watchdog.guard({ kind: 'process-tree', ...spawned.root });
     this.ended = this.#end(command, spawned, release);
   }
 
-  /**
-   * Checks that the lab can send signals to the process that listens on the node's client port. Otherwise a
-   * kill or pause would miss the node, and a correct node could look faulty.
-   */
   async onReady(): Promise<void> {
     this.#isReady = true;
     if (this.#node.hasServed) return;
     this.#node.hasServed = true;
-    const { id, clientAddress } = this.#options;
-    const processes = this.#tree.search().find();
-    if (processes.some(isForeign)) throw notControlled(`pause or kill ${id}`, processes);
-    if ((await listenersOn(this.#port, processes)) !== 'outsider') return;
-    throw new LabError(
-      'environment',
-      `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress} is not a descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,
-    );
+    await requireControl(this.#options, this.#tree);
   }
 
   kill(): Promise<void> {
@@ -133,14 +121,19 @@ class ProcessIncarnation implements Incarnation {
     this.#tree.signal('SIGTERM');
     // A paused node handles SIGTERM only after it is resumed.
     this.#tree.signal('SIGCONT');
-    const search = this.#tree.search();
-    await (this.#gracePeriod = waitWhile(() => search.find().length > 0, stopLimitMs));
+    await (this.#gracePeriod = waitWhile(this.#tree.watch(), stopLimitMs));
     await this.kill();
   }
 
   async quit(): Promise<void> {
     // Send SIGQUIT only to processes that have a handler for it. A process without a handler, such as a
-    // wrapper shell, would die at once.
+    // wrapper shell, would die at once. Only /proc shows which have one.
+    if (!(this.#tree instanceof ProcessTree)) {
+      this.#options.log.write(
+        Buffer.from(`[raft-lab] dumping stack traces needs Linux, and ${whyNoLinux()}\n`),
+      );
+      return this.kill();
+    }
     const processes = this.#tree.search().find();
     const catchers = processes.filter(({ pid }) => catchesSignal(pid, 'SIGQUIT'));
     if (catchers.length > 0) this.#options.log.note(stacksMark);
@@ -188,12 +181,15 @@ class ProcessIncarnation implements Incarnation {
    * the background node has exited.
    */
   async #followBackground(): Promise<void> {
-    const search = this.#tree.search();
-    await waitWhile(() => !this.#isReady && search.find().length > 0);
-    const processes = search.find();
-    const listeners = await listenersOn(this.#port, processes);
-    if (listeners === 'nobody' || listeners === 'outsider') return;
-    await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(isStillAlive));
+    const isRunning = this.#tree.watch();
+    await waitWhile(() => !this.#isReady && isRunning());
+    if (this.#tree instanceof ProcessTree) {
+      const processes = this.#tree.search().find();
+      const listeners = await listenersOn(portOf(this.#options.clientAddress), processes);
+      if (listeners === 'nobody' || listeners === 'outsider') return;
+      await waitWhile(() => (listeners === 'unknown' ? processes : listeners).some(isStillAlive));
+    } else if (isRunning()) await waitWhile(isRunning);
+    else return;
     if (this.#isEnding()) return;
     this.#options.log.write(
       Buffer.from('[raft-lab] the node ran in the background, so its own exit code is unknown\n'),

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../testdata/eventually.ts';
-import { ProcessTree } from './process-tree.ts';
+import { ProcessTree, type NodeProcesses } from './process-tree.ts';
 import { spawnCommand, type SpawnedCommand } from './spawn-command.ts';
 
 let directory: string;
-const trees: ProcessTree[] = [];
+const trees: NodeProcesses[] = [];
 beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'raft-lab-tree-'))));
 afterEach(async () => {
   jest.restoreAllMocks();
@@ -49,11 +49,13 @@ test('signals reach a process that keeps replacing itself with an orphan in a ne
 });
 
 test('does not signal a process that has reused the root’s pid', async () => {
-  const { root, tree } = await run('exec sleep 120');
+  const { root } = await run('exec sleep 120');
   const former = new ProcessTree({ ...root, startTime: root.startTime - 1, tag: root.tag + 1 });
   await former.pause();
   await former.kill();
-  expect(tree.search().find()).toMatchObject([{ pid: root.pid, state: expect.not.stringMatching('T') }]);
+  expect(new ProcessTree(root).search().find()).toMatchObject([
+    { pid: root.pid, state: expect.not.stringMatching('T') },
+  ]);
 });
 
 test('reports an environment error that names a process that cannot be signalled', async () => {

@@ -7,15 +7,20 @@
  * descendant inherits that limit, and any user can read it in /proc. The tag is harmless, because Linux has
  * not enforced the limit since 2.4.25. `su` resets limits and so removes the tag. Such a process is still
  * recognized by its session or its parent.
+ *
+ * Without the facilities of Linux, the lab controls only the command's process group.
  */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import { isForeign, killAll, notControlled, signalTimeoutMs } from './kill-all.ts';
 import { fileLockLimitOf, isStopped, readStat, signalTo, type ProcessStat } from './proc.ts';
-import type { ProcessGroup } from './process-group.ts';
+import { killGroup, type ProcessGroup } from './process-group.ts';
 import { ProcessSearch } from './process-search.ts';
 
 const pollIntervalMs = 1;
+/** Without /proc the lab cannot see that SIGSTOP has taken effect, and waits this long instead. */
+const stopDelayMs = 10;
 
 /**
  * The root process of the tree, which runs the command in a new Unix session. `tag` is the random
@@ -37,7 +42,39 @@ export function tagCommand(tag: number): string {
   return `ulimit -x ${tag} 2>/dev/null || ulimit -w ${tag} 2>/dev/null`;
 }
 
-export class ProcessTree {
+/** The processes of one incarnation of a node. */
+export interface NodeProcesses {
+  /** The process group of the node's command. */
+  readonly group: number;
+  signal(signal: NodeJS.Signals): void;
+  /** Sends SIGKILL synchronously, and resolves when the processes have exited. */
+  kill(): Promise<void>;
+  pause(): Promise<void>;
+  /** Returns a function for one short polling loop, which says whether any process is still there. */
+  watch(): () => boolean;
+}
+
+export function processesOf(root: TreeRoot): NodeProcesses {
+  if (hasLinuxFacilities()) return new ProcessTree(root);
+  let isGone = false;
+  // Once the group is gone, another one may get its ID.
+  const signal = (name: NodeJS.Signals | 0): boolean => !isGone && signalTo(-root.pid, name);
+  return {
+    group: root.pid,
+    signal,
+    async kill() {
+      if (!isGone) await killGroup(root);
+      isGone = true;
+    },
+    async pause() {
+      if (signal('SIGSTOP')) await sleep(stopDelayMs);
+    },
+    watch: () => () => signal(0),
+  };
+}
+
+export class ProcessTree implements NodeProcesses {
+  readonly group: number;
   readonly #root: TreeRoot;
   /**
    * The start time of each process found so far, by pid. A process in this map still counts as part of the
@@ -46,6 +83,7 @@ export class ProcessTree {
   readonly #known: Map<number, number>;
 
   constructor(root: TreeRoot) {
+    this.group = root.pid;
     this.#root = root;
     this.#known = new Map([[root.pid, root.startTime]]);
   }
@@ -66,6 +104,11 @@ export class ProcessTree {
       if (belongs) this.#known.set(pid, startTime);
       return belongs;
     });
+  }
+
+  watch(): () => boolean {
+    const search = this.search();
+    return () => search.find().length > 0;
   }
 
   /** Sends a signal to every process, children first. */

@@ -5,6 +5,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 
 const run = promisify(execFile);
 const directoryPrefix = 'raft-lab-';
@@ -50,7 +51,7 @@ export async function removeRunDirectory(directory: string): Promise<void> {
 
 /** Returns all mount points that this process sees. Empty on systems other than Linux. */
 function mountPoints(): string[] {
-  if (!existsSync(mountTable)) return [];
+  if (!hasLinuxFacilities() || !existsSync(mountTable)) return [];
   const lines = readFileSync(mountTable, 'utf8').trim().split('\n');
   return lines.map((line) =>
     // The mount table escapes spaces and similar characters in octal.

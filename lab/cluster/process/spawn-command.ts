@@ -7,11 +7,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
+import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
 import type { Channel } from '../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { boundedCommand, isRoot, type SandboxUser } from './sandbox-user.ts';
 import { processGroupOf } from './process-group.ts';
-import { newTag, ProcessTree, tagCommand, type TreeRoot } from './process-tree.ts';
+import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from './process-tree.ts';
 
 type Argv = readonly [string, ...string[]];
 
@@ -45,7 +46,7 @@ export interface Command {
 
 export interface SpawnedCommand {
   readonly root: TreeRoot;
-  readonly tree: ProcessTree;
+  readonly tree: NodeProcesses;
   /** Resolves when the command's own process has exited. */
   readonly exited: Promise<NodeEnd>;
   /**
@@ -67,7 +68,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
   if (child.pid === undefined)
     throw notPrepared(command, messageOf(await new Promise((resolve) => child.once('error', resolve))));
   const root = { ...processGroupOf(child.pid), tag };
-  const tree = new ProcessTree(root);
+  const tree = processesOf(root);
   const prepared = Promise.withResolvers<undefined>();
   let [output, progress] = ['', ''];
   for (const [descriptor, stream] of child.stdio.entries()) {
@@ -103,6 +104,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
  * @throws LabError `environment`
  */
 export async function requireOwnHosts(user: SandboxUser | undefined): Promise<void> {
+  requireLinux('Running processes with an adapter (--adapter)', 'Run the nodes in containers (--image).');
   const probe = { argv: ['/bin/sh', '-c', ':'], directory: '/', hostsFile: '/etc/hosts' } as const;
   await (
     await spawnCommand({ ...probe, environment: process.env, user })
@@ -123,7 +125,7 @@ function spawnWrapped(command: Command, tag: number): ChildProcess {
 
 function wrap({ argv, environment, user, hostsFile, recorder }: Command, tag: number): Argv {
   const script = [
-    tagCommand(tag),
+    ...(hasLinuxFacilities() ? [tagCommand(tag)] : []),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
     'echo prepared >&3',
     // The trap runs only if `exec` fails. Bash needs `execfail` for that.

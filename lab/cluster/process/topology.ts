@@ -1,4 +1,5 @@
 import type { NodeId } from '../../formats/history/history.ts';
+import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import type { Adapter, ExtraPort } from '../adapters/adapter.ts';
 import type { DirectedProxy } from '../network/toxics-of.ts';
 import { namesIn } from '../supervisor/launch.ts';
@@ -28,10 +29,10 @@ interface TopologyOptions {
 
 /**
  * Returns the number of ports that a cluster needs: one for the proxy's API, three per node, and two more per
- * node for each extra port.
+ * node for each extra port. Where 127.0.0.1 is the only loopback address, each link needs its own port.
  */
 export function portsNeeded(nodes: number, extraPorts = 0): number {
-  return 1 + (3 + 2 * extraPorts) * nodes;
+  return 1 + (hasLinuxFacilities() ? 3 + 2 * extraPorts : 2 + nodes) * nodes;
 }
 
 /** The third octet of the addresses at which the clients' proxies listen. The nodes' proxies use 1 to 16. */
@@ -40,7 +41,7 @@ const clientsAt = 100;
 /**
  * Assigns all addresses. The proxies that lead to one node share a port but have different loopback
  * addresses. So the node can advertise a single `name:port`, and each peer resolves that name to a different
- * proxy.
+ * proxy. Only adapters depend on that, and only Linux has these addresses. Elsewhere each proxy has its own port.
  * @param ports a range of `portsNeeded` consecutive ports
  */
 export function createTopology(
@@ -53,12 +54,12 @@ export function createTopology(
   /** Takes one port per node, and returns the proxies that lead to `upstreams` and to `forClients`. */
   const takeProxies = (upstreams: Addresses, forClients?: Addresses): DirectedProxy[] =>
     nodes.flatMap((to, toAt) => {
-      const port = next++;
+      const sharedPort = hasLinuxFacilities() ? next++ : undefined;
       const link = (from: string, host: string, upstream = upstreams.get(to) ?? ''): DirectedProxy => ({
         from,
         to,
         upstream,
-        listen: `${host}:${port}`,
+        listen: sharedPort === undefined ? `${ports.host}:${next++}` : `${host}:${sharedPort}`,
       });
       const hostAt = (fromAt: number): string => `127.0.${fromAt}.${toAt + 1}`;
       return [

@@ -100,21 +100,25 @@ function whyNotText(head: string, name: string): string | undefined {
   const hasBom = head.startsWith('\xEF\xBB\xBF');
   const defects = [
     ...(head.includes('\r\n') ? [['Windows line endings (CR LF)', String.raw`s/\r$//`]] : []),
-    ...(hasBom ? [['a byte order mark (BOM) before its first line', String.raw`1s/^\xEF\xBB\xBF//`]] : []),
+    ...(hasBom ? [['a byte order mark (BOM) before its first line', String.raw`s/^\xEF\xBB\xBF//`]] : []),
   ];
   if (defects.length === 0) return undefined;
   const edits = defects.map(([, edit]) => edit).join('; ');
-  return `${name} has ${defects.map(([defect]) => defect).join(' and ')}; run sed -i '${edits}' ${name}`;
+  // The sed of macOS knows neither this form of -i nor these escapes.
+  const editor = process.platform === 'darwin' ? 'perl -pi -e' : 'sed -i';
+  return `${name} has ${defects.map(([defect]) => defect).join(' and ')}; run ${editor} '${edits}' ${name}`;
 }
 
 async function whyNotBinary(head: string): Promise<string | undefined> {
-  const rebuild = `build it for Linux on ${process.arch}`;
+  const isMac = process.platform === 'darwin';
+  const rebuild = `build it for ${isMac ? 'macOS' : 'Linux'} on ${process.arch}`;
   if (/^(?:\xFF\xFE|\xFE\xFF)/.test(head)) return 'it is text in UTF-16; save it as UTF-8';
   if (head.startsWith('MZ')) return `it is a program for Windows; ${rebuild}`;
   if (/^(?:[\xCE\xCF]\xFA\xED\xFE|\xCA\xFE\xBA\xBE)/.test(head))
-    return `it is a program for macOS; ${rebuild}`;
+    return isMac ? undefined : `it is a program for macOS; ${rebuild}`;
   if (head.startsWith('PK')) return 'it is an archive, not a program; start a jar with java -jar';
   if (!head.startsWith('\x7FELF') || head.length < 20) return undefined;
+  if (isMac) return `it is a program for Linux; ${rebuild}, or run it in a container (--image)`;
   const bytes = Buffer.from(head, 'latin1');
   const architecture = architectures[bytes[5] === 2 ? bytes.readUInt16BE(18) : bytes.readUInt16LE(18)];
   if (architecture !== process.arch && `${architecture} on ${process.arch}` !== 'ia32 on x64')

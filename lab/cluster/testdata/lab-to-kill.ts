@@ -1,14 +1,14 @@
 // Starts a cluster of echo nodes, prints a line, and waits to be killed by the test. Each node also starts a
-// daemon that leaves its process group.
+// daemon that leaves its process group, unless the third argument is `no-daemon`.
 import { fileURLToPath } from 'node:url';
 import { createProcessCluster } from '../process/process-cluster.ts';
 import { optionsOf } from './options.ts';
 
-const [runId = '', logDirectory = ''] = process.argv.slice(2);
+const [runId = '', logDirectory = '', mode] = process.argv.slice(2);
 const node = fileURLToPath(new URL('./echo-node.mjs', import.meta.url));
 // The daemon keeps RAFT_DATA in its environment only so that the test can find the process. The lab's cleanup
 // does not use that variable.
-const daemon = '(env -i RAFT_DATA="$RAFT_DATA" setsid sleep 600 &)';
+const daemon = mode === 'no-daemon' ? ':' : '(env -i RAFT_DATA="$RAFT_DATA" setsid sleep 600 &)';
 const cluster = await createProcessCluster({
   runId,
   source: { kind: 'command', argv: ['/bin/sh', '-c', `${daemon}; exec "${process.execPath}" "${node}"`] },

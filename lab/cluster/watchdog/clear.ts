@@ -4,9 +4,8 @@ import { basename, resolve, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { killMarked } from '../process/kill-all.ts';
 import { killUser } from '../process/sandbox-user.ts';
-import { killGroup } from '../process/process-group.ts';
-import { ProcessTree, type TreeRoot } from '../process/process-tree.ts';
-import { readStat } from '../process/proc.ts';
+import { killGroup, processGroupOf } from '../process/process-group.ts';
+import { processesOf, type TreeRoot } from '../process/process-tree.ts';
 import { removeRunDirectory } from '../process/run-directory.ts';
 
 /** A resource that the watchdog cleans up when the lab is gone. */
@@ -30,7 +29,7 @@ export type Leftover =
 
 /**
  * A message from the lab to its watchdog. It registers a resource for cleanup (`guard`), unregisters one
- * (`release`), or has some cleaned up at once (`clear`). The watchdog answers `clear` with the message's `id`.
+ * (`release`), or has some cleaned up at once (`clear`). The watchdog responds to `clear` with the message's `id`.
  */
 export type WatchdogMessage =
   | { readonly guard: Leftover; readonly id: number }
@@ -58,10 +57,10 @@ async function clearOne(leftover: Leftover): Promise<void> {
   switch (leftover.kind) {
     case 'process-group':
       // Compare the start time too, because the pid may have been reused.
-      if (readStat(leftover.pid)?.startTime === leftover.startTime) await killGroup(leftover);
+      if (processGroupOf(leftover.pid).startTime === leftover.startTime) await killGroup(leftover);
       return;
     case 'process-tree':
-      return new ProcessTree(leftover).kill();
+      return processesOf(leftover).kill();
     case 'environment':
       return killMarked(leftover.variable);
     case 'user':

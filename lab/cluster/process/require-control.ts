@@ -1,0 +1,51 @@
+/**
+ * Checks that the lab's signals reach the process that listens on a node's client port. Otherwise a kill or
+ * pause would miss the node, and a correct node could look faulty.
+ */
+import { LabError } from '../../support/lab-error.ts';
+import { whyNoLinux } from '../../support/linux-facilities.ts';
+import { isForeign, notControlled } from './kill-all.ts';
+import { listenersOn } from './listeners.ts';
+import { ProcessTree, type NodeProcesses } from './process-tree.ts';
+import { groupsListeningOn } from './ps.ts';
+
+interface ReadyNode {
+  readonly id: string;
+  readonly clientAddress: string;
+  readonly command: readonly string[];
+  readonly directory: string;
+}
+
+/** Whether each command's node leaves its process group. `lsof` is slow, so only the first node is checked. */
+const escapesByCommand = new Map<string, Promise<boolean>>();
+
+/** @throws LabError `environment` */
+export async function requireControl(node: ReadyNode, processes: NodeProcesses): Promise<void> {
+  const { id, clientAddress, command, directory } = node;
+  const cannot = `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress}`;
+  if (processes instanceof ProcessTree) {
+    const found = processes.search().find();
+    if (found.some(isForeign)) throw notControlled(`pause or kill ${id}`, found);
+    if ((await listenersOn(portOf(clientAddress), found)) !== 'outsider') return;
+    throw new LabError(
+      'environment',
+      `${cannot} is not a descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,
+    );
+  }
+  const key = JSON.stringify([directory, command]);
+  const escapes =
+    escapesByCommand.get(key) ??
+    groupsListeningOn(portOf(clientAddress)).then(
+      (groups) => groups.length > 0 && !groups.includes(processes.group),
+    );
+  escapesByCommand.set(key, escapes);
+  if (!(await escapes)) return;
+  throw new LabError(
+    'environment',
+    `${cannot} is not in the process group of its command. Following it needs Linux, and ${whyNoLinux()}. Start the node directly, not through timeout, setsid, sudo or a service such as docker. For a container, use --image.`,
+  );
+}
+
+export function portOf(address: string): number {
+  return Number(address.split(':').at(-1));
+}
