@@ -38,6 +38,27 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v6
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
+  # Native processes, without a container engine. Most other tests need Linux.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: 24, cache: npm }
+      - uses: actions/setup-go@v6
+        with: { go-version: stable, cache: false }
+      - run: make jepsen
+      - run: make test TESTS=lab/cluster/process/without-linux.test.ts
+      - run: ./raft-lab verify examples/python
+      - run: ./raft-lab verify examples/mit --part 3b
+      - if: always()
+        uses: actions/upload-artifact@v6
+        with:
+          name: macos
+          path: |
+            store
+            !store/latest
   action:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
