@@ -4,9 +4,9 @@
  */
 import { chmod } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { LabError, messageOf } from '../support/lab-error.ts';
+import { LabError } from '../support/lab-error.ts';
 import { readCourseFolder, type CourseFolder } from './course-folder.ts';
-import { goWithOverlay } from './go-build.ts';
+import { CompileError, goWithOverlay } from './go-build.ts';
 import { goCaches } from './go-environment.ts';
 import { goVersion, needsC, staticWithC } from './go-tool.ts';
 import { overlayFor, type Hints } from './overlay.ts';
@@ -53,9 +53,8 @@ export async function buildCourse(
       { env: { ...env, CGO_ENABLED: cgo }, signal },
     );
   await build('0').catch((error: unknown) => {
-    if (!messageOf(error).includes(needsC)) throw error;
-    if (system !== process.platform)
-      throw new LabError('environment', whyNoCrossBuild(course, messageOf(error)));
+    if (!(error instanceof CompileError && error.output.includes(needsC))) throw error;
+    if (system !== process.platform) throw new LabError('environment', whyNoCrossBuild(course, error.output));
     return build('1');
   });
   await chmod(out, 0o755);
