@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { headline, response, stall } from './step-text.ts';
+import { crashes, headline, nodeChange, response, stall } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
@@ -76,6 +76,38 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
     sentence: stall('n2').sentence,
     printed: { node: 'n2', lines: ['1 goroutine [chan send] raft/raft.go:147'], isEvidence: true },
   });
+});
+
+const target = 'n1';
+test.each([
+  ['a kill', { kind: 'kill', target }, undefined, ['killed']],
+  ['a power cut', { kind: 'power-cut', target }, undefined, ['lost-power']],
+  [
+    'a power cut during a stall',
+    { kind: 'power-cut', target },
+    { kind: 'stalled-disk', target },
+    ['disk-stalled', 'lost-power'],
+  ],
+  [
+    'a failed disk',
+    undefined,
+    { kind: 'failing-disk', target, how: 'full' },
+    ['disk-failed', 'killed-with-failed-disk'],
+  ],
+] as const)('the story of a lost write names %s', (_, crash, diskFault, changes) => {
+  const nodes = [target];
+  const run = new RunBuilder().allUp(1).phase(2, 'faults').status(10, 'n1', { role: 'leader', term: 1 });
+  if (diskFault !== undefined) run.step(50, 400, 'disk', diskFault, { nodes });
+  run.write('one', { process: 0, from: 100, to: 110 });
+  if (crash !== undefined) run.stage(200, 'crash', 'begins', crash, { nodes });
+  run.life(201, target, 'down', 1).status(600, 'n2', { role: 'leader', term: 2 });
+  run.read(null, { process: 1, from: 700, to: 710 });
+  const sentences = buildStory(judge(run.phase(800, 'stop').build()))?.steps.map(({ sentence }) => sentence);
+  const all = ['disk-stalled', 'disk-failed', ...crashes] as const;
+  const shown = all.filter((change) =>
+    sentences?.some(({ zh }) => zh === nodeChange(change, nodes).sentence.zh),
+  );
+  expect(shown).toEqual(changes);
 });
 
 test('a failed compare-and-set shows a value only if the node reported one', () => {

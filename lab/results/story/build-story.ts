@@ -14,8 +14,10 @@ import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './rule-texts/describe-rule.ts';
 import {
+  diskFaultsIn,
   disruptionsIn,
   electionsIn,
+  isCrash,
   type Disruption,
   type Election,
   type StoryEvent,
@@ -50,7 +52,7 @@ export function failureToExplain(properties: readonly PropertyResult[]): Propert
 export function buildStory({ facts, verdict, properties, cause }: Judgement): Story | undefined {
   const failed = failureToExplain(properties);
   if (verdict !== 'fail' || failed === undefined) return undefined;
-  const evidence = failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
+  const evidence: Evidence = failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
   const traces = tracesIn(facts);
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
   const violation = locateViolation(cause, core, facts, properties);
@@ -85,7 +87,7 @@ export function buildStory({ facts, verdict, properties, cause }: Judgement): St
     }),
     node: violation?.node,
     faultyBehaviour: violation?.details && explainViolation(violation),
-    symptom: wording.finding(failed.name, key, firstSentence(evidence.summary)),
+    symptom: wording.finding(failed.name, key, firstSentence(evidence.summary), evidence.anomaly),
     correctBehaviour: cause && describeCorrectBehaviour(cause.rule),
     key,
     marked,
@@ -258,9 +260,19 @@ function withContext(
   }
   // For a liveness failure, include the last time that a fault was healed.
   const healed = events.some(({ isLast }) => isLast) ? disruptions.findLast(isRepair) : undefined;
-  const crash = isRestart ? lastCrashOf(violation.node, violation.atNs, disruptions) : undefined;
+  const crash = isRestart
+    ? lastCrashOf(violation.node, violation.atNs, disruptions)
+    : largestLossAmid(events, disruptions);
+  // A disk fault explains what a node lost when it crashed, or had not stored when it violated a rule.
+  const diskFault = diskFaultsIn(facts).findLast(({ nodes, atNs, untilNs }) => {
+    const affects = (node: NodeId | undefined, timeNs = -Infinity): boolean =>
+      node !== undefined && nodes.includes(node) && atNs <= timeNs && timeNs <= untilNs;
+    return (
+      affects(violation?.node, violation?.atNs) || crash?.nodes.some((node) => affects(node, crash.atNs))
+    );
+  });
   const room = stepsMax - events.length - (own ? 1 : 0);
-  const context = [...new Set([crash, healed, ...leaders, ...causes])]
+  const context = [...new Set([crash, diskFault, healed, ...leaders, ...causes])]
     .filter((event) => event !== undefined)
     .slice(0, Math.max(0, room));
   return [...events, ...(own ? [{ ...own, mark: 'violation' as const }] : []), ...context].toSorted(
@@ -279,10 +291,7 @@ function reasonBetween(
   disruptions: readonly Disruption[],
 ): Disruption | undefined {
   const between = disruptions.filter(
-    ({ atNs, change }) =>
-      atNs > leader.atNs &&
-      atNs < next.atNs &&
-      (change === 'cut' || change === 'killed' || change === 'paused' || change === 'ended'),
+    (event) => event.atNs > leader.atNs && event.atNs < next.atNs && !isRepair(event),
   );
   return between.findLast(({ nodes }) => nodes.includes(leader.node)) ?? between.at(-1);
 }
@@ -293,11 +302,23 @@ function lastCrashOf(
   disruptions: readonly Disruption[],
 ): Disruption | undefined {
   return disruptions.findLast(
-    (event) =>
-      event.atNs < atNs &&
-      (event.change === 'killed' || event.change === 'ended') &&
-      event.nodes.includes(node ?? ''),
+    (event) => event.atNs < atNs && isCrash(event) && event.nodes.includes(node ?? ''),
   );
+}
+
+/** Returns the crash that lost the unflushed writes of the most nodes, between the first and the last event. */
+function largestLossAmid(
+  events: readonly StoryEvent[],
+  disruptions: readonly Disruption[],
+): Disruption | undefined {
+  const times = events.map(({ atNs }) => atNs);
+  const losses = disruptions.filter(
+    ({ change, atNs }) =>
+      (change === 'lost-power' || change === 'killed-with-failed-disk') &&
+      atNs > Math.min(...times) &&
+      atNs < Math.max(...times),
+  );
+  return losses.toSorted((a, b) => a.nodes.length - b.nodes.length).at(-1);
 }
 
 function isRepair({ change }: Disruption): boolean {

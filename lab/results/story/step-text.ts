@@ -109,7 +109,10 @@ export function linkChange(
   );
 }
 
-export type NodeStateChange = 'killed' | 'ended' | 'started' | 'paused' | 'resumed';
+/** The ways in which a node goes down. */
+export const crashes = ['killed', 'lost-power', 'killed-with-failed-disk', 'ended'] as const;
+export type NodeStateChange =
+  (typeof crashes)[number] | 'started' | 'paused' | 'resumed' | 'disk-stalled' | 'disk-failed';
 const changes: Readonly<
   Record<NodeStateChange, readonly [title: string, sentence: string, titleZh: string, sentenceZh: string]>
 > = {
@@ -118,6 +121,30 @@ const changes: Readonly<
     'The lab kills {}. Data on disk is kept.',
     '{} 被终止',
     'Raft Lab 终止 {}。磁盘上的数据保留。',
+  ],
+  'lost-power': [
+    '{} lost power',
+    'The lab cuts the power of {}. Writes that were not flushed to disk are lost.',
+    '{} 断电',
+    'Raft Lab 切断 {} 的电源。尚未刷盘的写入丢失。',
+  ],
+  'killed-with-failed-disk': [
+    '{} killed',
+    'The lab kills {} after the disk failure. Writes that were not flushed to disk are lost.',
+    '{} 被终止',
+    '磁盘故障之后，Raft Lab 终止 {}。尚未刷盘的写入丢失。',
+  ],
+  'disk-stalled': [
+    '{}: disk stalls',
+    'The lab stalls the disk of {}. Writes do not reach the disk, and flushes block.',
+    '{} 的磁盘停顿',
+    'Raft Lab 让 {} 的磁盘停顿。写入无法落盘，刷盘会阻塞。',
+  ],
+  'disk-failed': [
+    '{}: disk fails',
+    'The lab makes the disk of {} reject every write.',
+    '{} 的磁盘故障',
+    'Raft Lab 让 {} 的磁盘拒绝所有写入。',
   ],
   ended: ['{} exited', '{} exited unexpectedly.', '{} 退出', '{} 意外退出。'],
   started: [
@@ -333,10 +360,7 @@ export function headline(property: string, key: string | undefined): Text {
 
 type Anomaly = NonNullable<PartitionResult['violation']>['anomaly'];
 
-/**
- * The Chinese text for each kind of linearizability anomaly. The keys are the names with which the checker's
- * English explanations start.
- */
+/** The Chinese text for each kind of linearizability anomaly. */
 const anomalies: Readonly<Record<Anomaly, string>> = {
   'stale read': '读到了旧值',
   'lost update': '丢失了更新',
@@ -351,9 +375,9 @@ const anomalies: Readonly<Record<Anomaly, string>> = {
 };
 
 /** Pairs the English evidence summary with a short Chinese equivalent. */
-export function finding(property: string, key: string | undefined, en: string): Text {
-  const found = Object.entries(anomalies).find(([anomaly]) =>
-    en.toLowerCase().startsWith(`${anomaly} on key`),
-  );
-  return { en, zh: found === undefined ? headline(property, key).zh : `键 ${key} 上${found[1]}。` };
+export function finding(property: string, key: string | undefined, en: string, anomaly?: Anomaly): Text {
+  return {
+    en,
+    zh: anomaly === undefined ? headline(property, key).zh : `键 ${key} 上${anomalies[anomaly]}。`,
+  };
 }

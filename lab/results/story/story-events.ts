@@ -76,7 +76,7 @@ export interface Disruption extends StoryEvent {
  */
 const togetherNs = 3e8;
 
-/** Returns the partitions, kills and pauses, and the healing of each, in chronological order. */
+/** Returns the partitions, crashes and pauses, and the healing of each, in chronological order. */
 export function disruptionsIn({ periods, history }: Facts): readonly Disruption[] {
   const ended = new Set(history.flatMap((event) => (event.f === 'exit' ? [event.index] : [])));
   const found: Disruption[] = [];
@@ -100,13 +100,42 @@ export function disruptionsIn({ periods, history }: Facts): readonly Disruption[
       const nodes = [...new Set(cuts.flatMap(({ from, to }) => [from, to]))];
       found.push({ change, nodes, atNs, describe: () => wording.linkChange(groupsIn(now, cuts), cuts) });
     }
-    const isUnexpected = ended.has(before.endIndex);
-    nodesChange(isUnexpected ? 'ended' : 'killed', now.down.difference(before.down), atNs);
+    for (const node of now.down.difference(before.down))
+      nodesChange(ended.has(before.endIndex) ? 'ended' : crashOf(node, now), new Set([node]), atNs);
     nodesChange('started', before.down.difference(now.down).intersection(now.up), atNs);
     nodesChange('paused', now.paused.difference(before.paused), atNs);
     nodesChange('resumed', before.paused.difference(now.paused).intersection(now.up), atNs);
   });
   return found;
+}
+
+/** Returns how the lab has just brought a node down. The history records a power cut and a kill alike. */
+function crashOf(node: NodeId, { faults }: Period): wording.NodeStateChange {
+  const own = [...faults.values()].filter(({ nodes }) => nodes.includes(node));
+  if (own.some(({ fault, stage }) => fault.kind === 'power-cut' && stage === 'begins')) return 'lost-power';
+  return own.some(({ fault }) => fault.kind === 'failing-disk') ? 'killed-with-failed-disk' : 'killed';
+}
+
+export interface DiskFault extends Disruption {
+  readonly untilNs: number;
+}
+
+/** Returns the disk stalls and disk failures, in chronological order. */
+export function diskFaultsIn({ history }: Facts): readonly DiskFault[] {
+  const events = history.filter((event) => event.process === 'nemesis');
+  return events.flatMap(({ time: atNs, index, value: { step, stage, fault, nodes } }) => {
+    if (stage !== 'in-force' || (fault.kind !== 'stalled-disk' && fault.kind !== 'failing-disk')) return [];
+    const change = fault.kind === 'stalled-disk' ? 'disk-stalled' : 'disk-failed';
+    const over = events.find(
+      (end) => end.index > index && end.value.step === step && end.value.stage === 'over',
+    );
+    const describe = (): wording.StepText => wording.nodeChange(change, nodes.toSorted());
+    return { change, nodes, atNs, untilNs: over?.time ?? Infinity, describe };
+  });
+}
+
+export function isCrash({ change }: Disruption): boolean {
+  return wording.crashes.some((crash) => crash === change);
 }
 
 type Cuts = ReturnType<typeof cutsIn>;
