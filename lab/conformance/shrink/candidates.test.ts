@@ -62,17 +62,28 @@ test('the test cases of the main violation come first, then related ones, then s
     ...runOf([voteFor('n2', 'n1', 1)]),
     violations: ['log-remembered', 'one-vote-a-term', 'snapshot-remembered'],
   };
-  const kinds = candidatesOf(run).map((group) => [
-    ...new Set(
-      group.map(({ steps: [first] }) => (first?.do === 'question' ? caseNamed(first.name).rule : 'steps')),
-    ),
-  ]);
+  const kinds = candidatesOf(run)
+    .filter(({ length }) => length > 0)
+    .map((group) => [
+      ...new Set(
+        group.map(({ steps: [first] }) => (first?.do === 'question' ? caseNamed(first.name).rule : 'steps')),
+      ),
+    ]);
   expect(kinds).toEqual([['log-remembered'], ['snapshot-remembered'], ['steps'], ['one-vote-a-term']]);
 });
 
 test('if no test case is about the violation, all of them are tried after the steps', () => {
   const groups = candidatesOf({ ...runOf([voteFor('n2', 'n1', 1)]), violations: ['runs-on'] });
-  expect(groups.map((group) => group.length > 0)).toEqual([false, false, true, true]);
+  expect(groups.map((group) => group.length > 0)).toEqual([false, false, false, false, true, true, true]);
+});
+
+test('a test case with learners is tried only after those that need no optional feature', () => {
+  const groups = candidatesOf({ ...runOf([]), violations: ['reads-need-round'] });
+  const groupOf = (name: string): number =>
+    groups.findIndex((group) =>
+      group.some(({ steps: [first] }) => first?.do === 'question' && first.name === name),
+    );
+  expect(['read-confirms-leadership', 'learners-confirm-nothing'].map(groupOf)).toEqual([0, 1]);
 });
 
 test('a long run has a bounded number of candidates', () => {

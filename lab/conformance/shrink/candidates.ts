@@ -48,11 +48,21 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
   const late =
     main.length + secondary.length === 0 ? cases : [...secondary.slice(earlyCasesMax), ...unrelated];
   return [
-    scenariosOf(main),
-    scenariosOf(secondary.slice(0, earlyCasesMax)),
+    ...simplestFirst(main),
+    ...simplestFirst(secondary.slice(0, earlyCasesMax)),
     stepCandidatesOf(run),
-    scenariosOf(late),
+    ...simplestFirst(late),
   ];
+}
+
+/**
+ * Splits test cases into two groups. Within a group, the quickest failure becomes the reproducer. A test case with
+ * learners, snapshots or another optional feature would suggest that the bug lies there, so it is tried only if
+ * the bug does not show without them.
+ */
+function simplestFirst(cases: readonly TestCase[]): Scenario[][] {
+  const isPlain = ({ needs = [] }: TestCase): boolean => needs.length === 0;
+  return [cases.filter(isPlain), cases.filter((testCase) => !isPlain(testCase))].map(scenariosOf);
 }
 
 const scenariosOf = (cases: readonly TestCase[]): Scenario[] =>
