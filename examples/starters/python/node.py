@@ -9,6 +9,7 @@ import json
 import os
 import re
 import signal
+import sys
 import threading
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
@@ -16,6 +17,9 @@ from typing import Any, Optional
 from urllib.parse import unquote_to_bytes
 
 from calls import Json, Peer, serve_calls
+
+# The lab kills nodes, which would lose the prints that are still in the buffer.
+sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
 
 # ---- Chapter 1: the settings from the environment.
 

@@ -46,9 +46,7 @@ function block(lines: readonly string[], continues: RegExp): readonly string[] {
 /** Returns the message of a trace whose frames follow it. A message may take several lines. */
 function messageAbove(before: readonly string[]): string {
   const printed = before.filter((line) => line.trim() !== '');
-  const at = printed.findLastIndex((line) =>
-    /^\s*(?:\[cause\]: )?\S*(?:Error|Exception)\b\S*(?: \[\w+\])?:/.test(line),
-  );
+  const at = printed.findLastIndex((line) => /(?:Error|Exception)(?: \[\w+\])?:/.test(line));
   const isClose = at >= 0 && !printed.slice(at).some((line) => /^\s+at /.test(line));
   const last = printed.at(-1) ?? '';
   return (/Error|Exception/.test(last) || !isClose ? last : (printed[at] ?? '')).trim();
@@ -109,12 +107,12 @@ const java: TraceFormat = {
   parse(lines, before) {
     const stack = block(lines, /^\s+(?:at |\.\.\. \d+ more|Suppressed: )|^Caused by: /);
     const cause = stack.findLastIndex((line) => line.startsWith('Caused by: '));
+    const message = stack[cause] ?? messageAbove(before);
+    // A thread dump has the same frames, but no exception above them.
+    if (!/^(?!at ).*(?:Exception|Error|Throwable)/.test(message)) return undefined;
     const ordered = [...stack.slice(cause + 1), ...stack.slice(0, cause + 1)];
     return {
-      message: (stack[cause] ?? messageAbove(before)).replace(
-        /^(?:Caused by:|Exception in thread ".*?") /,
-        '',
-      ),
+      message: message.replace(/^(?:Caused by:|Exception in thread ".*?") /, ''),
       frames: ordered.flatMap((line) => frameIn(line, javaFrame)),
       length: stack.length,
     };
@@ -165,7 +163,7 @@ const rust: TraceFormat = {
         ...frameIn(first, /(?:at|',) (?<file>[^'\s][^']*):(?<line>\d+):\d+:?$/),
         ...stack.flatMap((line) => frameIn(line, /^\s+at (?<file>.+):(?<line>\d+):\d+$/)),
       ],
-      length: 1,
+      length: 1 + stack.length,
     };
   },
   isLibrary: ({ file }) => /^\/rustc\/|^library\/|\/\.cargo\/|\/rustlib\//.test(file),
