@@ -18,6 +18,7 @@ const line: Required<TranscriptEntry> = {
   topic: 'election',
   isPreVote: true,
   isLost: true,
+  isOverwrite: true,
 };
 const evidence = { expected: '', seen: '', transcript: [line] };
 const passed = { outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) } as const;

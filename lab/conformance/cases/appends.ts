@@ -1,4 +1,5 @@
 /** How a follower handles AppendEntries (Raft §5.3, figure 2). */
+import type { AppendEntries } from '../../formats/history/rpc.ts';
 import { isAppend } from '../harness/calls.ts';
 import { sendsCommitBeyondEntries } from '../harness/habits.ts';
 import { largeValue } from '../harness/commands.ts';
@@ -287,6 +288,9 @@ export const appends: CaseDefinitions = {
   },
 };
 
+/** A faulty node can send any index. */
+const termsShownMax = 50;
+
 /**
  * Checks that the node's log equals the leader's, by electing the node and letting it replicate to an empty
  * follower. Only the terms of the entries are compared.
@@ -301,7 +305,8 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
     () => laggingLog.last.index >= leader.lastIndex,
     'goes-back-to-agreement',
   );
-  for (const sent of harness.peers.rpcsSince(since).filter(isAppend))
+  const appends = harness.peers.rpcsSince(since).filter(isAppend);
+  for (const sent of appends)
     for (const { index, term } of positionsIn(sent).slice(1)) {
       const expected = leader.log.termAt(index);
       if (expected === undefined ? term > leader.term : term === expected) continue;
@@ -315,8 +320,18 @@ async function mustHaveLog(harness: Harness, leader: FakeLeader, why: string): P
       const terms = leader.log.since(1).map((entry) => entry.term);
       throw violation(
         { sent },
-        `a log whose entries have the terms ${terms.join(', ')}, ${why}`,
-        `entry ${index} of n1 has term ${term}`,
+        `a log with the terms [${terms.join(', ')}] ${why}`,
+        `n1 had the terms [${termsShownBy(appends, leader.term).join(', ')}]`,
       );
     }
+}
+
+/** Returns the terms of a log up to `lastTerm`, with "?" for an entry that none of the requests mentions. */
+function termsShownBy(appends: readonly AppendEntries[], lastTerm: number): (number | '?')[] {
+  const positions = appends.flatMap(positionsIn).filter(({ term }) => term <= lastTerm);
+  const terms = new Map(positions.map(({ index, term }) => [index, term]));
+  return Array.from(
+    { length: Math.min(Math.max(...terms.keys()), termsShownMax) },
+    (_, at) => terms.get(at + 1) ?? '?',
+  );
 }

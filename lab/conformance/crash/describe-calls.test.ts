@@ -20,7 +20,11 @@ function describeEnd(record: RecordBuilder, isTorn = false): string {
     .statesAt(record.end)
     .find(({ torn }) => (torn !== undefined) === isTorn);
   if (state === undefined) throw new Error('the record has no such state');
-  return describeCalls({ record, moments }, { ...state, moment: { ...moment, grant } }).join('\n');
+  const { calls, faultyCalls } = describeCalls(
+    { record, moments },
+    { ...state, moment: { ...moment, grant } },
+  );
+  return calls.map((call, at) => `${faultyCalls.includes(at) ? '!' : ' '} ${call}`).join('\n');
 }
 
 test('the calls before a crash are listed briefly, with those that were lost', () => {

@@ -7,6 +7,15 @@ interface Line {
   readonly text: string;
   /** Whether the line tells of a loss, a fault, or what makes a loss matter. */
   readonly isCause: boolean;
+  /** Whether the operation itself was lost, torn or made to fail. */
+  readonly isFaulty?: boolean;
+}
+
+export interface DescribedCalls {
+  /** The node's last file operations, and which of them were lost. */
+  readonly calls: readonly string[];
+  /** The indexes in `calls` of the operations that were lost, torn or made to fail. */
+  readonly faultyCalls: readonly number[];
 }
 
 /** How many lines are shown before the power cut, and around each of the first and last causes. */
@@ -15,7 +24,7 @@ const [lastLinesShown, contextLines, causesShown] = [5, 1, 2];
 export function describeCalls(
   { record, moments }: Pick<RecordedRun, 'record' | 'moments'>,
   crash: Omit<Crash, 'directory'>,
-): string[] {
+): DescribedCalls {
   const done = mergeWrites(
     record.operations.filter(({ index }) => index < crash.point),
     crash,
@@ -28,7 +37,11 @@ export function describeCalls(
     ),
   ].toSorted((a, b) => a.at - b.at);
   const lines = timeline.filter(({ text, isCause }, at) => isCause || text !== timeline[at - 1]?.text);
-  return [...excerptOf(lines), 'the power fails'];
+  const shown = excerptOf(lines);
+  return {
+    calls: [...shown.map(({ text }) => text), 'the power fails'],
+    faultyCalls: shown.flatMap(({ isFaulty }, at) => (isFaulty === true ? at : [])),
+  };
 }
 
 /** An operation, or consecutive writes to one file that are all lost or all kept. */
@@ -57,12 +70,14 @@ function describeRun(run: Run, { lost, torn }: Omit<Crash, 'directory'>, all: re
   const { last } = run;
   const text = describeOperation(run);
   const change = lost.find((candidate) => candidate === last);
-  if (change !== undefined) return { text: `LOST: ${text}; ${whyLost(change, all)}`, isCause: true };
-  if (last !== torn?.write) return { text, isCause: last.kind === 'injection' || isRevived(last, lost) };
+  if (change !== undefined)
+    return { text: `LOST: ${text}; ${whyLost(change, all)}`, isCause: true, isFaulty: true };
+  const isFaulty = last.kind === 'injection';
+  if (last !== torn?.write) return { text, isCause: isFaulty || isRevived(last, lost), isFaulty };
   const remains = torn.hasZeros
     ? 'the file grew, but holds zeros there'
     : `only the first ${torn.keptBytes} reached the disk`;
-  return { text: `TORN: ${text}; ${remains}`, isCause: true };
+  return { text: `TORN: ${text}; ${remains}`, isCause: true, isFaulty: true };
 }
 
 /** Whether this writes to a file that has been replaced or removed, and that may be back after the power cut. */
@@ -111,11 +126,12 @@ function describeInjection({ call, effect }: Injection, path: string): string {
   return call === 'write' ? `a write to ${path} failed (ENOSPC)` : `a flush of ${path} failed (EIO)`;
 }
 
-function excerptOf(lines: readonly Line[]): string[] {
+function excerptOf(lines: readonly Line[]): Line[] {
   const causes = lines.flatMap(({ isCause }, at) => (isCause ? at : []));
   const shownCauses = [...causes.slice(0, causesShown), ...causes.slice(-causesShown)];
   const isShown = (at: number): boolean =>
     at >= lines.length - lastLinesShown || shownCauses.some((cause) => Math.abs(cause - at) <= contextLines);
   const first = lines.findIndex((_, at) => isShown(at));
-  return lines.flatMap(({ text }, at) => (isShown(at) ? text : at > first && isShown(at - 1) ? '…' : []));
+  const gap = { text: '…', isCause: false };
+  return lines.flatMap((line, at) => (isShown(at) ? line : at > first && isShown(at - 1) ? gap : []));
 }

@@ -79,8 +79,17 @@ export async function fuzz(target: TestTarget, options: FuzzOptions): Promise<Fu
   // steps are reported in that case.
   const { scenario, result } = shrunk ?? first;
   const { steps } = scenario;
-  const { rule, expected, seen, transcript, output } = result;
-  const failure = { seed, rule: raftRuleOf(rule), check: rule, expected, seen, transcript, output };
+  const { rule, expected, seen, needsExpected, transcript, output } = result;
+  const failure = {
+    seed,
+    rule: raftRuleOf(rule),
+    check: rule,
+    expected,
+    seen,
+    needsExpected,
+    transcript,
+    output,
+  };
   const doubt = shrunk === undefined && ({ isUnconfirmed: true } as const);
   return {
     summary: { ...summary, failure: { ...failure, steps: describeSteps(steps), ...doubt } },

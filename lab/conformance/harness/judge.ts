@@ -133,7 +133,7 @@ export class HarnessJudge {
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
-    this.#add(transcriptEntryOf(from, realNode, request));
+    this.#add(transcriptEntryOf(from, realNode, request), request);
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     this.onMessage?.(message);
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
@@ -147,7 +147,7 @@ export class HarnessJudge {
 
   /** Records a request from the node, and returns a function that records the fake peer's response. */
   nodeCalls(to: NodeId, request: Call, isLost: boolean): (response: RpcResponse) => void {
-    this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) });
+    this.#add({ ...transcriptEntryOf(realNode, to, request), ...(isLost && { isLost }) }, request);
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
     this.#addConfigurations();
     this.#check(message);
@@ -209,9 +209,9 @@ export class HarnessJudge {
     }
   }
 
-  #add(entry: Omit<TranscriptEntry, 'atMs'>): void {
+  #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call): void {
     // The transcript ends with the message that violated a rule.
     if (this.#time.isOver || this.violation !== undefined) return;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry });
+    this.transcript.add({ atMs: this.#time.nowMs, ...entry }, call);
   }
 }

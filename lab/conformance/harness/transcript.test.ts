@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
-import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
+import { isSetup, Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
 test('shows only the last heartbeat of the node to each peer', () => {
   const transcript = new Transcript();
@@ -18,6 +18,32 @@ test('shows every heartbeat of a fake leader that differs from the one before', 
   for (const [atMs, says] of ['after 0', 'after 0', 'after 3', 'after 3', 'after 3'].entries())
     transcript.add({ atMs, from: 'n2', to: 'n1', says, kind: 'call', topic: 'heartbeat' });
   expect(transcript.lines.map(({ atMs }) => atMs)).toEqual([0, 2, 4]);
+});
+
+test('marks an overwrite and the entries that it replaces, and keeps both and a restart in a long transcript', () => {
+  const transcript = new Transcript();
+  const append = (atMs: number, from: string, to: string, prevLogIndex: number, terms: number[]): void => {
+    const entries = terms.map((term) => ({ term, command: null }));
+    const call = {
+      type: 'AppendEntries',
+      term: 30,
+      prevLogIndex,
+      prevLogTerm: 20,
+      leaderCommit: 0,
+      entries,
+    } as const;
+    transcript.add({ atMs, ...transcriptEntryOf(from, to, call) }, call);
+  };
+  append(1, 'n2', 'n1', 0, [20]);
+  append(2, 'n2', 'n1', 0, [20, 20, 20]);
+  append(3, 'n3', 'n1', 1, [30]);
+  append(4, 'n3', 'n1', 1, [30, 30]);
+  transcript.add({ atMs: 5, from: 'n1', to: 'n1', says: 'a restart', kind: 'event', topic: 'entries' });
+  expect(transcript.lines.filter(isSetup).map(({ atMs }) => atMs)).toEqual([2, 3, 5]);
+  for (let index = 3; index < 1_000; index += 1) append(index + 3, 'n1', 'n5', index, [31]);
+  expect(transcript.lines.length).toBeLessThan(500);
+  expect(transcript.lines.slice(0, 2).map(({ atMs }) => atMs)).toEqual([2, 3]);
+  expect(transcript.lines.filter(isSetup).map(({ atMs }) => atMs)).toEqual([2, 3, 5]);
 });
 
 test('shows pre-votes only if no other message follows them', () => {

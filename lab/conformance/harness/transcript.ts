@@ -2,6 +2,7 @@
 import type { Topic } from '../../results/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
+import { Overwrites } from './overwrites.ts';
 import { realNode } from './settings.ts';
 
 export interface TranscriptEntry {
@@ -18,6 +19,8 @@ export interface TranscriptEntry {
   readonly isPreVote?: true;
   /** True if the harness dropped the message. */
   readonly isLost?: true;
+  /** True for a message whose entries are overwritten later, and for the message that overwrites them. */
+  readonly isOverwrite?: true;
 }
 
 /**
@@ -33,12 +36,30 @@ export class Transcript {
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
   readonly #lastHeartbeats = new Map<string, string>();
 
-  add(line: TranscriptEntry): void {
+  readonly #overwrites = new Overwrites<TranscriptEntry>();
+  readonly #overwritten = new WeakSet<TranscriptEntry>();
+
+  /** @param call the RPC, if the entry describes one */
+  add(entry: TranscriptEntry, call?: Call): void {
+    const old = call?.type === 'AppendEntries' ? this.#overwrites.add(call, entry) : undefined;
+    const isOverwrite = old !== undefined && entry.to === realNode;
+    const line: TranscriptEntry = isOverwrite
+      ? {
+          ...entry,
+          isOverwrite,
+          says: `${entry.says}; conflicts with entry ${old.index} of term ${old.term}`,
+        }
+      : entry;
+    if (isOverwrite) this.#overwritten.add(old.message);
     this.#lines.push(line);
     if (this.#isRoutine(line)) this.#routine.add(line);
     if (this.#lines.length <= linesMax) return;
-    const heartbeat = this.#lines.findIndex((old) => this.#routine.has(old));
-    this.#lines.splice(Math.max(0, heartbeat), 1);
+    const heartbeat = this.#lines.findIndex((other) => this.#routine.has(other));
+    const oldest =
+      heartbeat < 0
+        ? this.#lines.findIndex((other) => !isSetup(other) && !this.#overwritten.has(other))
+        : heartbeat;
+    this.#lines.splice(Math.max(0, oldest), 1);
   }
 
   get lines(): readonly TranscriptEntry[] {
@@ -50,10 +71,12 @@ export class Transcript {
     const final = new Map(
       lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
     );
-    return lines.filter(
-      (line) =>
-        line.atMs <= this.endMs && (!this.#routine.has(line) || final.get(directionOf(line)) === line),
-    );
+    return lines
+      .filter(
+        (line) =>
+          line.atMs <= this.endMs && (!this.#routine.has(line) || final.get(directionOf(line)) === line),
+      )
+      .map((line) => (this.#overwritten.has(line) ? { ...line, isOverwrite: true } : line));
   }
 
   /**
@@ -67,6 +90,11 @@ export class Transcript {
     this.#lastHeartbeats.set(directionOf(line), line.says);
     return isRepeated;
   }
+}
+
+/** Returns whether a shortened transcript should keep the entry, because it is a fault or part of an overwrite. */
+export function isSetup({ kind, isOverwrite }: Pick<TranscriptEntry, 'kind' | 'isOverwrite'>): boolean {
+  return kind === 'event' || isOverwrite === true;
 }
 
 const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;

@@ -3,6 +3,7 @@ import { describeRule, type RaftRuleName } from '../../check/invariants/catalogu
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { FuzzFailure } from '../runner/suite-result.ts';
 import type { SuiteFinding } from '../runner/findings.ts';
+import type { CrashReport, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
 
 /**
@@ -24,7 +25,7 @@ export interface FailureDescription {
   /** The steps of a generated scenario. */
   readonly steps?: readonly string[] | undefined;
   /** The file operations before a crash. */
-  readonly calls?: readonly string[] | undefined;
+  readonly crash?: CrashReport | undefined;
   readonly transcript: readonly TranscriptEntry[];
   /** What the node printed. */
   readonly output?: string | undefined;
@@ -44,14 +45,13 @@ export function countFindings(findings: readonly SuiteFinding[]): string {
   return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
 }
 
-const clearLengthMin = 40;
-
-/**
- * Says what the node did. A short text, or one such as "n1 rejected it", is clear only after what was expected.
- */
-export function failureHeadline(expected: string, seen: string): string {
-  const isClear = seen.length >= clearLengthMin && !/(?:ed|ing|sent) (?:it|them)\b/.test(seen);
-  return isClear ? seen : `Expected ${expected}, but ${seen}`;
+/** Says what the node did. */
+export function failureHeadline({
+  expected,
+  seen,
+  needsExpected,
+}: Pick<FailedResult, 'expected' | 'seen' | 'needsExpected'>): string {
+  return needsExpected === true ? `Expected ${expected}, but ${seen}` : seen;
 }
 
 const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';
@@ -85,23 +85,16 @@ export function describeFinding(
   return {
     name: testCase.name,
     title: failureTitle(rule, isCrash),
-    headline: failureHeadline(expected, seen),
+    headline: failureHeadline(evidence),
     rows,
-    calls: crash?.calls,
+    crash,
     transcript,
     output,
   };
 }
 
-export function describeFuzzFailure({
-  rule,
-  steps,
-  expected,
-  seen,
-  transcript,
-  output,
-  isUnconfirmed,
-}: FuzzFailure): FailureDescription {
+export function describeFuzzFailure(failure: FuzzFailure): FailureDescription {
+  const { rule, steps, expected, seen, transcript, output, isUnconfirmed } = failure;
   const rows = Object.entries({ expected, seen });
   if (isUnconfirmed)
     rows.push([
@@ -111,7 +104,7 @@ export function describeFuzzFailure({
   return {
     name: fuzzCaseName,
     title: failureTitle(rule),
-    headline: failureHeadline(expected, seen),
+    headline: failureHeadline(failure),
     rows,
     steps,
     transcript,

@@ -9,17 +9,17 @@ const lastMessagesMax = 4;
  * scenario its own steps, and for any other test case the messages.
  */
 export function evidenceOf({
-  calls,
+  crash,
   steps,
   transcript,
-}: Pick<FailureDescription, 'calls' | 'steps' | 'transcript'>): Pick<FailureScreen, 'steps' | 'output'> {
-  if (calls !== undefined)
-    return { steps: numberedSteps(calls).map((step) => ({ ...step, isKey: isFaultyCall(step.text) })) };
+}: Pick<FailureDescription, 'crash' | 'steps' | 'transcript'>): Pick<FailureScreen, 'steps' | 'output'> {
+  if (crash !== undefined)
+    return {
+      steps: numberedSteps(crash.calls).map((step, at) => ({
+        ...step,
+        isKey: crash.faultyCalls.includes(at),
+      })),
+    };
   if (steps === undefined) return { steps: transcriptSteps(transcript) };
   return { steps: numberedSteps(steps), output: renderTranscript(transcript).slice(-lastMessagesMax) };
-}
-
-/** Returns whether a file operation was lost or went wrong. Such a line starts with a word such as `LOST:`. */
-export function isFaultyCall(call: string): boolean {
-  return /^[A-Z]+:/.test(call);
 }

@@ -6,16 +6,18 @@ import { joined, markup, nothing, stacked, type Markup } from '../../support/esc
 import { htmlPage } from '../../results/report/html-page.ts';
 import type { FuzzSummary } from '../runner/suite-result.ts';
 import { describeInconclusive } from '../harness/outcome.ts';
+import { exceptionRows } from '../../results/report/node-output.ts';
+import { realNode } from '../harness/settings.ts';
+import { outputFile } from './case-output.ts';
 import { describeFinding, describeFuzzFailure, type FailureDescription } from './describe-failure.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import type { CrashReport, TestResult } from '../runner/test-result.ts';
 import { renderSequenceDiagram } from './sequence-diagram.ts';
-import { countCrashPoints } from './render-results.ts';
+import { countCrashPoints, countResults } from './render-results.ts';
 import { renderTranscript } from './transcript-lines.ts';
 import type { SkippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
-import { isFaultyCall } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 import { suiteHeadline, suiteSkips } from './suite-headline.ts';
 
@@ -33,22 +35,24 @@ const css = [
   '.failed{color:var(--failed)}svg{max-width:100%;height:auto}',
 ].join('\n');
 
+/** @param notRun how many of the selected test cases have no result */
 export function resultsPage(
   results: readonly TestResult[],
   node: string,
   fuzz?: FuzzSummary,
   comparison?: Comparison,
+  notRun = 0,
 ): string {
   const failure = fuzz?.failure;
   const failures = [
     ...newFindings(results, comparison).map((finding) => describeFinding(finding, Infinity)),
     ...(failure === undefined ? [] : [describeFuzzFailure(failure)]),
   ];
-  const passed = results.filter(({ outcome }) => outcome === 'passed').length;
+  const stopped = notRun === 0 ? '' : ` The suite stopped early, and ${notRun} more did not run.`;
   return htmlPage(`Raft conformance tests: ${node}`, [diagramCss, keyCss, css, comparisonCss].join('\n'), [
     markup`<main>`,
     markup`<h1>${suiteHeadline(results, fuzz, comparison)}</h1>`,
-    markup`<p class="soft">${node}: one real node with simulated peers. ${passed} of ${results.length} test cases passed.</p>`,
+    markup`<p class="soft">${node}: one real node with simulated peers. Test cases: ${countResults(results, comparison)}.${stopped}</p>`,
     ...countCrashPoints(results).map((line) => markup`<p class="soft">${line}</p>`),
     ...(fuzz !== undefined && 'examined' in fuzz
       ? [
@@ -76,12 +80,12 @@ function definitions(rows: FailureDescription['rows']): Markup {
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */
-function callList(calls: readonly string[] | undefined, style = ''): Markup {
-  const items = calls?.map((call) => {
+function callList(crash: CrashReport | undefined, style = ''): Markup {
+  const items = crash?.calls.map((call, at) => {
     const text = call
       .split(/`([^`]*)`/)
-      .map((part, at) => (at % 2 === 0 ? part : markup`<code>${part}</code>`));
-    return markup`<li${isFaultyCall(call) ? markup` class="failed"` : ''}>${text}</li>`;
+      .map((part, index) => (index % 2 === 0 ? part : markup`<code>${part}</code>`));
+    return markup`<li${crash.faultyCalls.includes(at) ? markup` class="failed"` : ''}>${text}</li>`;
   });
   return items === undefined ? nothing : markup`<ul class="calls ${style}">${items}</ul>`;
 }
@@ -156,19 +160,21 @@ function tableRow({ result: { testCase, crash }, outcome, detail }: CaseRow): Ma
     markup`<tr><td class="${outcomeStyles[outcome]}">${outcome}</td>`,
     markup`<td><code>${testCase.name}</code> <small class="soft">${testCase.source}</small><br>`,
     markup`${testCase.says}<br><small class="soft">${detail}</small>`,
-    markup`${callList(crash?.calls, 'soft')}</td></tr>`,
+    markup`${callList(crash, 'soft')}</td></tr>`,
   ]);
 }
 
 const unfoldedMessagesMax = 20;
 
-function failureSection({ name, title, rows, steps, calls, transcript }: FailureDescription): Markup {
+function failureSection({ name, title, rows, steps, crash, transcript, output }: FailureDescription): Markup {
+  const file = outputFile('.', name);
   const messages = renderTranscript(transcript, Infinity);
   return stacked([
     markup`<section id="${name}"><code class="failed">${name}</code><h2>${title}</h2>`,
-    definitions(rows),
+    definitions([...rows, ...exceptionRows({ logs: new Map([[realNode, output ?? '']]) })]),
+    output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`,
     steps === undefined ? nothing : markup`<ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
-    callList(calls),
+    callList(crash),
     renderSequenceDiagram(transcript, 'failed'),
     markup`<details${messages.length <= unfoldedMessagesMax ? ' open' : ''}><summary>All messages as text</summary>`,
     markup`<pre>${messages.join('\n')}</pre></details></section>`,

@@ -57,14 +57,14 @@ export function suiteToMarkdown(
 }
 
 function failureBlocks(
-  { title, rows, steps, calls, transcript }: FailureDescription,
+  { title, rows, steps, crash, transcript }: FailureDescription,
   command: string,
 ): string[] {
   return [
     `### ${markdownText(title)}`,
     rows.map(([label, text]) => `- **${label}**: ${markdownText(text)}`).join('\n'),
     ...(steps === undefined ? [] : ['Steps:', numberedList(steps), 'Messages:']),
-    ...(calls === undefined ? [] : ['File operations:', codeBlock(calls.join('\n'))]),
+    ...(crash === undefined ? [] : ['File operations:', codeBlock(crash.calls.join('\n'))]),
     numberedList(renderTranscript(transcript)),
     'To run it again:',
     codeBlock(command),

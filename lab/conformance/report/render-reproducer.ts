@@ -36,13 +36,13 @@ export function replayFailure(
   outputPath?: string,
 ): FailureScreen | undefined {
   if (result.outcome !== 'failed') return undefined;
-  const { expected, seen, crash, transcript } = result;
+  const { expected, crash, transcript } = result;
   const rule = raftRuleOf(result.rule);
   const sentences = describeSteps(steps);
   const isTestCase = steps.length === 1 && steps[0]?.do === 'question';
   const screen: FailureScreen = {
-    headline: failureHeadline(expected, seen),
-    ...evidenceOf({ calls: crash?.calls, steps: isTestCase ? undefined : sentences, transcript }),
+    headline: failureHeadline(result),
+    ...evidenceOf({ crash, steps: isTestCase ? undefined : sentences, transcript }),
     facts: [
       ['expected', expected],
       ruleRow(failureTitle(rule, result.isCrash)),

@@ -116,12 +116,15 @@ test('only the disk faults of crash points are counted as crash points', () => {
   expect(countCrashPoints(results).join().match(/\d+/g)).toEqual(['5', '7']);
 });
 
-test.each([
-  ['n1 voted for n2 in term 20, and then voted for n3 in the same term', false],
-  ['n1 returned "once"', true],
-  ['n1, a candidate in the same term, rejected it in every election', true],
-])('the headline for %j includes what was expected: %s', (seen, isIncluded) => {
-  expect(failureHeadline('<expected>', seen).includes('<expected>')).toBe(isIncluded);
+test('the page counts each outcome, and the test cases that did not run', () => {
+  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', undefined, undefined, 83)) ?? [''];
+  expect(counts.match(/\d+/g)).toEqual(['1', '0', '0', '1', '83']);
+});
+
+test('the headline includes what was expected only if the failure needs that', () => {
+  const failure = { expected: '<expected>', seen: '<seen>' };
+  expect(failureHeadline(failure)).toBe('<seen>');
+  expect(failureHeadline({ ...failure, needsExpected: true })).toMatch(/<expected>.*<seen>/);
 });
 
 test('the page shows the steps of a fuzzing failure', () => {
@@ -146,7 +149,12 @@ test('the wording of the terminal output', () => {
     { ...vote, from: 'n1', atMs: 30, kind: 'event', says: '<event>' },
   ];
   const common = { ms: 1, transcript };
-  const violation = { rule: 'one-vote-a-term', expected: '<expected>', seen: '<seen>' } as const;
+  const violation = {
+    rule: 'one-vote-a-term',
+    expected: '<expected>',
+    seen: '<seen>',
+    needsExpected: true,
+  } as const;
   const failure = {
     ...common,
     ...violation,

@@ -100,8 +100,7 @@ export function countPassed(results: readonly TestResult[]): string {
  * @param outputPath the file to which `saveOutput` wrote the node's output
  */
 export function notTestableScreen(error: NodeNotTestable, outputPath?: string): FailureScreen {
-  const { message, cause, transcript } = error;
-  const [headline = ''] = message.split('\n');
+  const { headline, cause, transcript } = error;
   const screen: FailureScreen = {
     verdict: 'undecided',
     headline,

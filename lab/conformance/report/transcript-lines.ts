@@ -1,8 +1,9 @@
 /** Formats the messages and events of a test case as text. */
 import type { ScreenStep } from '../../results/report/failure-screen.ts';
-import type { TranscriptEntry } from '../harness/transcript.ts';
+import { isSetup, type TranscriptEntry } from '../harness/transcript.ts';
 
 const linesShownDefault = 14;
+const setupLinesMax = 5;
 const timeWidth = 9;
 const msPerSecond = 1_000;
 
@@ -29,7 +30,8 @@ export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonl
       similar.to.add(to);
     } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]) });
   }
-  return lines.map(({ from, to, kind, says: text, atMs, isLost }) => ({
+  return lines.map(({ from, to, kind, says: text, atMs, isLost, isOverwrite }) => ({
+    isSetup: isSetup({ kind, ...(isOverwrite && { isOverwrite }) }),
     label: `${(atMs / msPerSecond).toFixed(3)} s`,
     text:
       kind === 'event'
@@ -38,15 +40,23 @@ export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonl
   }));
 }
 
-/** Formats the end of a transcript, with one line per message or event. */
+/** Formats the end of a transcript and its earlier faults and overwrites, with one line per message or event. */
 export function renderTranscript(
   transcript: readonly TranscriptEntry[],
   linesShown = linesShownDefault,
 ): readonly string[] {
   const steps = transcriptSteps(transcript);
-  const omitted = steps.length - linesShown;
-  return [
-    ...(omitted > 0 ? [`${''.padEnd(timeWidth)}  … ${omitted} earlier lines`] : []),
-    ...steps.slice(-linesShown).map(({ label, text }) => `${label.padStart(timeWidth)}  ${text}`),
-  ];
+  const setup = steps
+    .slice(0, -linesShown)
+    .filter((step) => step.isSetup === true)
+    .slice(-setupLinesMax);
+  let next = 0;
+  return [...setup, ...steps.slice(-linesShown)].flatMap((step) => {
+    const omitted = steps.indexOf(step, next) - next;
+    next += omitted + 1;
+    const line = `${step.label.padStart(timeWidth)}  ${step.text}`;
+    return omitted === 0
+      ? line
+      : [`${''.padEnd(timeWidth)}  … ${omitted} ${omitted === 1 ? 'line' : 'lines'} left out`, line];
+  });
 }

@@ -16,6 +16,8 @@ export const suiteFiles = ['rules.html', 'rules.json', 'junit.xml', 'summary.md'
 
 interface SuiteRun {
   readonly results: readonly TestResult[];
+  /** How many test cases were selected. It exceeds the number of results if the suite stopped at a failure. */
+  readonly selected?: number | undefined;
   readonly record: NodeRecord;
   /** The command that reruns the tests on the same node. */
   readonly command: string;
@@ -27,11 +29,17 @@ interface SuiteRun {
 /** @returns the path of the page */
 export async function writeSuiteReports(
   folder: string,
-  { results, record, command, ms, fuzz, comparison }: SuiteRun,
+  { results, selected = results.length, record, command, ms, fuzz, comparison }: SuiteRun,
 ): Promise<string> {
   const node = testedNode(record);
   const files = {
-    'rules.html': resultsPage(results, node === 'reference' ? 'the reference node' : node, fuzz, comparison),
+    'rules.html': resultsPage(
+      results,
+      node === 'reference' ? 'the reference node' : node,
+      fuzz,
+      comparison,
+      selected - results.length,
+    ),
     'rules.json': suiteToJson(results, fuzz, record, comparison),
     'junit.xml': suiteToJunit(results, ms, fuzz, comparison),
     'summary.md': suiteToMarkdown(results, command, fuzz, comparison),

@@ -14,6 +14,8 @@ export class NodeNotTestable extends Error {
   override readonly name = 'NodeNotTestable';
   /** Why the node cannot be tested. The text completes the sentence "The node cannot be tested: …". */
   readonly why: string;
+  /** The message without the node's output. */
+  readonly headline: string;
   readonly transcript: readonly TranscriptEntry[];
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
@@ -29,15 +31,17 @@ export class NodeNotTestable extends Error {
     features?: readonly Feature[],
     output?: string,
   ) {
-    const why =
-      cause instanceof NodeStartError
-        ? `${cause.message}\n${cause.output}`.trimEnd()
-        : `it cannot yet become leader and commit a write: ${cause.message}`;
+    const isStart = cause instanceof NodeStartError;
+    const reason = isStart
+      ? cause.message
+      : `it cannot yet become leader and commit a write: ${cause.message}`;
+    const why = isStart ? `${reason}\n${cause.output}`.trimEnd() : reason;
     super(`The node cannot be tested: ${why}`, { cause });
     this.why = why;
+    this.headline = `The node cannot be tested: ${reason}`;
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;
-    this.output = output ?? (cause instanceof NodeStartError ? cause.output : undefined);
+    this.output = output ?? (isStart ? cause.output : undefined);
   }
 }

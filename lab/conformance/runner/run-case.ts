@@ -39,7 +39,6 @@ export interface RepeatOptions {
  */
 const attemptsMax = 3;
 const agreeingAttempts = 2;
-export const noStall = 'the lab runs without stalling';
 
 export async function runCase<Rule extends CheckName>(
   testCase: TestCase<Rule>,
@@ -52,8 +51,20 @@ export async function runCase<Rule extends CheckName>(
     if (result.outcome === 'failed') onSuspicion?.(result);
     if (!isInconclusive || result.outcome !== 'failed') return result;
     const { ms, transcript, output } = result;
-    const reason = { precondition: noStall, seen: `a stall may explain why ${result.seen}` };
-    return { testCase, ms, transcript, output, outcome: 'inconclusive', ...reason, wasOverloaded: true };
+    const reason = {
+      precondition: 'the lab runs without stalling',
+      seen: `a stall may explain why ${result.seen}`,
+    };
+    return {
+      testCase,
+      ms,
+      transcript,
+      output,
+      outcome: 'inconclusive',
+      ...reason,
+      wasOverloaded: true,
+      wasSpoiledByStall: true,
+    };
   };
   const result = await (confirms ? repeatUntilConfirmed(attempt, acceptsInconclusive) : attempt());
   const mayFail =
@@ -65,7 +76,7 @@ export async function runCase<Rule extends CheckName>(
 
 /** Returns whether the test case saw a violation that had to be discarded because the lab stalled. */
 export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
-  return result.outcome === 'inconclusive' && result.precondition === noStall;
+  return result.outcome === 'inconclusive' && result.wasSpoiledByStall === true;
 }
 
 async function repeatUntilConfirmed<Rule extends CheckName>(

@@ -165,7 +165,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     if (result.outcome === 'passed' || result.outcome === 'skipped') return result;
     const shown = {
       transcript: joinTranscripts(run, crash, result.transcript),
-      crash: { point, calls: describeCalls(run, crash) },
+      crash: { point, ...describeCalls(run, crash) },
     };
     if (result.outcome === 'inconclusive') return { ...result, ...shown };
     const rule = durabilityRules.some((each) => each === result.rule) ? this.#testCase.rule : result.rule;

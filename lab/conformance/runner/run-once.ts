@@ -140,6 +140,7 @@ function failure<Rule extends CheckName>(
     ...(judge.messages.incarnation > 1 && { hasRestarted: true }),
     ...(hasSentCommitBeyondEntries && { hasSentCommitBeyondEntries }),
     ...(isHint && { isHint }),
+    ...(error instanceof CaseViolation && violation.rule !== 'runs-on' && { needsExpected: true }),
     ...(ownResult !== undefined && rule !== testCase.rule && { ownResult }),
   };
 }

@@ -14,7 +14,7 @@ import type { CrashReport, PassedOrSkipped, TestResult } from './test-result.ts'
 interface StoredRun {
   readonly ms: number;
   readonly conversation: readonly TranscriptEntry[];
-  readonly crash?: CrashReport;
+  readonly crash?: Pick<CrashReport, 'point' | 'calls'>;
 }
 
 type StoredPassOrSkip =
@@ -49,7 +49,12 @@ export type StoredCaseResult = { readonly question: TestCase } & StoredRun &
 
 export function toStoredCaseResult(result: TestResult): StoredCaseResult {
   const { testCase: question, ms, transcript: conversation, crash } = result;
-  const common = { question, ms, conversation, ...(crash && { crash }) };
+  const common = {
+    question,
+    ms,
+    conversation,
+    ...(crash && { crash: { point: crash.point, calls: crash.calls } }),
+  };
   switch (result.outcome) {
     case 'passed':
     case 'skipped':
@@ -99,7 +104,7 @@ export function toStoredFuzzSummary({ passed, inconclusive, failure, ...rest }: 
   return {
     held: passed,
     undecided: inconclusive,
-    failure: failure && { ...details, output: undefined, conversation: transcript },
+    failure: failure && { ...details, needsExpected: undefined, output: undefined, conversation: transcript },
     ...rest,
   };
 }

@@ -22,7 +22,10 @@ export type FuzzSummary = CheckOutcome & {
   readonly skippedDiskSteps?: Skip | undefined;
 };
 
-export interface FuzzFailure extends Pick<FailedResult, 'expected' | 'seen' | 'transcript' | 'output'> {
+export interface FuzzFailure extends Pick<
+  FailedResult,
+  'expected' | 'seen' | 'needsExpected' | 'transcript' | 'output'
+> {
   /** The seed from which the failing steps can be generated again. */
   readonly seed: number;
   /** The violated Raft rule, if the failure names one. */

@@ -1,6 +1,7 @@
 /** The result of a test case. Handwritten test cases and sequences of steps share this type. */
 import type { RaftRuleName } from '../../check/invariants/catalogue.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
+import type { DescribedCalls } from '../crash/describe-calls.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName, SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -28,6 +29,8 @@ interface Failed<Rule> {
   readonly rule: RaftRuleName | Rule;
   readonly expected: string;
   readonly seen: string;
+  /** Set if `seen` is a clause that is clear only after `expected`, such as "n1 rejected it". */
+  readonly needsExpected?: true | undefined;
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
   readonly isTimingIndependent: boolean;
   /** Set if the test case had no witness. The result's `testCase` is then marked as advice. */
@@ -57,14 +60,14 @@ interface PreconditionNotMet {
   readonly seen: string;
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
+  /** Set if the attempt saw a violation, which was discarded because the lab stalled. */
+  readonly wasSpoiledByStall?: true;
   /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */
   readonly requiredBy?: RaftRuleName | undefined;
 }
 
-export interface CrashReport {
+export interface CrashReport extends DescribedCalls {
   readonly point: CrashPoint;
-  /** The node's last file operations, and which of them were lost. */
-  readonly calls: readonly string[];
 }
 
 export type TestOutcome<Rule> = PassedOrSkipped | Failed<Rule> | PreconditionNotMet;

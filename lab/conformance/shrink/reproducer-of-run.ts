@@ -9,7 +9,7 @@ import { writeReproducer } from '../reproducer/reproducer.ts';
 import type { SingleNode } from '../runner/node-launcher.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { failedRun } from './failed-run.ts';
-import { describeNoReproducer } from './no-reproducer.ts';
+import { noReproducerLines } from './no-reproducer.ts';
 import { shrinkRun } from './shrink-run.ts';
 
 /**
@@ -52,7 +52,7 @@ export async function reproducerOfRun(
   try {
     const shrunk = await shrinkRun(run, node, { record, signal, timeLimitMs });
     if ('reason' in shrunk) {
-      const [reason = '', ...details] = describeNoReproducer(shrunk).split('\n');
+      const [reason, ...details] = noReproducerLines(shrunk);
       logLine(reason);
       if (details.length > 0) logLine(details.join('\n'), 'progress');
       return undefined;

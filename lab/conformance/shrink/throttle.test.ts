@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { noStall } from '../runner/run-case.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { throttled } from './throttle.ts';
@@ -11,7 +10,8 @@ const passed: TestResult = { ...common, outcome: 'passed', examined: examinedOf(
 const stalled: TestResult = {
   ...common,
   outcome: 'inconclusive',
-  precondition: noStall,
+  precondition: 'the lab runs without stalling',
+  wasSpoiledByStall: true,
   seen: '',
   wasOverloaded: true,
 };

@@ -17,6 +17,8 @@ export interface ScreenStep {
   readonly quote?: (radius: number) => readonly string[];
   /** Marks a step that shows the failure itself. Other steps are left out first if room is short. */
   readonly isKey?: boolean;
+  /** Marks a step that sets the failure up, such as a restart. It is kept in preference to ordinary steps. */
+  readonly isSetup?: boolean;
 }
 
 export interface FailureScreen {

@@ -36,6 +36,7 @@ const claims: readonly Partial<Record<Part, number>>[] = [
 const labelWidth = 12;
 const rowIndent = labelWidth + 4;
 const stepLinesMax = 3;
+const setupStepsMax = 5;
 
 interface Layout extends TerminalStyle {
   /** Describes what was left out, such as "… 5 more steps in the report". */
@@ -137,11 +138,12 @@ function fitOutput(output: readonly string[], room: number, { columns, paint, om
 
 /**
  * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
- * middle: the key steps, the last step and the first step stay longest.
+ * middle: the key steps, the last step, the setup and the first step stay longest.
  */
 function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
   const keys = steps.filter(({ isKey }) => isKey === true);
-  const ends = [...steps.slice(-1), ...steps.slice(0, 1)];
+  const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
+  const ends = [...steps.slice(-1), ...setup.toReversed(), ...steps.slice(0, 1)];
   const byImportance = [...new Set([...keys.toReversed(), ...ends, ...steps.toReversed()])].slice(0, room);
   const downTo = (fewest: number, radius: number) =>
     byImportance

@@ -11,6 +11,7 @@ import { notationHelp } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { factsOf } from '../../check/facts/facts.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
 import { renderJunit } from './junit.ts';
@@ -244,6 +245,37 @@ describe('the terminal summary', () => {
     ];
     expectGolden(screens.join('\n'), new URL('testdata/summary.txt', import.meta.url));
   });
+
+  test('shows only the cause after a failure of the lab', () => {
+    const message = 'this machine refused a namespace';
+    const failed = judge(
+      new RunBuilder().phase(0, 'start').observe(1, { f: 'lab-failure', value: { message } }).build(),
+    );
+    const text = summaryOf(failed);
+    expect(failed.verdict).toBe('error');
+    expect(text).toContain(message);
+    const others = [...failed.properties, ...failed.skipped].filter(({ name }) => name !== 'lab');
+    expect(others.length).toBeGreaterThan(10);
+    expect(others.filter(({ name }) => text.includes(name))).toEqual([]);
+  });
+
+  test.each(['fail', 'undecided'] as const)(
+    'quotes the first exception of any node if the verdict is %s',
+    (verdict) => {
+      const panic = (seconds: string, line: number): string =>
+        `panic: nil map\n\ngoroutine 7 [running]:\nmain.vote()\n\t/src/raft.go:${line} +0x1`.replaceAll(
+          /^/gm,
+          `    ${seconds} s  `,
+        );
+      const logs = new Map([
+        ['n1', panic('0.900', 11)],
+        ['n2', panic('0.400', 22)],
+      ]);
+      const text = summaryOf({ ...judgement, verdict, facts: { ...judgement.facts, logs } });
+      expect(text).toMatch(/panic: nil map .*n2.*0\.400.*\n.*raft\.go:22/);
+      expect(text).toContain(`${info.directory}/nodes\n`);
+    },
+  );
 
   test('uses colours on request', () => {
     expect(summaryOf(judgement, { colour: true })).toContain('\u001b[41m');

@@ -60,7 +60,7 @@ export function runFailure(
       ...notes.map((note): Row => ['note', note]),
       ...comparisonRows(comparison),
       ['reproducer', reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`],
-      ['stalls', source?.stalls.replace(/^Stalls: /, '') ?? ''],
+      ['note', source?.stalls ?? ''],
       ['similar', info.known ?? ''],
     ],
     links: links(info),

@@ -53,10 +53,25 @@ export function renderSummary(
   // An exception may explain why the run proved nothing.
   const output = judgement.verdict === 'undecided' ? runOutput(judgement, info) : undefined;
   const exception = output === undefined ? [] : exceptionRows(output);
-  const lines = [
+  const head = [
     '',
     `${badge(judgement.verdict).text} ${paint('bold', headline(judgement)[language])}`,
     ...notes,
+  ];
+  const links = [
+    ...(output?.path === undefined ? [] : [command('output', output.path)]),
+    command('report', `${info.directory}/report.html`),
+    command('recheck', checkCommand(info)),
+    ...(info.replay === undefined ? [] : [command('replay', info.replay)]),
+    '',
+  ];
+  // After a failure of the lab, the other checks prove nothing, and would scroll its cause off the screen.
+  if (judgement.verdict === 'error') {
+    const failures = having('fail').filter(({ concern }) => concern === 'lab');
+    return [...head, '', ...failures.flatMap((each) => propertyLines(each, style)), '', ...links].join('\n');
+  }
+  const lines = [
+    ...head,
     ...exception.flatMap(([name, text]) => fact(name, text)),
     '',
     ...[...having('fail'), ...having('undecided')].flatMap((property) => [
@@ -74,11 +89,7 @@ export function renderSummary(
     ...fact('requests', operationsLine(results)),
     ...fact('latency', latencyLine(results)),
     ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
-    ...(output?.path === undefined ? [] : [command('output', output.path)]),
-    command('report', `${info.directory}/report.html`),
-    command('recheck', checkCommand(info)),
-    ...(info.replay === undefined ? [] : [command('replay', info.replay)]),
-    '',
+    ...links,
   ];
   return lines.join('\n');
 }

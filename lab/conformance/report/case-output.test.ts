@@ -1,0 +1,91 @@
+import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { renderFailure, screenLines } from '../../results/report/render-failure.ts';
+import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import { caseNamed } from '../reproducer/replay-case.ts';
+import { scenarioOfCase } from '../reproducer/reproducer.ts';
+import { NodeNotTestable } from '../runner/node-not-testable.ts';
+import type { FuzzSummary } from '../runner/suite-result.ts';
+import type { TestResult } from '../runner/test-result.ts';
+import { examinedOf } from '../testdata/examined.ts';
+import { saveOutput } from './case-output.ts';
+import { replayFailure } from './render-reproducer.ts';
+import { notTestableScreen, suiteFailure } from './suite-failure.ts';
+import { writeSuiteReports } from './write-suite-reports.ts';
+
+const output = `a debug print\nTraceback (most recent call last):\n  File "${'/deep'.repeat(40)}/node.py", line 7, in vote\n    x = r["id"]\nKeyError: '${'id '.repeat(200)}'\n`;
+const message = { from: 'n2', to: 'n1', kind: 'call', topic: 'entries' } as const;
+const transcript = Array.from({ length: 100 }, (_, atMs) =>
+  atMs === 30
+    ? ({ ...message, atMs, kind: 'event', says: 'a restart' } as const)
+    : { ...message, atMs, says: `call ${atMs}` },
+);
+const testCase = caseNamed('one-vote');
+const evidence = { rule: testCase.rule, expected: '<expected>', seen: '<seen>', transcript, output };
+const failed: TestResult = {
+  ...evidence,
+  testCase,
+  ms: 1,
+  outcome: 'failed',
+  isTimingIndependent: true,
+  stepsRun: 1,
+};
+const examined = examinedOf({ peerMessages: 1 });
+const command = 'raft-lab rules';
+const record: NodeRecord = {
+  version: 1,
+  cluster: 'process',
+  node: { kind: 'reference' },
+  env: {},
+  withheld: [],
+};
+
+async function suiteScreen(
+  folder: string,
+  results: TestResult[],
+  fuzz?: FuzzSummary,
+): Promise<FailureScreen | undefined> {
+  const report = await writeSuiteReports(folder, { results, fuzz, record, command, ms: 1 });
+  expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
+  return suiteFailure({ results, fuzz, command, report });
+}
+
+const screens: Record<string, (folder: string) => Promise<FailureScreen | undefined>> = {
+  'a test case': (folder) => suiteScreen(folder, [failed]),
+  fuzzing: (folder) =>
+    suiteScreen(folder, [], {
+      passed: 1,
+      inconclusive: [],
+      examined,
+      failure: { ...evidence, seed: 1, steps: ['a restart'] },
+    }),
+  'a replay': async (folder) =>
+    replayFailure(scenarioOfCase(testCase), failed, 'x.json', await saveOutput(folder, 'replay', failed)),
+  'a start': async (folder) => {
+    const error = new NodeNotTestable(new NodeStartError('n1', 'exited', 'n1 exited', output), transcript);
+    return notTestableScreen(error, await saveOutput(folder, 'start', error));
+  },
+};
+
+test.each(Object.entries(screens))(
+  'a failure of %s keeps the output, and quotes its exception on one screen',
+  async (_, screenIn) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
+    const screen = (await screenIn(folder.path)) ?? { headline: '', links: [] };
+    expect(await readFile(new Map(screen.links).get('output') ?? '', 'utf8')).toBe(output);
+    const text = renderFailure(screen, { columns: 80 });
+    expect(text).toMatch(/KeyError.*\/node\.py:7.*a restart/s);
+    expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);
+  },
+);
+
+test('the output of a failure is removed once its test case passes', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
+  await suiteScreen(folder.path, [failed]);
+  await suiteScreen(folder.path, [{ testCase, ms: 1, transcript: [], outcome: 'passed', examined }]);
+  expect(await readdir(join(folder.path, 'nodes'))).toEqual([]);
+});
